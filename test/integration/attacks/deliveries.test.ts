@@ -6,7 +6,7 @@ import { type Requester, revealJob } from "@quorate/sdk";
 import type { Envelope } from "@quorate/wire";
 import { hexToBytes, numberToHex } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "../sdk/fixture.ts";
+import { type Chain, collect, jobOptions, requesterOf, smallPackage, startChain } from "../sdk/fixture.ts";
 import { getPlace, placed, RESULT, type ScriptedProvider, scriptedProvider } from "../sdk/scripted-provider.ts";
 
 const FLOOD = 600;
@@ -45,7 +45,7 @@ describe("a relay that floods a job's topic", { timeout: 120_000 }, () => {
   }
 
   async function settledJob(): Promise<{ jobId: Hex; ref: Parameters<ScriptedProvider["deliver"]>[0]; place: number }> {
-    const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     for (const provider of providers) await provider.offer(job);
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
     await requester.openJob(job.jobId, selection);
@@ -85,7 +85,7 @@ describe("a relay that floods a job's topic", { timeout: 120_000 }, () => {
   });
 
   test("with junk for offers does not hide those of providers on the allow list", async () => {
-    const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     flood(job.jobId, () => ({ kind: "offer", body: { sealed: "AAAA" } }));
     for (const provider of providers) await provider.offer(job);
     const accepted = new Set<Address>();

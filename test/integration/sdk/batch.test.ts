@@ -27,7 +27,7 @@ import {
   numberToHex,
 } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Chain, collect, jobOptions, requesterOf, smallPackage, startChain } from "./fixture.ts";
 import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 type Call = { readonly to: Address; readonly data: Hex };
@@ -168,7 +168,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   }> {
     const next = behavior;
     behavior = "sends";
-    const { jobId } = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain), via: "chain" });
+    const { jobId } = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), via: "chain" });
     behavior = next;
     statusAsked = 0;
     for (const provider of providers) await provider.offer((await requester.resume(jobId)).record);

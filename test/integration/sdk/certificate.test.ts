@@ -29,7 +29,7 @@ import { buildForgeries } from "../../../packages/sdk/src/testing/forgeries.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { openResultPage } from "../../../packages/sdk/src/testing/result-page.ts";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
-import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Chain, collect, jobOptions, requesterOf, smallPackage, startChain } from "./fixture.ts";
 import { getPlace, placed, RESULT, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 const SECRET = "Ada,104250";
@@ -72,7 +72,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const { jobId, request } = await requester.requestJob({
       // What anybody may read is shared, too.
       prepared: makePackage({ manifest, files, shared: options.public === true ? ["main.js"] : [] }),
-      wishes: wishes(chain),
+      wishes: jobOptions(chain),
       ...options,
     });
     for (const provider of providers) await provider.offer({ jobId, request });
@@ -141,18 +141,18 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   test("the result can be disclosed without the program or data", async () => {
-    const { package: shown, ...alone } = everything;
+    const { package: shown, ...resultOnly } = everything;
     assert.ok(shown);
-    const checked = await check(alone, { again: true });
+    const checked = await check(resultOnly, { again: true });
     assert.deepEqual([checked.verdict, checked.package], ["accepted", undefined]);
     assert.equal(checked.steps.at(-1)?.state, "skipped");
   });
 
   test("a link holds the certificate, short enough for a QR code", async () => {
-    const { package: _, ...alone } = everything;
-    const link = `https://app.example/#/certificate/${certificateLinkPart(alone)}`;
+    const { package: _, ...resultOnly } = everything;
+    const link = `https://app.example/#/certificate/${certificateLinkPart(resultOnly)}`;
     assert.ok(link.length < 1_000, `${link.length}`);
-    assert.deepEqual(parseCertificate(link), alone);
+    assert.deepEqual(parseCertificate(link), resultOnly);
     assert.equal((await check(link)).verdict, "accepted");
     assert.match((await check(link.slice(0, -40))).sentence, /isn't a certificate file or a link/);
   });
@@ -198,9 +198,9 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const undecided = await settledJob([RESULT, utf8("43\n"), utf8("44\n")]);
     for (const jobId of [open, undecided]) {
       const { record } = await requester.resume(jobId);
-      const { package: _, ...alone } = everything;
+      const { package: _, ...resultOnly } = everything;
       const resultKey = hex(deriveResultKey(hexToBytes(record.packageKey), jobId));
-      const checked = await check({ ...alone, request: record.request, resultKey });
+      const checked = await check({ ...resultOnly, request: record.request, resultKey });
       assert.equal(checked.sentence, "Not accepted. The market hasn't accepted a result for this job.");
     }
   });

@@ -224,7 +224,7 @@ export function smallPackage(
 export const PRICE = 1_000_000n;
 
 /** Default job options for tests. */
-export function wishes(
+export function jobOptions(
   chain: Chain,
   changes: Record<string, unknown> = {},
 ): Parameters<Requester["requestJob"]>[0]["wishes"] {

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import type { Address } from "@quorate/core";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { collect, connectChain, requesterOf, smallPackage, wishes } from "./fixture.ts";
+import { collect, connectChain, jobOptions, requesterOf, smallPackage } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
 const [rpcUrl, market, token, directory] = process.argv.slice(2) as [string, Address, Address, string];
@@ -19,7 +19,7 @@ const requester = requesterOf(
   providers.map(({ address }) => address),
   { keyStore: fileKeyStore({ directory }) },
 );
-const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
 for (const provider of providers) await provider.offer(job);
 const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, providers.length));
 console.log(`ready ${job.jobId}`);

@@ -9,7 +9,7 @@ import { fileKeyStore } from "@quorate/sdk/node";
 import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, http } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, collect, requesterOf, smallPackage, startChain, temporaryFolder, wishes } from "./fixture.ts";
+import { type Chain, collect, jobOptions, requesterOf, smallPackage, startChain, temporaryFolder } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
 const FUNDS = 1_000_000_000n;
@@ -159,7 +159,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     const keyStore = fileKeyStore({ directory: await temporaryFolder(t) });
     const options = [providers.map(({ address }) => address), { keyStore }] as const;
     const requester = requesterOf(chain, relays, ...options);
-    const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain, { calloutBps: 1 }) });
+    const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain, { calloutBps: 1 }) });
     for (const provider of providers) await provider.offer(job);
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
     return { relays, keyStore, jobId: job.jobId, selection, options };

@@ -31,7 +31,7 @@ import {
 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, collect, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Chain, collect, jobOptions, smallPackage, startChain } from "./fixture.ts";
 import { getPlace, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 const getSelector = (name: "open" | "checkOffers" | "authorizationOf" | "jobState"): Hex =>
@@ -111,7 +111,7 @@ describe("an RPC endpoint that lies to a requester", { timeout: 240_000 }, () =>
 
   /** A job with offers in the names of trusted providers, signed by themselves or by the forger. */
   async function offered(by: Requester, isForged: boolean): Promise<{ job: RequestedJob; received: ReceivedOffer[] }> {
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     for (const provider of providers) await provider.offer(job, {}, isForged ? { signer: forger } : {});
     return { job, received: await collect(by, job.jobId, providers.length) };
   }

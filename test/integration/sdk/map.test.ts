@@ -10,7 +10,7 @@ import {
   type RequesterOptions,
 } from "@quorate/sdk";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, PRICE, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Chain, jobOptions, PRICE, requesterOf, smallPackage, startChain } from "./fixture.ts";
 import { serveConcurrently } from "./honest-provider.ts";
 import { scriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
@@ -49,7 +49,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     }));
     tasks.push({ args: ["left out with its whole job"], files: {} });
     const leaveOut = new Set([1, 4]);
-    const parameters: MapParameters = { manifest, files, tasks, perJob: 2, leaveOut, wishes: wishes(chain) };
+    const parameters: MapParameters = { manifest, files, tasks, perJob: 2, leaveOut, wishes: jobOptions(chain) };
     const jobs = new Map<number, Hex>();
     let escrows = 0;
     const options = {
@@ -88,7 +88,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
   ) {
     const { manifest, files } = smallPackage("export default ({ args }) => args[0]").package;
     const tasks = words.map((word) => ({ args: [word] }));
-    const parameters = { manifest, files, tasks, perJob: 1, wishes: wishes(chain), jobs: new Map(jobs) };
+    const parameters = { manifest, files, tasks, perJob: 1, wishes: jobOptions(chain), jobs: new Map(jobs) };
     const found: unknown[] = [];
     const onJob = (number: number, jobId: Hex): void => void jobs.set(number, jobId);
     for await (const { number, results: [result] = [], error } of own.map(parameters, { ...options, onJob }))

@@ -12,7 +12,7 @@ import { generatePrivateKey } from "viem/accounts";
 import { createContext } from "../../../packages/sdk/src/requester/create-requester.ts";
 import { cancelRequest } from "../../../packages/sdk/src/requester/request/cancel-request.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, PRICE, smallPackage, startChain, watchUntil, wishes } from "./fixture.ts";
+import { type Chain, jobOptions, PRICE, smallPackage, startChain, watchUntil } from "./fixture.ts";
 import { type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 const CHECK_OFFERS = toFunctionSelector(getAbiItem({ abi: jobMarketAbi, name: "checkOffers" }));
@@ -45,7 +45,7 @@ function connect() {
   const requester = createRequester({ ...options, selfHelp: "off" });
 
   const request = (isPublic = false) =>
-    requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain), public: isPublic });
+    requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), public: isPublic });
   const gather = async (job: RequestedJob) => {
     for (const provider of providers) await provider.offer(job);
     return gatherOffers({ requester, trustPolicy }, job.jobId);

@@ -23,7 +23,7 @@ import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, http, parseTransaction } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, collect, requesterOf, smallPackage, startChain, temporaryFolder, wishes } from "./fixture.ts";
+import { type Chain, collect, jobOptions, requesterOf, smallPackage, startChain, temporaryFolder } from "./fixture.ts";
 import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 const GWEI = 10n ** 9n;
@@ -130,7 +130,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   async function prepare(client: MarketClient): Promise<Prepared> {
     const trusted = providers.map(({ address }) => address);
     const requester = requesterOf(chain, relays, trusted, { client, keyStore: memoryKeyStore() });
-    const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain, { calloutBps: 1 }) });
+    const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain, { calloutBps: 1 }) });
     for (const provider of providers) await provider.offer(job);
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
     return { jobId: job.jobId, selection, requester };

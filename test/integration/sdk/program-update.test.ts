@@ -10,7 +10,7 @@ import { createJobClient, memoryRunStore, type RunEvent, runBatch, runJob } from
 import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 import { getAbiItem } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, PRICE, startChain, wishes } from "./fixture.ts";
+import { type Chain, jobOptions, PRICE, startChain } from "./fixture.ts";
 import { serveConcurrently } from "./honest-provider.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
@@ -57,7 +57,7 @@ async function setUp(t: TestContext) {
   const event = getAbiItem({ abi: jobMarketAbi, name: "JobOpened" });
   return {
     client,
-    options: wishes(chain, { setVotes: false }),
+    options: jobOptions(chain, { setVotes: false }),
     countPaid: async () => (await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n })).length,
   };
 }

@@ -58,13 +58,13 @@ import { lazy } from "../../support/fixtures.ts";
 import {
   type Chain,
   collect,
+  jobOptions,
   PRICE,
   requesterOf,
   smallPackage,
   startChain,
   WINDOW,
   watchUntil,
-  wishes,
 } from "./fixture.ts";
 import { getPlace, placed, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
@@ -96,7 +96,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
 
   /** Requests and opens a job with the first providers. */
   async function openJob(
-    options: { by?: Requester; panel?: readonly ScriptedProvider[]; wish?: Record<string, unknown> } = {},
+    options: { by?: Requester; panel?: readonly ScriptedProvider[]; terms?: Record<string, unknown> } = {},
   ): Promise<{
     jobId: Hex;
     terms: ReturnType<typeof termsOf>;
@@ -105,7 +105,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   }> {
     const by = options.by ?? requester;
     const panel = options.panel ?? providers.slice(0, 3);
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain, options.wish) });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain, options.terms) });
     for (const provider of panel) await provider.offer(job);
     const received = await collect(by, job.jobId, panel.length);
     const selection = await by.selectOffers(job.jobId, received);
@@ -208,7 +208,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   const panelOf = (): readonly ScriptedProvider[] => providers.slice(0, 3);
 
   test("forged, misdirected and unacceptable offers are refused by name, and none of them is seated", async () => {
-    const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain, { shadows: 1 }) });
+    const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain, { shadows: 1 }) });
     const [a, b, c] = panelOf() as [ScriptedProvider, ScriptedProvider, ScriptedProvider];
     const stranger = await scriptedProvider(chain, relays, 7);
     await a.offer(job, {}, { signer: b.agent }); // signed by somebody else's agent
@@ -252,7 +252,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       relays,
       [...panelOf().slice(0, 2), poor].map(({ address }) => address),
     );
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     for (const provider of [...panelOf().slice(0, 2), poor]) await provider.offer(job);
     const received = await collect(by, job.jobId, 3);
     const judged = received.find((offer) => offer.kind === "offer" && offer.offer.provider === poor.address);
@@ -282,7 +282,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       b.address,
       c.address,
     ]);
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain, { spares: 1 }) });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain, { spares: 1 }) });
     for (const provider of [a, twin, b, c]) await provider.offer(job, provider === twin ? { price: 1n } : {});
     const selection = await by.selectOffers(job.jobId, await collect(by, job.jobId, 4));
     const chosen = selection.chosen.map(({ offer }) => offer.provider);
@@ -301,7 +301,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     // Nobody but the node can say what such an account signs: here it is the requester's own.
     const client = { ...chain.client(1), agreement: 1 };
     const by = requesterOf(chain, relays, [a.address, b.address, account], { client });
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     for (const provider of [a, b, smart]) await provider.offer(job);
     const received = await collect(by, job.jobId, 3);
     const selection = await by.selectOffers(job.jobId, received);
@@ -314,7 +314,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   });
 
   test("a job is never opened if the relays serve none or only the first block of its package", async () => {
-    const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const job = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     for (const provider of panelOf()) await provider.offer(job);
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
     try {
@@ -336,7 +336,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       delete relays.faults.down;
     });
     relays.faults.down = true;
-    await assertCode(by.requestJob({ prepared, wishes: wishes(chain) }), "RELAYS_UNREACHABLE");
+    await assertCode(by.requestJob({ prepared, wishes: jobOptions(chain) }), "RELAYS_UNREACHABLE");
     const [record] = await by.listJobs();
     assert.ok(record);
     assert.equal((await by.resume(record.jobId)).stage, "drafted");
@@ -359,7 +359,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
 
   test("without offers the cause is named: nobody online, no such engine, a price below every asking price", async (t) => {
     const by = requesterOf(chain, relays, []);
-    const { jobId } = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const { jobId } = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     const codes = async (): Promise<readonly string[]> => (await by.diagnoseOffers(jobId, [])).map(({ code }) => code);
     t.after(() => relays.profiles.splice(0));
     const now = Math.floor(Date.now() / 1000);
@@ -408,7 +408,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.match(tooLong?.message ?? "", /Request again with a time limit of 5 s\./);
     relays.terms.splice(0);
     const poor = requesterOf(chain, relays, [], { client: chain.client(11) });
-    const asked = await poor.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const asked = await poor.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     const told = await poor.diagnoseOffers(asked.jobId, []);
     assert.equal(told[0]?.code, "REQUESTER_CANNOT_FUND");
   });
@@ -446,7 +446,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   test("a relay that is down is reported, but doesn't block requests", async () => {
     const down = "http://down.test";
     const by = requesterOf(chain, { ...relays, urls: [...relays.urls, down] }, []);
-    const { jobId, missingRelays } = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const { jobId, missingRelays } = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     assert.deepEqual(missingRelays, [down]);
     assert.equal((await by.resume(jobId)).stage, "published");
   });
@@ -455,7 +455,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const before = relays.messages.length;
     const by = requesterOf(chain, relays, [], { leastRelays: 2 });
     const error = await assertCode(
-      by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) }),
+      by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) }),
       "PACKAGE_NOT_STORED",
     );
     assert.deepEqual(error.details, { found: 1, required: 2 });
@@ -466,11 +466,11 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   test("keys that come from the wallet open the job without the key store that made it", async () => {
     const secret = await deriveRequesterSecret(chain.client(1));
     const by = requesterOf(chain, relays, [], { secret });
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain), nonce: 77n });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), nonce: 77n });
     const found = await deriveJobKeys(secret, job.request.nonce, chain.domain);
     assert.equal(bytesToHex(found.packageKey), job.record.packageKey);
     assert.equal(found.encryption.publicKey, job.request.encryptionKey);
-    await assertCode(by.requestJob({ prepared: smallPackage(), wishes: wishes(chain), nonce: 77n }), "NONCE_USED");
+    await assertCode(by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), nonce: 77n }), "NONCE_USED");
   });
 
   test("another machine with the same wallet finds its jobs on chain and opens their results", async () => {
@@ -508,7 +508,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
 
     const finder = requesterOf(chain, relays, [], { earlierSecrets: [secret] });
     assert.equal((await finder.resume(job.jobId)).stage, "settled");
-    const { request } = await finder.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const { request } = await finder.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     const derived = await deriveJobKeys(secret, request.nonce, chain.domain);
     assert.notEqual(derived.encryption.publicKey, request.encryptionKey, "new jobs have random keys");
 
@@ -519,15 +519,15 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
 
   test("repeated requests for a package are unlinkable, and no two machines share a key", async () => {
     const prepared = smallPackage();
-    const first = await requester.requestJob({ prepared, wishes: wishes(chain) });
-    const second = await requester.requestJob({ prepared, wishes: wishes(chain) });
+    const first = await requester.requestJob({ prepared, wishes: jobOptions(chain) });
+    const second = await requester.requestJob({ prepared, wishes: jobOptions(chain) });
     for (const field of ["packageHash", "contentHash", "encryptionKey"] as const)
       assert.notEqual(first.request[field], second.request[field], field);
     assert.notEqual(first.record.packageKey, second.record.packageKey);
     const secret = await deriveRequesterSecret(chain.client(1));
     const machines = [0, 1].map(() => requesterOf(chain, relays, [], { secret }));
     const [home, work] = await Promise.all(
-      machines.map((by) => by.requestJob({ prepared: smallPackage(), wishes: wishes(chain), nonce: 5n })),
+      machines.map((by) => by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), nonce: 5n })),
     );
     assert.notEqual(home?.record.packageKey, work?.record.packageKey);
     assert.equal(BigInt.asUintN(128, home?.request.nonce as bigint), 5n, "the number is found again");
@@ -773,7 +773,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   test("an opening reorged away while nobody watched is resent, but one that was never sent is not", async (t) => {
     const job = await openJob();
     await chain.test.request({ method: "anvil_reorg", params: [1, []] } as never);
-    const draft = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+    const draft = await requester.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
     const stop = new AbortController();
     t.after(() => stop.abort());
     const watch = async (jobId: Hex, seen: string[]): Promise<void> => {
@@ -836,7 +836,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       panel.map(({ address }) => address),
       { selfHelp: "always" },
     );
-    const job = await openJob({ by, panel, wish: { spares: 1 } });
+    const job = await openJob({ by, panel, terms: { spares: 1 } });
     const places = panel.map((provider) => [provider, getPlace(job.record, provider.address)] as const);
     const onTime = places.filter(([, place]) => place === 0 || place === 1);
     for (const [provider, place] of onTime) {
@@ -920,7 +920,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const two = { ...oneNode, public: createPublicClient({ transport: nodes }) as PublicClient };
     const reasonsWith = async (history: TrustedHistory, client: MarketClient): Promise<string> => {
       const by = requesterOf(chain, relays, [], { trustPolicy, history, client });
-      const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
+      const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
       await provider.offer(job);
       const [offer] = await collect(by, job.jobId, 1);
       return offer?.kind === "offer" ? offer.judgement.reasons.join() : String(offer?.reason);
@@ -944,7 +944,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       panelOf().map(({ address }) => address),
       { client: { ...reader, wallet } },
     );
-    const job = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain), via: "chain" });
+    const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain), via: "chain" });
     for (const provider of panelOf()) await provider.offer(job);
     const selection = await by.selectOffers(job.jobId, await collect(by, job.jobId, 3));
     const opened = await by.openJob(job.jobId, selection, { funding: "deposit" });

@@ -17,7 +17,7 @@ import {
 import { type Abi, type Address, bytesToHex, getAddress, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, collect, requesterOf, startChain, wishes } from "./fixture.ts";
+import { type Chain, collect, jobOptions, requesterOf, startChain } from "./fixture.ts";
 import { getPlace, placed, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 /** Accounts of the chain. The providers have 2 to 7. */
@@ -109,7 +109,7 @@ async function compute(
     relays,
     panel.map(({ address }) => address),
   );
-  const { jobId, request } = await requester.requestJob({ prepared, wishes: wishes(chain) });
+  const { jobId, request } = await requester.requestJob({ prepared, wishes: jobOptions(chain) });
   for (const provider of panel) await provider.offer({ jobId, request });
   const selection = await requester.selectOffers(jobId, await collect(requester, jobId, panel.length));
   await checkRewardJob(chain.client(1), { distributor, request, selection });

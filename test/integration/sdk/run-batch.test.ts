@@ -20,7 +20,7 @@ import {
   runJob,
 } from "@quorate/sdk/jobs";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { type Misbehave, serveConcurrently } from "./honest-provider.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
@@ -79,7 +79,7 @@ async function setUp(t: TestContext, providerCount: number, words: readonly stri
     package: smallPackage(PROGRAM).package,
     tasks: words.map((word) => ({ args: [word] })),
     perJob: 1,
-    options: wishes(chain),
+    options: jobOptions(chain),
   };
   const getBalance = async (): Promise<bigint> => {
     const { free, wallet } = await getFunds(client.client, { token: chain.token, account: chain.account(1).address });
@@ -197,7 +197,7 @@ describe("runBatch", { timeout: 600_000 }, () => {
       panels.set(job.panel.join(), job.panel);
       return reports(job);
     });
-    const batch = await runBatch(client, { ...parameters, options: wishes(chain, { seats: 2 }) });
+    const batch = await runBatch(client, { ...parameters, options: jobOptions(chain, { seats: 2 }) });
     assert.deepEqual([readWords(batch), batch.dishonest, batch.cost], [["a"], [], await getSpent()]);
     assert.ok(batch.cost <= batch.maxTotal);
     const [first = [], second = []] = panels.values();
@@ -250,7 +250,7 @@ describe("runBatch", { timeout: 600_000 }, () => {
     const { client, parameters } = await setUp(t, 3, ["a", "b"]);
     assert.equal((await runBatch(client, parameters)).checked, 1);
 
-    const options = wishes(chain, { priceCeiling: 5n * PRICE, bond: 5n * PRICE });
+    const options = jobOptions(chain, { priceCeiling: 5n * PRICE, bond: 5n * PRICE });
     await assert.rejects(runBatch(client, { ...parameters, options }), { code: "BATCH_CHANGED", message: /bond/ });
 
     const trustPolicy = { ...client.trustPolicy, deny: client.trustPolicy.allow.slice(0, 1) };
@@ -286,7 +286,7 @@ describe("runBatch", { timeout: 600_000 }, () => {
 });
 
 describe("simultaneous runJob calls", { timeout: 600_000 }, () => {
-  const print = (number: number) => ({ package: smallPackage(`print(${number})`).package, options: wishes(chain) });
+  const print = (number: number) => ({ package: smallPackage(`print(${number})`).package, options: jobOptions(chain) });
 
   it("wait their turn for local runs and requests, and share transactions", async (t) => {
     const { client: plain, countOpened } = await setUp(t, 3, []);

@@ -25,7 +25,7 @@ import {
 import { getAbiItem } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Behavior, serveWithFaults } from "./faulty-market.ts";
-import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
+import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
 const RIGHT = "forty-two\n";
@@ -70,7 +70,10 @@ async function setUp(t: TestContext, behaviors: readonly Behavior[], changes: Pa
   };
   const atFirst = await getMoney();
   const event = getAbiItem({ abi: jobMarketAbi, name: "JobOpened" });
-  const parameters: RunParameters = { package: smallPackage().package, options: wishes(chain, { setVotes: false }) };
+  const parameters: RunParameters = {
+    package: smallPackage().package,
+    options: jobOptions(chain, { setVotes: false }),
+  };
   return {
     client,
     relays,
