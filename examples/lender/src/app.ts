@@ -31,7 +31,7 @@ export function createApp(quorate: Checks, { origin, providerUrl, rpc, testKeys 
     const check = await quorate.startCheck({
       id: toCheckId(application, secret),
       statement: QUESTION,
-      papers: { name, birthDate, documentNumber },
+      identityDocument: { name, birthDate, documentNumber },
       providerUrl,
       maxPrice: "25",
       askerName: "Harbor Loans",

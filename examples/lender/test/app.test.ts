@@ -77,7 +77,13 @@ test("keeps applications apart, also after a restart", async (t) => {
 test("doesn't approve with the check of another question", async (t) => {
   const { mock, path, post } = await apply(t, testPeople.below);
   const statement = { attribute: "annual income", atLeast: "1000 USD" };
-  await mock.startCheck({ id: "small-loan", statement, papers: testPeople.below, maxPrice: "1", answerAs: "below" });
+  await mock.startCheck({
+    id: "small-loan",
+    statement,
+    identityDocument: testPeople.below,
+    maxPrice: "1",
+    answerAs: "below",
+  });
 
   assert.equal((await post(path, { headers: { cookie: "secret=small-loan" } })).status, 404);
 });

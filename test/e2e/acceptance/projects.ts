@@ -63,7 +63,7 @@ export async function runLender(user: User): Promise<void> {
   const check = {
     id: pending.id,
     statement: { attribute: "annual income", atLeast: "100000 USD" },
-    papers: testPeople.above,
+    identityDocument: testPeople.above,
     maxPrice: "25",
     askerName: "Harbor Loans",
     returnUrl: `${url.replace("127.0.0.1", "localhost")}/result?application=${application}`,

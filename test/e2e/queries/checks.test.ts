@@ -29,7 +29,7 @@ import { connectToMarket, startWebMarket, type WebMarket } from "../web/support/
 const PRICE = 250_000n;
 const question = {
   statement: { attribute: "annual income", atLeast: "100000 USD" },
-  papers: testPeople.above,
+  identityDocument: testPeople.above,
   maxPrice: "1",
 } satisfies StartCheckParameters;
 
@@ -97,7 +97,7 @@ describe("a check", { timeout: 900_000 }, () => {
     const parameters = { ...question, id: "application 7" };
     const [check, same] = await Promise.all([quorate.startCheck(parameters), other.startCheck(parameters)]);
     assert.deepEqual(same, check);
-    await assertCode(other.startCheck({ ...parameters, papers: testPeople.below }), "CHECK_CHANGED");
+    await assertCode(other.startCheck({ ...parameters, identityDocument: testPeople.below }), "CHECK_CHANGED");
 
     const both = Promise.all([quorate.finishCheck(check.id), other.finishCheck(check.id)]);
     await agreeAs(check.url, "above");
@@ -121,7 +121,7 @@ describe("a check", { timeout: 900_000 }, () => {
     test(`about "${named}" that "${answerAs}" opens ends as ${status}, in the mock too`, async (t) => {
       const { quorate, getSpent } = await createLender(t);
       for (const checks of [quorate, mockChecks()]) {
-        const { id } = await checks.startCheck({ ...question, papers: testPeople[named], answerAs });
+        const { id } = await checks.startCheck({ ...question, identityDocument: testPeople[named], answerAs });
         assert.equal((await checks.finishCheck(id)).status, status);
         assert.equal((await checks.finishCheck(id)).status, status);
       }
@@ -131,7 +131,7 @@ describe("a check", { timeout: 900_000 }, () => {
 
   test("ignores a friend's valid consent and junk, and hides replies from others who have the link", async (t) => {
     const { quorate } = await createLender(t);
-    const { id, url, deadline } = await quorate.startCheck({ ...question, papers: testPeople.below });
+    const { id, url, deadline } = await quorate.startCheck({ ...question, identityDocument: testPeople.below });
     const invitation = await openLink(url);
     await agreeAs(url, "above");
     await handOver(market.relays, invitation.secret, { json: null, expiry: deadline });

@@ -91,7 +91,7 @@ async function parseQuestion(context: Context, options: QuestionOptions): Promis
   };
   return {
     statement,
-    papers: identity,
+    identityDocument: identity,
     providerUrl: url,
     dataset,
     ...price,

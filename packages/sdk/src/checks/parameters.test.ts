@@ -5,11 +5,15 @@ import { mockChecks } from "../mock/checks.ts";
 import { testPeople } from "./test-people.ts";
 import type { StartCheckParameters } from "./types.ts";
 
-const valid = { statement: { attribute: "annual income", atLeast: 100_000 }, papers: testPeople.above, maxPrice: "1" };
+const valid = {
+  statement: { attribute: "annual income", atLeast: 100_000 },
+  identityDocument: testPeople.above,
+  maxPrice: "1",
+};
 
 for (const [title, change, code] of [
-  ["no person", { papers: undefined }, "INVALID_OPTIONS"],
-  ["half an ID", { papers: { name: "Alex Above" } }, "PAPERS_INVALID"],
+  ["no person", { identityDocument: undefined }, "INVALID_OPTIONS"],
+  ["half an ID", { identityDocument: { name: "Alex Above" } }, "PAPERS_INVALID"],
   ["no price limit", { maxPrice: undefined }, "INVALID_OPTIONS"],
   ["a price that isn't a number", { maxPrice: "abc" }, "QUERY_PARAMETERS_INVALID"],
   ["a misplaced date", { asOf: "2020-01-01" }, "INVALID_OPTIONS"],
@@ -29,7 +33,7 @@ test("an ID stands for one question about one person", async () => {
 
   assert.deepEqual(await startCheck({ ...named, statement: { atLeast: 100_000n, attribute: "annual income" } }), first);
   await assertCode(startCheck({ ...named, statement: { ...valid.statement, atLeast: 1 } }), "CHECK_CHANGED");
-  await assertCode(startCheck({ ...named, papers: testPeople.below }), "CHECK_CHANGED");
+  await assertCode(startCheck({ ...named, identityDocument: testPeople.below }), "CHECK_CHANGED");
   await assertCode(startCheck({ ...named, maxPrice: 1n }), "CHECK_CHANGED");
 });
 

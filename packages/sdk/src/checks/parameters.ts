@@ -10,7 +10,7 @@ import type { FinishCheckOptions, StartCheckParameters } from "./types.ts";
 
 const startSchema = z.strictObject({
   statement: z.looseObject({}),
-  papers: z.looseObject({}, "expected the name, birthDate and documentNumber of the person's ID"),
+  identityDocument: z.looseObject({}, "expected the name, birthDate and documentNumber of the person's ID"),
   providerUrl: urlSetting.optional(),
   maxPrice: z.union([z.string(), z.bigint(), z.null()], 'expected the most that you pay, such as "5"'),
   returnUrl: z.string().optional(),
@@ -37,8 +37,8 @@ export function validateStart(parameters: StartCheckParameters, options: object)
   checkOptions("startCheck", startSchema, parameters, { second: callSchema });
   checkOptions("startCheck", callSchema, options, { first: startSchema });
 
-  const { papers, returnUrl, askerName } = parameters;
-  personOf(papers);
+  const { identityDocument, returnUrl, askerName } = parameters;
+  personOf(identityDocument);
   if (returnUrl !== undefined) checkReturnAddress(returnUrl, askerName);
 }
 
@@ -53,9 +53,18 @@ export function validateFinish(options: FinishCheckOptions): void {
 
 /** Hashes what must not change under one ID. The deadline is left out, because a retry may count it down. */
 export function hashParameters(parameters: StartCheckParameters): Hex {
-  const { statement, papers, providerUrl, dataset, token, maxPrice, returnUrl, askerName } = parameters;
+  const { statement, identityDocument, providerUrl, dataset, token, maxPrice, returnUrl, askerName } = parameters;
   const limit = typeof maxPrice === "bigint" ? { baseUnits: maxPrice } : maxPrice;
-  const fixed = { statement, person: personOf(papers), providerUrl, dataset, token, limit, returnUrl, askerName };
+  const fixed = {
+    statement,
+    person: personOf(identityDocument),
+    providerUrl,
+    dataset,
+    token,
+    limit,
+    returnUrl,
+    askerName,
+  };
   const isNumber = (value: unknown): boolean => typeof value === "bigint" || typeof value === "number";
   const text = JSON.stringify(fixed, (_, value) => (isNumber(value) ? `${value}` : value));
   return sha256(stringToBytes(canonicalJson(JSON.parse(text))));

@@ -63,12 +63,12 @@ async function findDecision(
 }
 
 /** Undefined for a consent to anything but this question about the person that the asker named. */
-async function toDecision({ draft, papers }: CheckRecord, reply: Reply): Promise<Decision | undefined> {
+async function toDecision({ draft, papers: document }: CheckRecord, reply: Reply): Promise<Decision | undefined> {
   if (reply === "declined") return { outcome: reply };
 
   try {
     // The identity comes from the asker's own record. A reply can only change its spelling.
-    const person = await resolvePerson(papers, reply.papers);
+    const person = await resolvePerson(document, reply.papers);
     const query = completeDraft(draft, { subjectKey: reply.subjectKey, person, root: reply.root });
     const { consent } = parseConsentFile(reply.consent, query.queryId);
     return { outcome: { queryId: query.queryId, consent }, query };

@@ -56,23 +56,23 @@ export async function sendAgreement(
   const { subjectKey, dataset, person } = request;
   const state = (await subject.states()).find((each) => each.subjectKey[0] === subjectKey[0]);
   const spelling = person === invitation.request.person ? undefined : state?.papers?.[dataset];
-  const papers = spelling && (await sealIdentity(spelling));
+  const sealed = spelling && (await sealIdentity(spelling));
 
   // The provider refuses the chain's newest root until it's final.
   const root = (await subject.records()).find((record) => record.root !== undefined)?.root ?? request.root;
-  await sendReply(relays, invitation, { subjectKey, papers, root, consent }, options);
+  await sendReply(relays, invitation, { subjectKey, papers: sealed, root, consent }, options);
 }
 
 /** The newest of the person's keys whose identity document is the one that the asker named, in any spelling. */
 async function findNamedKey(
   subject: SubjectClient,
-  { request, papers }: Invitation,
+  { request, papers: sealed }: Invitation,
 ): Promise<SubjectState | undefined> {
   for (const state of await subject.states()) {
     if (state.persons[request.dataset] === request.person) return state;
 
     const own = state.papers?.[request.dataset];
-    const named = own && (await openIdentity(papers, own));
+    const named = own && (await openIdentity(sealed, own));
     if (own && named && personOf(named) === request.person && (await isSamePerson(own, named))) return state;
   }
   return undefined;

@@ -43,7 +43,7 @@ async function createCheck(
   parameters: StartCheckParameters,
   signal: AbortSignal | undefined,
 ): Promise<CheckRecord> {
-  const { papers, returnUrl, expiresInS = Number.POSITIVE_INFINITY } = parameters;
+  const { identityDocument, returnUrl, expiresInS = Number.POSITIVE_INFINITY } = parameters;
   const context = createAskerContext(toAskerOptions(client));
   const app = parameters.app ?? (await findApp(client, signal));
   const providerUrl = parameters.providerUrl ?? (await requireLocalProvider(client, { ...parameters, app }, signal));
@@ -59,15 +59,32 @@ async function createCheck(
   const deadline = Math.min(unixSeconds(context.clock) + expiresInS, draft.key.key.expiry, staleAt);
 
   const { publicKey: replyKey, privateKey } = generateEncryptionKeyPair();
-  const blank = buildConsentRequest({ ...draft, person: personOf(papers), subjectKey: [0n, 0n], root: 0n });
+  const blank = buildConsentRequest({ ...draft, person: personOf(identityDocument), subjectKey: [0n, 0n], root: 0n });
   const request = consentRequestToJson(blank);
-  const invitation = { version: 1, request, papers: await sealIdentity(papers), replyKey, deadline, returnUrl };
+  const invitation = {
+    version: 1,
+    request,
+    papers: await sealIdentity(identityDocument),
+    replyKey,
+    deadline,
+    returnUrl,
+  };
 
   // Publish first, so that every stored check has a working link. Until this returns, nobody knows that link.
   await handOver(client.relays, toLinkSecret(invitation), { json: invitation, expiry: deadline }, { signal });
 
   const parametersHash = hashParameters(parameters);
-  const record: CheckRecord = { version: 1, id, parametersHash, app, deadline, papers, draft, invitation, privateKey };
+  const record: CheckRecord = {
+    version: 1,
+    id,
+    parametersHash,
+    app,
+    deadline,
+    papers: identityDocument,
+    draft,
+    invitation,
+    privateKey,
+  };
   await saveCheck(client, record);
   return record;
 }

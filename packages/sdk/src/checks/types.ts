@@ -16,7 +16,7 @@ export type StartCheckParameters = {
   /** Such as `{ attribute: "annual income", atLeast: "100000 USD" }`. */
   readonly statement: StatementInput;
   /** The identity document that you checked. Only this person's record can answer. */
-  readonly papers: IdentityDocument;
+  readonly identityDocument: IdentityDocument;
   /** The data provider that you trust. Only the local market has a default. */
   readonly providerUrl?: string | undefined;
   /** The most that the answer may cost: a decimal in the token, or base units. `null` accepts the advertised price. */

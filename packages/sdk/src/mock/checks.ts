@@ -78,13 +78,18 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
   const end: MockChecks["end"] = (url, status) => {
     const check = find(url);
     const { parameters, statement, result } = check;
-    const { papers, returnUrl } = parameters;
+    const { identityDocument, returnUrl } = parameters;
     if (check.reply !== undefined || result.status !== "pending") return returnUrl;
 
     if (status === "yes" || status === "no") {
       const { verificationKeys = {} } = market.accepts;
-      const accepts = { ...market.accepts, verificationKeys, statement, person: `${personOf(papers)}` as const };
-      const receipt = market.receipt({ statement, papers, kind: status });
+      const accepts = {
+        ...market.accepts,
+        verificationKeys,
+        statement,
+        person: `${personOf(identityDocument)}` as const,
+      };
+      const receipt = market.receipt({ statement, papers: identityDocument, kind: status });
       check.reply = { ...result, status, receipt, accepts };
     } else {
       check.reply = { ...result, status };
@@ -139,7 +144,7 @@ function isLate({ result }: MockCheck): boolean {
 function getEnding({ parameters, statement }: MockCheck, person: TestPersonName): Ending {
   if (person === "declines") return "declined";
 
-  const isNamed = compareIdentities(testPeople[person], parameters.papers).length === 0;
+  const isNamed = compareIdentities(testPeople[person], parameters.identityDocument).length === 0;
   if (person === "expired" || !isNamed) return "unanswered";
 
   const { income, debtService, score } = getTestRecord(person);
