@@ -265,7 +265,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
 function describeChainStep(confirmed: boolean | undefined, rpc: readonly string[] | undefined): CheckStep {
   if (confirmed === false && new Set(rpc).size > 1) return oneEndpointAnswered;
 
-  const caveat = confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : "";
+  const caveat = confirmed === false ? " Only one RPC endpoint says so. Ask a second one if a lot depends on it." : "";
   return passed(
     "chain",
     "The chain has this answer to this question, paid for and from data that the provider has " +
@@ -356,7 +356,7 @@ function refusal(id: CheckStepId, error: unknown): CheckStep {
       id,
       state: "unknown",
       code: "NODE_OF_OTHER_CHAIN",
-      title: "The node is on another chain",
+      title: "The RPC endpoint is on another chain",
       words: (error as Error).message,
     };
   }
@@ -367,7 +367,7 @@ const oneEndpointAnswered: CheckStep = {
   id: "chain",
   state: "unknown",
   code: "NODES_SILENT",
-  title: "Only one node answered",
+  title: "Only one RPC endpoint answered",
   words: "You named several, so that none of them can deceive you alone. Try again, or add another one.",
 };
 
@@ -377,7 +377,7 @@ function unanswered(id: CheckStepId, error?: unknown): CheckStep {
       id,
       state: "unknown",
       code: "NODES_DISAGREE",
-      title: "The nodes contradict each other",
+      title: "The RPC endpoints contradict each other",
       words: "One of them is wrong, so nothing can be said about this part. Compare with another one.",
     };
   }
@@ -386,7 +386,7 @@ function unanswered(id: CheckStepId, error?: unknown): CheckStep {
     state: "unknown",
     code: "CHAIN_UNREACHABLE",
     title: "The chain did not answer",
-    words: "Nothing can be said about this part now. Try again, or use another node.",
+    words: "Nothing can be said about this part now. Try again, or use another RPC endpoint.",
   };
 }
 

@@ -340,8 +340,8 @@ async function checkChain(
   if (found !== chainId) {
     throw new FatalError(
       "NODE_OF_OTHER_CHAIN",
-      `The node serves chain ${found}, but you accept receipts from chain ${chainId}. ` +
-        "The receipt wasn't checked. Use a node on that chain.",
+      `The RPC endpoint serves chain ${found}, but you accept receipts from chain ${chainId}. ` +
+        "The receipt wasn't checked. Use an endpoint on that chain.",
     );
   }
 

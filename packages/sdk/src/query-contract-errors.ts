@@ -9,14 +9,14 @@ const LIFE = "protocol/queries.md#life-of-a-query";
 export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   AlreadyAsked: {
     code: "QUESTION_ALREADY_ASKED",
-    reason: "This question was already asked, and can only be asked once",
-    advice: "Follow the existing question, or prepare a new one.",
+    reason: "This query was already asked, and can only be asked once",
+    advice: "Follow the existing query, or prepare a new one.",
     retry: false,
     docsPath: LIFE,
   },
   AnswerTooLate: {
     code: "ANSWER_TOO_LATE",
-    reason: "The question's deadline has passed",
+    reason: "The query's deadline has passed",
     advice: "It's too late to answer. The asker gets their payment back, and the provider loses its bond.",
     retry: false,
     docsPath: LIFE,
@@ -35,8 +35,8 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
   NotAnswered: {
     code: "QUESTION_NOT_ANSWERED",
-    reason: "The question has no answer",
-    advice: "Wait for the answer. If the question has expired, there won't be one.",
+    reason: "The query has no answer",
+    advice: "Wait for the answer. If the query has expired, there won't be one.",
     retry: true,
     docsPath: LIFE,
   },
@@ -66,7 +66,7 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
   NotYetExpirable: {
     code: "QUESTION_NOT_YET_EXPIRABLE",
-    reason: "Before the deadline, only the provider can end the question",
+    reason: "Before the deadline, only the provider can end the query",
     advice: "Wait for the deadline.",
     retry: true,
     docsPath: LIFE,
@@ -103,7 +103,7 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
   QuestionNotPending: {
     code: "QUESTION_NOT_PENDING",
-    reason: "The question was never asked, or has ended",
+    reason: "The query was never asked, or has ended",
     advice: "Check its status.",
     retry: false,
     docsPath: LIFE,
@@ -111,14 +111,14 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   QuoteExpired: {
     code: "QUOTE_EXPIRED",
     reason: "The quote has expired",
-    advice: "You haven't paid. Prepare the question again, with a new consent.",
+    advice: "You haven't paid. Prepare the query again, with a new consent.",
     retry: true,
     docsPath: LIFE,
   },
   QuoteMismatch: {
     code: "QUOTE_NOT_OF_QUESTION",
-    reason: "The question was asked with another quote, or its answer has another nullifier",
-    advice: "Take the quote from the question's QuestionAsked event, the nullifier from QuestionAnswered.",
+    reason: "The query was asked with another quote, or its answer has another nullifier",
+    advice: "Take the quote from the query's QuestionAsked event, the nullifier from QuestionAnswered.",
     retry: false,
   },
   QuoteNotSigned: {
@@ -144,7 +144,7 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   RootNotAskable: {
     code: "ROOT_NOT_ASKABLE",
     reason: "Nobody can ask about this root: it's unknown, revoked, or was replaced too long ago",
-    advice: "You haven't paid. Prepare the question again, about the current root.",
+    advice: "You haven't paid. Prepare the query again, about the current root.",
     retry: false,
     docsPath: LIFE,
   },
@@ -168,8 +168,8 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
   UseAnswerTo: {
     code: "ANSWER_WITHOUT_QUOTE",
-    reason: "The question is answered, but nothing in this call says who asked or which proof was used",
-    advice: "Use `readAnswerTo` with the question's quote and nullifier. Contracts call answerTo.",
+    reason: "The query is answered, but nothing in this call says who asked or which proof was used",
+    advice: "Use `readAnswerTo` with the query's quote and nullifier. Contracts call answerTo.",
     retry: false,
     docsPath: "integrate/contracts.md#read-a-querys-answer",
   },
@@ -194,7 +194,7 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   WrongKey: {
     code: "ANSWER_KEY_WRONG",
     reason: "The key doesn't decrypt the answer",
-    advice: "Use the decryption key (answer key) for this question.",
+    advice: "Use the decryption key (answer key) for this query.",
     retry: false,
   },
 };

@@ -644,7 +644,7 @@ describe("a relying party's check", () => {
       checkReceipt(receiptToJson(given), { accepts: accepts(), rpc, now: accepted.now });
     const unconfirmed = await at(unpaidReceipt, liar);
     assert.deepEqual([unconfirmed.verdict, unconfirmed.confirmed], ["accepted", false]);
-    assert.match(unconfirmed.steps[1]?.words ?? "", /Only one node says so/);
+    assert.match(unconfirmed.steps[1]?.words ?? "", /Only one RPC endpoint says so/);
     // An attacker who controls one endpoint may be able to silence the other.
     const cutOff = await at(unpaidReceipt, liar, "http://127.0.0.1:9");
     assert.deepEqual([cutOff.verdict, cutOff.isYes, codesOf(cutOff).chain], ["unknown", false, "NODES_SILENT"]);

@@ -191,7 +191,7 @@ export const certificateWording: Required<CertificateWording> = {
       label: "providers unknown",
       clause: "the providers couldn't be looked up",
       words:
-        "Either the certificate names the wrong blocks, or the nodes have dropped the job's events. The providers could all be the requester's own accounts. Ask a node that keeps old events.",
+        "Either the certificate names the wrong blocks, or the RPC endpoints have dropped the job's events. The providers could all be the requester's own accounts. Ask an endpoint that keeps old events.",
     },
     providersUnknown: (known) => ({
       label: "providers unknown",

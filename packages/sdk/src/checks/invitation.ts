@@ -55,7 +55,7 @@ function parseInvitation(json: unknown, secret: string): Invitation {
   });
   const { data, error } = schema.safeParse(json);
   if (data === undefined) {
-    throw new FatalError("CONSENT_REQUEST_INVALID", "This link's question is malformed. Ask for a new one.", {
+    throw new FatalError("CONSENT_REQUEST_INVALID", "This link's query is malformed. Ask for a new one.", {
       cause: error,
     });
   }

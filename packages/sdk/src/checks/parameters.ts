@@ -74,7 +74,7 @@ export function hashParameters(parameters: StartCheckParameters): Hex {
 export function checkChanged(id: string): FatalError {
   return new FatalError(
     "CHECK_CHANGED",
-    `Check "${id}" exists with another person, question or terms. This call changed nothing. Use a new ID.`,
+    `Check "${id}" exists with another person, statement or terms. This call changed nothing. Use a new ID.`,
   );
 }
 

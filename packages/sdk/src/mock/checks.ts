@@ -134,7 +134,7 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
 function checkPrice(maxPrice: StartCheckParameters["maxPrice"]): void {
   const problem = typeof maxPrice === "string" ? readAmount(maxPrice, LOCAL_TOKEN).problem : undefined;
   if (problem === undefined) return;
-  throw new FatalError("QUERY_PARAMETERS_INVALID", `The question can't be written. maxPrice "${maxPrice}" ${problem}`);
+  throw new FatalError("QUERY_PARAMETERS_INVALID", `The query can't be written. maxPrice "${maxPrice}" ${problem}`);
 }
 
 function isLate({ result }: MockCheck): boolean {

@@ -38,7 +38,7 @@ export function getQueryMarket({ client, network }: QueryClient): MarketClient {
   if (network.queryMarket !== undefined) return { ...client, market: network.queryMarket };
   throw new FatalError(
     "QUERY_MARKET_MISSING",
-    "This network has no query market, so it doesn't take questions. Use a network file that names one.",
+    "This network has no query market, so it doesn't take queries. Use a network file that names one.",
   );
 }
 

@@ -112,6 +112,6 @@ export function batchFailed(): QuorateError {
   return new FatalError(
     "TRANSACTION_REVERTED",
     "The wallet says that the calls had no effect: they were canceled or undone. " +
-      "Read the job's or question's state and try again.",
+      "Read the job's or query's state and try again.",
   );
 }

@@ -190,6 +190,6 @@ export async function requireAnswered(context: AskerContext, record: QueryRecord
   throw new FatalError(
     "QUERY_EXPIRED",
     `Query ${queryId} was never answered. ` +
-      "Your payment is back in your balance for questions, and the provider has lost its bond.",
+      "Your payment is back in your balance for queries, and the provider has lost its bond.",
   );
 }

@@ -228,7 +228,7 @@ function requireOffered(statement: Statement, definition: DatasetDefinition): vo
   const known = [...definition.attributes, ...definition.scorecards].map((item) => item.name);
   throw new FatalError(
     "STATEMENT_NOT_OFFERED",
-    `The dataset "${definition.name}" does not define "${name}" the way your question does. ` +
+    `The dataset "${definition.name}" does not define "${name}" the way your statement does. ` +
       `It has: ${known.join(", ")}.`,
   );
 }
@@ -243,7 +243,7 @@ function requireOffer(
   if (offer === undefined) {
     throw new FatalError(
       "STATEMENT_NOT_OFFERED",
-      `The provider doesn't answer questions of the kind ${circuit} about dataset ` +
+      `The provider doesn't answer queries of the kind ${circuit} about dataset ` +
         `${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
     );
   }

@@ -62,7 +62,7 @@ async function requestQuote(
     if (consent === undefined) {
       throw new FatalError(
         "CONSENT_MISSING",
-        `The person's consent to question ${queryId} is missing. ` +
+        `The person's consent to query ${queryId} is missing. ` +
           "Send them the request, then continue with their consent.",
       );
     }
@@ -154,7 +154,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
     if (!(cause instanceof BaseError)) throw cause;
     throw new FatalError(
       "WALLET_REFUSED",
-      `The wallet did not sign the sealed question: ${cause.shortMessage}. Nothing was sent, so you can try again.`,
+      `The wallet did not sign the sealed query: ${cause.shortMessage}. Nothing was sent, so you can try again.`,
       { cause },
     );
   }
@@ -186,7 +186,7 @@ async function validateQuote(
   if (wrong.length > 0) {
     throw new FatalError(
       "QUOTE_MISMATCH",
-      `The provider's quote doesn't match your question or its own offer: ${wrong.join(", ")}. You haven't paid. ` +
+      `The provider's quote doesn't match your query or its own offer: ${wrong.join(", ")}. You haven't paid. ` +
         "Don't use this provider.",
       { details: { fields: wrong.join(",") } },
     );
@@ -215,7 +215,7 @@ async function validateQuote(
 function keyExpired(cause?: unknown): RetryableError {
   return new RetryableError(
     "QUESTION_KEY_EXPIRED",
-    "The question expired before it arrived. You haven't paid. Ask again, with a new consent.",
+    "The query expired before it arrived. You haven't paid. Ask again, with a new consent.",
     { cause },
   );
 }

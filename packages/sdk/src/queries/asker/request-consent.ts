@@ -177,5 +177,5 @@ async function parsePrice(client: MarketClient, token: Address, text: string): P
 }
 
 function invalid(advice: string): FatalError {
-  return new FatalError("QUERY_PARAMETERS_INVALID", `The question can't be written. ${advice}`);
+  return new FatalError("QUERY_PARAMETERS_INVALID", `The query can't be written. ${advice}`);
 }

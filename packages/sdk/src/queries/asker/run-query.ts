@@ -127,7 +127,7 @@ export async function startQuery(
   if (needsConfirmation && !(await confirm(proposal))) {
     throw new FatalError(
       "QUERY_DECLINED",
-      "The question wasn't asked, and you haven't paid. The quote stays valid for a while, so you can still run it.",
+      "The query wasn't asked, and you haven't paid. The quote stays valid for a while, so you can still run it.",
       { details: { queryId } },
     );
   }
@@ -169,7 +169,7 @@ export async function finishQuery(
       throw new FatalError(
         "QUERY_EXPIRED",
         `Query ${queryId} was never answered. ` +
-          "Your payment is back in your balance for questions, and the provider has lost its bond.",
+          "Your payment is back in your balance for queries, and the provider has lost its bond.",
         { details: { queryId, refunded: refunded.amount.toString() } },
       );
     }
@@ -205,7 +205,7 @@ export function requireVerificationKey(client: QueryClient, offer: DomainOffer, 
   throw new FatalError(
     "VERIFICATION_KEY_MISSING",
     `The network has no verification key for the verifier ${verifier}, so the answer's proof can't be checked. ` +
-      "This call paid nothing. Use a network file with the ceremony's keys, then run the question again.",
+      "This call paid nothing. Use a network file with the ceremony's keys, then run the query again.",
     { details: { ...(queryId && { queryId }), verifier } },
   );
 }

@@ -89,8 +89,8 @@ export function parseConsentFile(json: unknown, query: Hex): ConsentFile {
   if (parsed.data.query !== query.toLowerCase()) {
     throw new FatalError(
       "CONSENT_FILE_OTHER_QUERY",
-      `This is the consent to another question (${parsed.data.query}). ` +
-        "Open that question, or ask for their consent to this one.",
+      `This is the consent to another query (${parsed.data.query}). ` +
+        "Open that query, or ask for their consent to this one.",
     );
   }
   return parsed.data;

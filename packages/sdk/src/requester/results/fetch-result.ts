@@ -71,7 +71,7 @@ export async function fetchResult(
     throw new FatalError(
       "JOB_INCONCLUSIVE",
       `Too few providers agreed on job ${jobId}, so there's no result. Unspent money is back in your balance. ` +
-        "`watchJob` (`quorate job watch`) shows who said what. Try other providers, or more of them.",
+        "`watchJob` (`quorate job watch`) shows each provider's vote. Try other providers, or more of them.",
       { docsPath: "protocol/lifecycle.md#money" },
     );
   }
