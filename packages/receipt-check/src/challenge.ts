@@ -28,6 +28,7 @@ const FORMAT = /^For (.+?)(?:, returning to (\S+))?, (\d{4}-\d{2}-\d{2}T\d{2}:\d
 export function drawChallenge(party: string, options: ChallengeOptions | number = {}): string {
   const { back, now = Math.floor(Date.now() / 1_000) }: ChallengeOptions =
     typeof options === "object" && options !== null ? options : { now: options };
+
   const isName =
     typeof party === "string" && party.trim() !== "" && party.length <= 200 && !/[\p{C}\p{Zl}\p{Zp}]/u.test(party);
   if (!isName || party.includes(RETURNING)) {
@@ -35,6 +36,7 @@ export function drawChallenge(party: string, options: ChallengeOptions | number 
   }
   if (!isUnixTime(now))
     throw new FatalError("CHALLENGE_INVALID", "A challenge needs the current time, in seconds since 1970.");
+
   const returning = back === undefined ? "" : RETURNING + checkReturnAddress(back, party);
   const random = crypto.getRandomValues(new Uint8Array(16));
   const digits = Array.from(random, (byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -78,6 +80,7 @@ export function checkChallengeDestination(text: string, back?: string | undefine
         "person who checks your receipt.",
     );
   }
+
   const url = new URL(back);
   const problem = findProblem(challenge, url);
   if (problem === undefined) return;
@@ -94,6 +97,7 @@ function findProblem(challenge: Challenge | undefined, url: URL): string | undef
   if (!belongsTo(url, party)) return `it's for ${party}, and the link returns to ${url.host}`;
   if (back !== undefined)
     return back === url.href ? undefined : `the link returns to ${url.href}, and it names another address`;
+
   // Sites written for earlier releases name only their host.
   const isSameHost =
     new URL(`${url.protocol}//${party}`).host === url.host || (party === url.hostname && isLoopback(url));

@@ -84,10 +84,12 @@ function toTransactions({ to, data, value }: EncodedCall): readonly SafeBatchTra
     contractInputsValues: null,
   };
   if (data === "0x") return [empty];
+
   const { method, args = [] } = decode(data) ?? {};
   if (method?.name === "multicall" && value === 0n)
     return (args[0] as readonly Hex[]).flatMap((each) => toTransactions({ to, data: each, value }));
   if (method === undefined || !method.inputs.every(({ type }) => SIMPLE_TYPE.test(type))) return [{ ...empty, data }];
+
   const inputs = method.inputs.map(({ name = "", type }) => ({ internalType: type, name, type }));
   const contractInputsValues = Object.fromEntries(
     inputs.map(({ name }, index) => [name || index, String(args[index])]),

@@ -32,6 +32,7 @@ export async function writeFileAtomic(
 ): Promise<void> {
   const { durable = true, replace = true, temporaryDirectory = dirname(path) } = options;
   const temporary = getTemporaryPath(temporaryDirectory);
+
   const file = await open(temporary, "wx", 0o600);
   try {
     try {
@@ -45,6 +46,7 @@ export async function writeFileAtomic(
   } finally {
     await rm(temporary, { force: true }).catch(() => {});
   }
+
   if (durable) await syncDirectory(dirname(path));
 }
 

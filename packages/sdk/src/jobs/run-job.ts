@@ -140,6 +140,7 @@ async function withJob<T>(
   const { key, saved, unlock } = await (id === undefined
     ? claimUnfinished(client, identity, parameters)
     : claimById(client, identity, id, signal));
+
   try {
     const status = saved?.parts[0]?.length === 1 ? await readPartStatus(runtime, saved, 0, signal) : undefined;
     if (saved !== undefined && !status?.isUnpaid) {

@@ -42,12 +42,14 @@ export function classifyWalletError(error: unknown): WalletVerdict {
   for (let link = error; typeof link === "object" && link !== null && chain.length < 10; link = (link as Link).cause)
     chain.push(link);
   if (chain.some(({ name }) => TRANSPORT_ERRORS.includes(name))) return "unknown";
+
   // viem's own messages quote the request, so only the wallet's words count.
   const origin = chain.at(-1);
   const words = String(origin?.details ?? origin?.message ?? "");
   const broadcast = classifyBroadcastError({ message: words });
-  // The wallet passes on what its endpoint said, perhaps to a repeated broadcast.
+  // The wallet passes on its endpoint's response, perhaps to a repeated broadcast.
   if (broadcast === "known" || broadcast === "nonce-too-low") return "unknown";
+
   const [coded] = CODES.find(([, codes]) => chain.some(({ code }) => codes.includes(code))) ?? [];
   const [worded] = WORDINGS.find(([, wording]) => wording.test(words)) ?? [];
   if (coded === "declined" || worded === "declined") return "declined";

@@ -32,6 +32,7 @@ export function toWalletError(what: "transaction" | "calls", cause: unknown): Qu
   if (verdict === "declined") return walletDeclined(cause);
   if (getRevertData(cause) !== undefined) return toContractError(cause);
   if (verdict === "no-gas") return insufficientGas(cause);
+
   const words = getShortMessage(cause);
   if (verdict === "unknown") {
     return new RetryableError(

@@ -61,6 +61,7 @@ export async function estimateJob(
     if (parameters.options.priceCeiling !== undefined) return [];
     throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.", { cause });
   });
+
   const estimate = estimateWithProviders(providers, client.trustPolicy, {
     ...parameters,
     requirements: requirementsOf(manifest),

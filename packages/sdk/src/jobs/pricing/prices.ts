@@ -72,6 +72,7 @@ export function resolveRunTerms(terms: RunTerms): ResolvedRunTerms {
         "Leave out one or the other.",
     );
   }
+
   const { commitWindow = getDefaultWindows(terms.package?.manifest.limits.wallTimeMs ?? 0).commitWindow } =
     terms.options;
   const options = resolveJobOptions({ ...terms.options, commitWindow, ...(isTwoFirst && { seats: 2 }) });
@@ -92,6 +93,7 @@ export function suggestMaxPrice(
   const { seats = JOB_DEFAULTS.seats, spares = JOB_DEFAULTS.spares, shadows = JOB_DEFAULTS.shadows } = options;
   const panel = prices.slice(0, seats + spares + shadows);
   if (panel.length === 0) return undefined;
+
   const price = (panel.reduce((highest: bigint, each: bigint) => (each > highest ? each : highest)) * 5n) / 4n;
   const step = 10n ** BigInt(Math.max(0, price.toString().length - 2));
   return ((price + step - 1n) / step) * step;
@@ -111,6 +113,7 @@ export function getPanelCost(
   const spares = prices.slice(terms.seats, terms.seats + terms.spares);
   const standby = sum(spares.map((price) => shareOf(price, terms.standbyBps)));
   const shadows = sum(prices.slice(terms.seats + terms.spares));
+
   const places = prices.map((price) => ({ provider: ZERO_ADDRESS, price }));
   const total = sum(seats) + standby + shadows + terms.carrierFee;
   return { seats, standby, shadows, settlementFee: terms.carrierFee, total, escrow: escrowOf({ ...terms, places }) };
@@ -143,6 +146,7 @@ export function estimateCost(
   const parts = affordable.length < options.seats ? undefined : getPanelCost(pick(affordable, options, jobs), options);
   const maxPerJob = getMaxJobCost(options);
   const count = BigInt(jobs);
+
   return {
     options,
     secondPanel,

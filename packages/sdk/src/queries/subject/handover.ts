@@ -32,6 +32,7 @@ export function parseSubjectCard(json: unknown, site: Pick<SubjectCard, "chainId
       { cause: parsed.error },
     );
   }
+
   const card = parsed.data;
   if (card.chainId !== site.chainId || !isAddressEqual(card.market, site.market)) {
     throw new FatalError(
@@ -86,6 +87,7 @@ export function parseConsentFile(json: unknown, query: Hex): ConsentFile {
       { cause: parsed.error },
     );
   }
+
   if (parsed.data.query !== query.toLowerCase()) {
     throw new FatalError(
       "CONSENT_FILE_OTHER_QUERY",
