@@ -475,7 +475,8 @@ export {
   type Requester,
   type RequesterOptions,
 } from "./requester/create-requester.ts";
-export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/offers/collect-offers.ts";
+export type { CollectOffersOptions } from "./requester/offers/collect-offers.ts";
+export type { DiagnoseOffersOptions, OfferDiagnosis } from "./requester/offers/diagnose-offers.ts";
 export type { ProviderFacts, ReceivedOffer } from "./requester/offers/examine-offer.ts";
 export { filterTrusted, type KnownProvider, listProviders, trustedAmong } from "./requester/offers/list-providers.ts";
 export type { OpenedJob, OpenSelectedJobOptions } from "./requester/payment/open-selected-job.ts";

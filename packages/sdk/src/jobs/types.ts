@@ -1,7 +1,7 @@
 import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
-import type { DiagnoseOffersOptions } from "../requester/offers/collect-offers.ts";
+import type { DiagnoseOffersOptions } from "../requester/offers/diagnose-offers.ts";
 import type { ReceivedOffer } from "../requester/offers/examine-offer.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "../requester/payment/open-selected-job.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";

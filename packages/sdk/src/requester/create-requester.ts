@@ -12,13 +12,8 @@ import { planReplication, type ReplicationPlan } from "../trust/plan-replication
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { KeeperFallback, RequesterContext, RequesterContract } from "./context.ts";
-import {
-  type CollectOffersOptions,
-  collectOffers,
-  type DiagnoseOffersOptions,
-  diagnoseOffers,
-  type OfferDiagnosis,
-} from "./offers/collect-offers.ts";
+import { type CollectOffersOptions, collectOffers } from "./offers/collect-offers.ts";
+import type { DiagnoseOffersOptions, OfferDiagnosis } from "./offers/diagnose-offers.ts";
 import type { ReceivedOffer } from "./offers/examine-offer.ts";
 import { type SelectOffersOptions, selectPanel } from "./offers/select-panel.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";
@@ -197,7 +192,11 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     requestJob: (parameters, call = {}) => requestJob(context, parameters, { ...call, secret: options.secret }),
     continueRequest: (jobId, parameters, call = {}) => continueRequest(context, jobId, parameters, call.signal),
     collectOffers: (jobId, call) => collectOffers(context, jobId, call),
-    diagnoseOffers: (jobId, received, call) => diagnoseOffers(context, jobId, received, call),
+    // Loaded on first use, because most requests get their offers.
+    async diagnoseOffers(jobId, received, call) {
+      const { diagnoseOffers } = await import("./offers/diagnose-offers.ts");
+      return diagnoseOffers(context, jobId, received, call);
+    },
     selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
     // The steps that pay are loaded on first use, because most pages only read.
     async openJob(jobId, selection, call) {

@@ -28,7 +28,8 @@ export {
 } from "../trust/select-offers.ts";
 export type { KeeperFallback, RequesterContract } from "./context.ts";
 export { type CallOptions, createRequester, type Requester, type RequesterOptions } from "./create-requester.ts";
-export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./offers/collect-offers.ts";
+export type { CollectOffersOptions } from "./offers/collect-offers.ts";
+export type { DiagnoseOffersOptions, OfferDiagnosis } from "./offers/diagnose-offers.ts";
 export type { ProviderFacts, ReceivedOffer } from "./offers/examine-offer.ts";
 export { filterTrusted, type KnownProvider, listProviders } from "./offers/list-providers.ts";
 export type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";

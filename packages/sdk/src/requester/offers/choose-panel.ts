@@ -2,7 +2,8 @@ import { type Address, type Hex, isQuorateError, RetryableError } from "@quorate
 import type { Selection } from "../../trust/select-offers.ts";
 import type { RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
-import { collectOffers, type DiagnoseOffersOptions, diagnoseOffers } from "./collect-offers.ts";
+import { collectOffers } from "./collect-offers.ts";
+import type { DiagnoseOffersOptions } from "./diagnose-offers.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
 import {
   type GatheredOffers,
@@ -40,6 +41,7 @@ export async function requirePanel(
   if (selection.complete && hasNewcomer(selection, rules)) return;
 
   const { signal, diagnose } = rules;
+  const { diagnoseOffers } = await import("./diagnose-offers.ts");
   const reasons = await diagnoseOffers(context, jobId, received, { ...diagnose, ...(signal && { signal }) });
 
   const missing = selection.complete ? "only the first panel's providers offered" : selection.missing.join(", ");

@@ -1,0 +1,222 @@
+import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { getAccount } from "../../actions/get-account.ts";
+import { getFunds } from "../../actions/get-funds.ts";
+import { getBlockHead } from "../../internal/reading/head.ts";
+import type { RequesterContext } from "../context.ts";
+import { getMaxEscrow } from "../request/build-request.ts";
+import { describeClockSkew } from "../request/clock-skew.ts";
+import {
+  compareTerms,
+  describeChange,
+  type TermsAnswer,
+  type TermsChange,
+  type TermsComparison,
+} from "../request/compare-terms.ts";
+import { requireRecord } from "../tracking/recover-job.ts";
+import type { ReceivedOffer } from "./examine-offer.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
+
+/** Why there are no offers, or too few. */
+export type OfferDiagnosis = {
+  /** A stable, machine-readable code. */
+  readonly code:
+    | "NO_RELAY_REACHABLE"
+    | "CLOCK_WRONG"
+    | "NO_PROFILES"
+    | "NO_PROVIDER_ONLINE"
+    | "NO_ENGINE"
+    | "PRICE_TOO_LOW"
+    | "TERMS_NOT_TAKEN"
+    | "BOND_NOT_COVERED"
+    | "REQUESTER_CANNOT_FUND"
+    | "REQUEST_EXPIRED"
+    | "ALL_OFFERS_REFUSED"
+    | "NO_ANSWER_YET";
+  /** What is wrong and what to do. */
+  readonly message: string;
+};
+
+/** Options of `diagnoseOffers`. */
+export type DiagnoseOffersOptions = {
+  /** Aborts the lookups. */
+  readonly signal?: AbortSignal;
+  /** Formats an amount. Default: base units. */
+  readonly format?: (amount: bigint) => string;
+  /** Describes a setting that has to change. Default: {@link describeChange}. */
+  readonly describe?: (change: TermsChange) => string;
+};
+
+/**
+ * Explains why a request gets too few offers. It returns at least one cause, the most certain first.
+ */
+export async function diagnoseOffers(
+  context: RequesterContext,
+  jobId: Hex,
+  received: readonly ReceivedOffer[],
+  {
+    signal,
+    format = (amount) => `${amount} base units`,
+    describe = (change) => describeChange(change, format),
+  }: DiagnoseOffersOptions = {},
+): Promise<readonly OfferDiagnosis[]> {
+  const { request, requirements } = await requireRecord(context, jobId);
+  const found = [...(await diagnoseRequest(context, request, format)), ...diagnoseRefusals(received)];
+
+  let known: readonly KnownProvider[];
+  try {
+    known = await listProviders(context.relays, { clock: context.clock, ...(signal && { signal }) });
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (!(error instanceof RetryableError)) throw error;
+
+    const message =
+      `None of ${context.relays.urls.length} relays can be reached, so no offer can arrive. ` +
+      "Check the connection, or add relays.";
+    return [...found, { code: "NO_RELAY_REACHABLE", message }];
+  }
+
+  // With a wrong clock, messages arrive but are dropped for their timestamps.
+  const skew = describeClockSkew(context.relays);
+  if (skew !== undefined) return [...found, { code: "CLOCK_WRONG", message: skew }];
+
+  const online = filterTrusted(known, context.policy).filter(({ isOnline }) => isOnline);
+  // The package size is no longer known, but it's the smallest part of a price.
+  const comparison = compareTerms(online, { wishes: request, requirements, packageBytes: 0 });
+  const mismatch =
+    diagnoseProviders(known.length, comparison, requirements) ?? diagnoseTerms(comparison, request, format, describe);
+  if (mismatch !== undefined) found.push(mismatch);
+
+  return found.length > 0 ? found : [await diagnoseSilence(context, request, comparison.takers, format)];
+}
+
+type FormatAmount = (amount: bigint) => string;
+
+/** Why providers would ignore the request, whatever their terms. */
+async function diagnoseRequest(
+  { client }: RequesterContext,
+  request: Request,
+  format: FormatAmount,
+): Promise<OfferDiagnosis[]> {
+  const { free, wallet } = await getFunds(client, { token: request.token, account: request.requester });
+  const head = await getBlockHead(client);
+
+  const found: OfferDiagnosis[] = [];
+  if (head.timestamp >= request.expiry) {
+    found.push({
+      code: "REQUEST_EXPIRED",
+      message: "The request has expired, so providers won't answer it any more. Request again.",
+    });
+  }
+
+  const available = free + wallet;
+  const needed = getMaxEscrow(request);
+  if (available < needed) {
+    found.push({
+      code: "REQUESTER_CANNOT_FUND",
+      message:
+        `The job can need ${format(needed)} and the account has ${format(available)}. ` +
+        "Providers ignore requests that can't be paid for. Deposit more, or ask for less.",
+    });
+  }
+  return found;
+}
+
+function diagnoseRefusals(received: readonly ReceivedOffer[]): OfferDiagnosis[] {
+  const offers = received.filter((item) => item.kind === "offer");
+  if (offers.length === 0 || offers.some(({ judgement }) => judgement.accepted)) return [];
+
+  const reasons = [...new Set(offers.flatMap(({ judgement }) => judgement.reasons))].join("; ");
+  const message = `${offers.length} offers arrived, but your trust policy refused them all: ${reasons}.`;
+  return [{ code: "ALL_OFFERS_REFUSED", message }];
+}
+
+/** Why no provider could run the job, at any price. */
+function diagnoseProviders(
+  known: number,
+  { takers, others }: TermsComparison,
+  { engine }: Requirements,
+): OfferDiagnosis | undefined {
+  if (known === 0) {
+    return {
+      code: "NO_PROFILES",
+      message: "The relays don't know any providers. Use relays that providers listen on.",
+    };
+  }
+
+  const online = takers.length + others.length;
+  if (online === 0) {
+    const message =
+      `The relays know ${known} providers, and none of them that you could choose is online now. ` +
+      "Wait, or use other relays.";
+    return { code: "NO_PROVIDER_ONLINE", message };
+  }
+
+  const withoutEngine = others.filter(({ objections }) => objections.some(({ code }) => code === "ENGINE_NOT_OFFERED"));
+  if (withoutEngine.length < online) return undefined;
+
+  const message =
+    `${online} providers are online, and none runs ${engine.name} ${engine.version}. ` +
+    "Use an engine and version that providers offer.";
+  return { code: "NO_ENGINE", message };
+}
+
+/** Why too few providers accept the job's terms. */
+function diagnoseTerms(
+  { takers, others, needed, changes, reasons }: TermsComparison,
+  { priceCeiling }: Request,
+  format: FormatAmount,
+  describe: (change: TermsChange) => string,
+): OfferDiagnosis | undefined {
+  if (takers.length >= needed) return undefined;
+
+  const share = `${others.length} of ${takers.length + others.length} providers`;
+  const remedy =
+    changes.length === 0 ? reasons.join("; ") : `Request again with ${changes.map(describe).join(" and ")}`;
+  const isAboutPrice = others
+    .flatMap(({ objections }) => objections)
+    .every(({ code }) => code === "PRICE_ABOVE_CEILING" || code === "GAS_NOT_COVERED");
+
+  if (isAboutPrice) {
+    return {
+      code: "PRICE_TOO_LOW",
+      message: `You pay at most ${format(priceCeiling)}, and ${share} ask more. ${remedy}.`,
+    };
+  }
+  return { code: "TERMS_NOT_TAKEN", message: `${share} that are online don't take this job. ${remedy}.` };
+}
+
+/** Why providers whose terms fit haven't offered. */
+async function diagnoseSilence(
+  context: RequesterContext,
+  request: Request,
+  takers: readonly TermsAnswer[],
+  format: FormatAmount,
+): Promise<OfferDiagnosis> {
+  const funded = await countFunded(context, request, takers.slice(0, MAX_BALANCE_READS));
+  if (funded < Math.min(request.seats, takers.length)) {
+    const message =
+      `${takers.length} providers that fit are online, ` +
+      `and ${funded} of them can lock the bond of ${format(request.bond)} now. ` +
+      "Wait until their other jobs end, or ask for a lower bond.";
+    return { code: "BOND_NOT_COVERED", message };
+  }
+
+  const message =
+    `${takers.length} providers that fit are online and have not answered, or not enough of them. Wait. ` +
+    "They answer only some requests of one account at a time: open your other jobs first.";
+  return { code: "NO_ANSWER_YET", message };
+}
+
+/** The maximum number of providers whose balance is read for a diagnosis. */
+const MAX_BALANCE_READS = 32;
+
+async function countFunded(
+  { client }: RequesterContext,
+  { token, bond }: Request,
+  takers: readonly TermsAnswer[],
+): Promise<number> {
+  const accounts = await Promise.all(
+    takers.map(({ provider }) => getAccount(client, { token, account: provider.profile.provider })),
+  );
+  return accounts.filter(({ free }) => free >= bond).length;
+}
