@@ -43,33 +43,47 @@ import {Windows} from "./base/Windows.sol";
 import {JobRequests} from "./JobRequests.sol";
 
 /// @title Job market
-/// @notice The actions A1 to A8 and A11 of docs/protocol/lifecycle.md. Money is in {Ledger}, probation in {Standings}, signatures in
-/// {SignedOffers}, status in {Jobs}, counting in {TallyLib}, the callback in {Callbacks}.
+/// @notice Escrows the payment for a job that several providers run independently, and pays those whose result reaches
+/// the quorum:
+/// 1. `open` escrows the requester's payment, and locks a bond from each provider on the panel.
+/// 2. Each provider commits to a salted hash of its vote, or declines. `promote` gives a vacant seat to a spare.
+/// 3. `reveal` checks the votes against their commitments. With {SET_VOTES}, `revealSet` can do steps 2 and 3 at once.
+/// 4. The last reveal, or `settle` after the reveal window, counts the votes and credits the payments. Each bond is
+///    returned, burned for lateness, or quarantined for a fault.
+///
+/// {IJobMarket} documents each function and the terms. IDs such as R4 refer to docs/protocol/lifecycle.md.
+/// @dev The code exceeds the size limit of one contract. So `announce`, `open`, `checkOffers`, `retryCallback` and
+/// `jobIdOf` `delegatecall` {JobRequests}, which the constructor deploys and nobody can replace.
+///
+/// Balances are in {Ledger}, track records in {Standings}, signature checks in {SignedOffers}, a job's status in
+/// {Jobs}, vote counting in {TallyLib}, and the settlement callback in {Callbacks}.
 contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     using Places for uint256;
     using TermsLib for Terms;
 
-    /// @dev Money of a settlement, summed over the places.
+    /// @dev Running totals of a settlement, over the panel.
     struct Sums {
         Escrow escrow;
         uint256 paid;
-        uint256 late; // bonds
+        uint256 late; // late providers' bonds, to be burned
     }
 
-    /// @dev In the place of a commitment that cannot be opened in this call, or never: no opening has this digest.
+    /// @dev Stands in for a commitment that this call can't reveal, because it's unknown or conflicts with another. No
+    /// reveal hashes to this value.
     bytes32 private constant SEALED = bytes32(uint256(1));
-    /// @dev Code of the calls that bring a request.
+    /// @dev The {JobRequests} contract, whose code runs on this contract's storage.
     address private immutable _requests;
 
-    /// @param minWindow_ shortest window of a request, seconds; below 5 minutes only on the test chains 31337 and 1337
-    /// @param maxWindow_ longest window of a request, seconds; at most 7 days
+    /// @param minWindow_ the shortest window that a request may set, in seconds. At least 5 minutes, except on the
+    /// local chains 31337 and 1337
+    /// @param maxWindow_ the longest window that a request may set, in seconds. At most 7 days
     constructor(uint32 minWindow_, uint32 maxWindow_) Windows(minWindow_, maxWindow_) {
         _requests = address(new JobRequests(minWindow_, maxWindow_));
     }
 
     /// @inheritdoc IJobMarket
     function announce(Request calldata request) external {
-        (request);
+        (request); // silences the warning about unused parameters: the delegatecall forwards the calldata
         _runRequests();
     }
 
@@ -79,7 +93,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         uint8 spares,
         SignedOffer[] calldata offers
     ) external returns (bytes32 jobId) {
-        (request, spares, offers, jobId); // named for the ABI
+        (request, spares, offers, jobId); // unused here, as in `announce`
         _runRequests();
     }
 
@@ -91,6 +105,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         bool tooLate = _isTooLateForShadows(job, terms);
         (bool good, CommitmentFault fault) = _judgeCommitment(job, terms, tooLate, place, commitment);
         if (!good) revert CommitmentRefused(jobId, place, fault);
+
         // Effect:
         _commit(job, place, commitment);
         _store(job);
@@ -101,8 +116,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         // Check:
         OpenJob memory job = _load(jobId, terms);
         bytes32 domain = _domainSeparatorV4();
-        // Before any item: the last seat among them must not shut out a shadow behind it.
+        // Evaluated once, up front. Otherwise the last seat's commitment could lock out a shadow later in the list.
         bool tooLate = _isTooLateForShadows(job, terms);
+
         // Effect:
         for (uint256 i; i < commitments.length; ++i) {
             CarriedCommitment calldata item = commitments[i];
@@ -118,7 +134,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
                     commitment: commitment,
                     signature: item.signature
                 });
-                fault = CommitmentFault.BadSignature;
+                fault = CommitmentFault.BadSignature; // only read if the signature is invalid
             }
             if (good) _commit(job, place, commitment);
             else emit CommitmentSkipped({jobId: jobId, place: place, cause: fault});
@@ -135,13 +151,15 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         if (job.state.declined().has(place)) revert AlreadyDeclined(jobId, place);
         uint256 deadline = _windowStart(job, place) + terms.commitWindowOf() / 4;
         if (block.timestamp >= deadline) revert TooLateToDecline(jobId, place, uint40(deadline));
+
         // Effect:
         JobWord state = job.state.withDecline(place);
-        // What waits for a shadow (R4) must not begin in the past when the last one declines.
+        // A shadow's decline is timed like a commitment. Otherwise a reveal phase that waited for it (R4) would start
+        // in the past.
         job.state =
             _isShadow(terms, place) ? state.withCommitTime(block.timestamp) : state.withDeclineTime(block.timestamp);
         _store(job);
-        // Where sets may come, the bond stays until the settlement: the seat may have signed one.
+        // With set votes, the bond stays locked until settlement, because the provider may have signed a set.
         if (!terms.hasSetVotes()) _release({token: terms.tokenOf(), owner: provider, bond: terms.bondOf(), pay: 0});
         emit SeatDeclined({jobId: jobId, provider: provider, place: place});
     }
@@ -154,8 +172,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         uint256 spare = terms.seatsOf();
         uint256 left = _sparesLeft(job.state, spare, terms.sparesOf());
         uint256 vacant = _vacantSeats(job, terms);
-        // fits: sets of 16 places.
+        // The casts are safe: both are bitmaps of at most 16 places.
         if (vacant == 0 || left == 0) revert NothingToPromote(jobId, uint16(vacant), uint16(left));
+
         // Effect:
         for (uint8 seat; vacant >> seat != 0 && left >> spare != 0; ++seat) {
             if (!vacant.has(seat)) continue;
@@ -186,6 +205,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         _requireStatus(job, terms, JobStatus.Revealing);
         (bytes32[] memory byPlace, bytes32 chain) = _unfold(jobId, terms.count(), commitments);
         if (chain != job.chain) revert CommitmentsMismatch(jobId, chain, job.chain);
+
         // Effect:
         _openAll(job, terms, byPlace, openings, false);
     }
@@ -204,7 +224,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         uint256 revealAt = _requireSetAllowed(job, terms);
         (bytes32[] memory set, uint256 members) = _requireSet(job, terms, closed, openings, signatures);
         (bytes32[] memory byPlace, bytes32 chain) = _unfold(jobId, terms.count(), landed);
+
         // Effect:
+        // If `landed` is stale, the set still counts, but places that committed on chain need a later `reveal`.
         if (chain != job.chain) byPlace = _hidden(job.state.committed(), terms.count());
         _placeSet(job, set, members, byPlace, revealAt);
         _openAll(job, terms, byPlace, openings, true);
@@ -215,6 +237,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         // Check:
         OpenJob memory job = _load(jobId, terms);
         _requireStatus(job, terms, JobStatus.Settleable);
+
         // Effect:
         bytes32[] memory hashes = new bytes32[](terms.count());
         _loadHashes(jobId, hashes, job.state.opened());
@@ -227,13 +250,13 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         uint8 spares,
         SignedOffer[] calldata offers
     ) external view returns (BadOffer[] memory bad) {
-        (request, spares, offers, bad);
+        (request, spares, offers, bad); // unused here, as in `announce`
         _asView(_runRequests)();
     }
 
     /// @inheritdoc IJobMarket
     function retryCallback(Request calldata request) external {
-        (request);
+        (request); // unused here, as in `announce`
         _runRequests();
     }
 
@@ -248,13 +271,14 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
 
     /// @inheritdoc IJobMarket
     function jobIdOf(Request calldata request) external view returns (bytes32 jobId) {
-        (request, jobId);
+        (request, jobId); // unused here, as in `announce`
         _asView(_runRequests)();
     }
 
-    // Requests
+    // Delegation to JobRequests
 
-    /// @dev Runs the call as it came with the code of {JobRequests} on the storage of this contract, and ends it with what that returns.
+    /// @dev Forwards the calldata to {JobRequests} by `delegatecall`, and ends the external call with its return or
+    /// revert data. Control never returns to the Solidity caller.
     function _runRequests() private {
         address code = _requests;
         // solhint-disable-next-line no-inline-assembly
@@ -270,7 +294,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         }
     }
 
-    /// @dev The compiler takes no `delegatecall` for a view, whatever it runs. Requires code that changes nothing.
+    /// @dev Solidity forbids `delegatecall` in a view, so this casts the function pointer. The target must not change
+    /// state.
     function _asView(function() internal action) private pure returns (function() internal view same) {
         // solhint-disable-next-line no-inline-assembly
         assembly {
@@ -280,15 +305,16 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
 
     // Committing
 
-    /// @dev The provider of a place, if the caller acts for it.
+    /// @dev Reverts unless the caller is the provider at `place` or its agent. Returns the provider.
     function _requireActsFor(bytes32 jobId, Terms calldata terms, uint8 place) private view returns (address provider) {
         if (place >= terms.count()) revert NoSuchPlace(jobId, place, terms.count());
         provider = terms.providerOf(place);
         if (!_actsFor(msg.sender, provider, terms.tokenOf())) revert NotProvider(jobId, place, msg.sender, provider);
     }
 
-    /// @dev Whether a place may commit now, and why not. A place that lost its seat to a spare has declined or is late.
-    /// @param tooLate see {_isTooLateForShadows}
+    /// @dev Checks whether `place` can commit now. A provider that lost its seat to a spare needs no check of its own:
+    /// it has declined or is late.
+    /// @param tooLate the result of {_isTooLateForShadows}, which only applies if `place` is a shadow
     function _judgeCommitment(
         OpenJob memory job,
         Terms calldata terms,
@@ -308,16 +334,16 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         return (true, fault);
     }
 
-    /// @dev Whether shadows can commit no more, or none is left that could.
+    /// @dev Whether the shadows' time to commit is over. Also true if every shadow has committed or declined.
     function _isTooLateForShadows(OpenJob memory job, Terms calldata terms) private view returns (bool) {
         if (_undecidedShadows(job.state, terms) == 0) return true;
-        // Where a set may come, openings may be public from then on: a shadow that signs no set could copy one.
+        // With set votes, reveals may be public after the first quarter, and a shadow outside the set could copy one.
         if (terms.hasSetVotes()) return block.timestamp >= _firstQuarter(job, terms);
         (JobStatus status, ) = _status(job, terms);
         return status != JobStatus.Committing;
     }
 
-    /// @dev Places a commitment; the caller stores the job.
+    /// @dev Records a commitment in memory. The caller must store the job.
     function _commit(OpenJob memory job, uint8 place, bytes32 commitment) private {
         job.state = job.state.withCommitment(place).withCommitTime(block.timestamp);
         job.chain = _fold(job.chain, place, commitment);
@@ -328,9 +354,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         return place >= terms.seatsOf() + terms.sparesOf();
     }
 
-    /// @dev Folds a commitment into the chain of those before.
+    /// @dev Appends a commitment to a job's hash chain.
     function _fold(bytes32 chain, uint256 place, bytes32 commitment) internal pure returns (bytes32 folded) {
-        // `keccak256(abi.encode(chain, place, commitment))` without keeping the memory of it.
+        // Equals `keccak256(abi.encode(chain, place, commitment))`, but allocates no memory.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             let free := mload(0x40)
@@ -341,14 +367,14 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         }
     }
 
-    /// @dev The seats whose present occupant declined, or has not committed at its deadline.
+    /// @dev Returns the bitmap of seats whose current occupant declined or missed its commit deadline.
     function _vacantSeats(OpenJob memory job, Terms calldata terms) private view returns (uint256 vacant) {
         JobWord state = job.state;
         uint256 seats = terms.seatsOf();
         uint256[] memory occupants = new uint256[](seats);
         for (uint256 seat; seat < seats; ++seat) occupants[seat] = seat;
         for (uint256 spare = seats; state.used() >> spare != 0; ++spare) {
-            // In the order of promotions, so the last one to a seat stays.
+            // Spares are promoted in panel order, so a seat's latest occupant is written last.
             if (state.used().has(spare)) occupants[_promotions[job.id][spare].seat] = spare;
         }
         for (uint256 seat; seat < seats; ++seat) {
@@ -363,7 +389,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
 
     // Revealing
 
-    /// @dev Commitments by place, and the chain that they make in this order: the caller compares it with that of the job.
+    /// @dev Indexes commitments by place, and recomputes their hash chain. The caller must compare it with the job's.
     function _unfold(
         bytes32 jobId,
         uint256 places,
@@ -375,21 +401,22 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             PlacedCommitment calldata item = commitments[i];
             (uint8 place, bytes32 commitment) = (item.place, item.commitment);
             chain = _fold(chain, place, commitment);
-            // A place beyond the panel is not part of any chain.
+            // An out-of-range place is never in the job's chain, so the caller's comparison will fail.
             if (place < places) _note(byPlace, place, commitment);
         }
     }
 
-    /// @dev Adds a commitment to those by place. A place has a second one only by a set: two that differ are none, or whoever signs a set
-    /// could choose between two answers.
+    /// @dev Adds a commitment to `byPlace`. A place can have two: one made on chain, and one in a set. Conflicting
+    /// commitments void the vote, or else the provider could choose which one to reveal.
     function _note(bytes32[] memory byPlace, uint256 place, bytes32 commitment) private pure {
         bytes32 other = byPlace[place];
         byPlace[place] = other == 0 || other == commitment ? commitment : SEALED;
     }
 
-    /// @dev Opens what can be opened, and settles the job if no commitment that can be is left closed.
-    /// @param byPlace its commitments
-    /// @param isProved whether the commitments of these openings were made from them, so that none need be compared
+    /// @dev Records the valid reveals and skips the others. Settles the job once every place that committed, and didn't
+    /// decline, has revealed.
+    /// @param byPlace the job's commitments, by place
+    /// @param isProved true if the set's commitments were computed from `openings`, which then needn't be hashed again
     function _openAll(
         OpenJob memory job,
         Terms calldata terms,
@@ -424,9 +451,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             emit OpeningSkipped({jobId: jobId, place: place, cause: fault});
         }
         uint256 opened = job.state.opened();
-        // Who signed a set and declined has a commitment that cannot be opened.
+        // A set member that declined counts as committed, but can't reveal, so the job doesn't wait for it.
         if (opened != 0 && opened == job.state.committed() & ~job.state.declined()) {
-            // The happy path: votes go from calldata to the settlement and are never stored.
+            // This call's result hashes go straight to settlement, and are never stored.
             _loadHashes(jobId, hashes, before);
             _settle(job, terms, hashes);
             return;
@@ -437,23 +464,25 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         _store(job);
     }
 
-    // Voting by a set
+    // Set votes
 
-    /// @dev Fails unless a set may come now. Returns when revealing begins with it: at once, or when it did already.
+    /// @dev Reverts unless the job accepts a commitment set now. Returns the start of the reveal phase: now, or the
+    /// earlier time if it has already started.
     function _requireSetAllowed(OpenJob memory job, Terms calldata terms) private view returns (uint256) {
         if (!terms.hasSetVotes()) revert SetNotAllowed(job.id);
         if (job.state.bySet()) revert SetAlreadyPlaced(job.id);
-        // What is open may be final, and its result delivered.
+        // Revealed votes may already be final, and their result delivered, so a set must not void them.
         if (job.state.opened() != 0) revert SetAfterOpening(job.id);
         uint256 deadline = job.state.openedAt() + terms.commitWindowOf();
-        if (block.timestamp >= deadline) revert SetTooLate(job.id, uint40(deadline)); // a time, fits
+        if (block.timestamp >= deadline) revert SetTooLate(job.id, uint40(deadline)); // timestamps fit in 40 bits
         (JobStatus found, uint256 revealAt) = _status(job, terms);
         if (found == JobStatus.Settleable) revert WrongStatus(job.id, found, JobStatus.Revealing);
         return found == JobStatus.Committing ? block.timestamp : revealAt;
     }
 
-    /// @dev The commitments of a set by place, once they are shown to be of every seat, of no spare, and signed by all whose they are; and
-    /// the places of these members.
+    /// @dev Rebuilds the set from `closed` and `openings`. Reverts unless it has every seat and no spare, every member
+    /// signed it, and any undecided shadow that it omits has had the first quarter to commit. Returns the commitments
+    /// by place, and the bitmap of members.
     function _requireSet(
         OpenJob memory job,
         Terms calldata terms,
@@ -493,13 +522,13 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         if (leftOut != 0 && block.timestamp < earliest) revert SetTooEarly(job.id, uint16(leftOut), uint40(earliest));
     }
 
-    /// @dev Commitments that a call does not know: they can be opened by another one.
+    /// @dev Marks every committed place as unrevealable in this call, which doesn't know the commitments.
     function _hidden(uint256 committed, uint256 places) private pure returns (bytes32[] memory byPlace) {
         byPlace = new bytes32[](places);
         for (uint256 place; committed >> place != 0; ++place) if (committed.has(place)) byPlace[place] = SEALED;
     }
 
-    /// @dev Adds a set to what was committed on chain, and to `byPlace`.
+    /// @dev Appends a set's commitments to the job's hash chain, and adds them to `byPlace`.
     function _placeSet(
         OpenJob memory job,
         bytes32[] memory set,
@@ -507,7 +536,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         bytes32[] memory byPlace,
         uint256 revealAt
     ) private {
-        // Who declined may have seen the openings: it stays bound, has no vote, and is late.
+        // A member that declined may have seen the others' reveals. It stays bound by the set, has no vote, and is
+        // late.
         uint256 voided = members & job.state.declined();
         for (uint256 place; place < set.length; ++place) {
             if (voided.has(place)) set[place] = 0;
@@ -517,9 +547,10 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             _note(byPlace, place, commitment);
         }
         job.state = job.state.withSet(members, revealAt);
-        emit CommitmentSetPlaced({jobId: job.id, commitments: set, voided: uint16(voided)}); // a set of 16 places
+        emit CommitmentSetPlaced({jobId: job.id, commitments: set, voided: uint16(voided)}); // a 16-bit bitmap
     }
 
+    /// @dev Returns a reveal's `VOTE_` class. A report needs a zero result hash, and a computed vote a nonzero one.
     function _classify(uint8 outcome, bytes32 resultHash) private pure returns (uint256) {
         if (resultHash == 0) return outcome == OUTCOME_REPORT ? VOTE_REPORT : VOTE_MALFORMED;
         if (outcome == OUTCOME_OK) return VOTE_OK;
@@ -527,7 +558,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         return VOTE_MALFORMED;
     }
 
-    /// @dev Fills in the result hashes of places that were opened before, and frees their storage.
+    /// @dev Loads the result hashes that earlier calls revealed, and clears their storage.
     function _loadHashes(bytes32 jobId, bytes32[] memory hashes, uint256 opened) private {
         for (uint256 place; opened >> place != 0; ++place) {
             if (!opened.has(place)) continue;
@@ -538,7 +569,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
 
     // Settling
 
-    /// @dev Counts, moves every balance, updates standing. Nothing in here can fail for a job that `open` let in.
+    /// @dev Counts the votes, credits all payments, updates track records and calls back. For a job that `open`
+    /// accepted, it can only fail for lack of gas.
     function _settle(OpenJob memory job, Terms calldata terms, bytes32[] memory hashes) private {
         JobWord state = job.state;
         uint256 seats = terms.seatsOf();
@@ -551,7 +583,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         });
         bytes32 resultHash = tally.accepted ? tally.resultHash : bytes32(0);
 
-        // Effect: the job.
+        // Effect: record the result.
         JobWord word = JobWords.settled({
             phase_: tally.accepted ? Phase.Accepted : Phase.Inconclusive,
             outcome: tally.accepted ? tally.class + OUTCOME_OK : 0,
@@ -563,7 +595,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         _states[job.id] = word;
         if (!job.isFresh) delete _chains[job.id][job.termsHash];
 
-        // Effect: the places.
+        // Effect: settle each provider's payment and bond.
         Sums memory sums;
         PlaceResult[] memory results = new PlaceResult[](hashes.length);
         for (uint256 place; place < hashes.length; ++place) {
@@ -571,7 +603,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             (results[place].verdict, results[place].paid) = (verdict, uint96(paid)); // fits: at most the price
         }
 
-        // Effect: the rest. What is paid never exceeds the escrow: each seat pays at most one occupant, at most its price.
+        // Effect: burn late bonds, pay the settlement fee, and refund the rest. Payments never exceed the escrow, which
+        // covers each seat at the highest price, and each seat pays at most one occupant.
         uint256 carrierFee = terms.carrierFeeOf();
         uint96 refunded = uint96(sums.escrow.total(seats, carrierFee) - sums.paid - carrierFee); // part of `held`, fits
         _burn(terms.tokenOf(), sums.late);
@@ -587,10 +620,12 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             burnt: uint96(sums.late), // part of `held`, fits
             results: results
         });
+
+        // Interaction:
         _callBack(job.id, word, terms.callbackOf(), terms.callbackGasOf());
     }
 
-    /// @dev Verdict, money and standing of one place.
+    /// @dev Decides one provider's verdict, and applies it to its payment, bond and track record (M1 to M12).
     function _settlePlace(
         OpenJob memory job,
         Terms calldata terms,
@@ -633,7 +668,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             _seize(token, provider, bond);
             sums.late += bond;
         } else if (verdict != Verdict.Declined || terms.hasSetVotes()) {
-            // Late too, if nobody opened anything: then the chain failed, not the panel.
+            // This includes late providers if nobody revealed, since the chain may have been down. Without set votes,
+            // `decline` has already released a decliner's bond.
             _release({token: token, owner: provider, bond: bond, pay: pay});
         }
         _record(provider, verdict, job.id, state.openedAt(), token, bond);

@@ -28,11 +28,20 @@ import {
 } from "./types/Order.sol";
 import {OrderTermsLib} from "./types/OrderTermsLib.sol";
 
-/// @title Jobs that contracts order
-/// @notice The actions O2 to O9 of docs/protocol/orders.md. Money is in {Balances}, programs in {Programs}, and the
-/// callback in {ConsumerCalls}.
-/// @dev There is no reentrancy lock: a consumer may order, withdraw or settle other jobs from its callback, which comes
-/// after every effect.
+/// @title Job orders for smart contracts
+/// @notice Lets a contract (the consumer) buy a job's result, although it can't collect offers off chain. A keeper does
+/// that for a fee:
+/// 1. `placeOrder` fixes the program, input and terms, and locks the consumer's budget.
+/// 2. Keepers take turns to `open` a job for the order in the market, and stake its escrow. The request must match the
+///    terms, and its content hash is recomputed here, so a keeper can't change what was ordered.
+/// 3. The market reports the settlement to `onJobSettled`. If the job computed an outcome, the budget repays the
+///    keeper. Otherwise the keeper bears the cost, and the order waits for another job.
+/// 4. `deliver` or `fail` ends the order, pays the keeper's fee, refunds the rest, and calls the consumer.
+///
+/// {IJobOrders} documents each function, and docs/protocol/orders.md has the rules.
+/// @dev Funds are in {Balances}, programs in {Programs}, and the consumer's callback in {ConsumerCalls}. There is no
+/// reentrancy lock: a consumer may order, withdraw or settle other jobs from its callback, which runs after all
+/// payments.
 contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
     using OrderTermsLib for OrderTerms;
 
@@ -64,6 +73,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         if (publishedAt[programId] == 0) revert UnknownProgram(programId);
         _requireShort(input);
         terms.validate(minWindow, maxWindow);
+
         // Effect:
         Account storage account = _debit(terms.token, msg.sender, terms.budget());
         Order memory order = Order({
@@ -84,6 +94,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         // Check:
         (bytes32 orderId, ) = _requireOpenable(order, provider, request);
         _requireBalance(request.token, msg.sender, order.terms.maxEscrow());
+
         // Interaction:
         jobId = _market.jobIdOf(request);
         emit OrderAnnounced({orderId: orderId, jobId: jobId, consumer: order.consumer, keeper: msg.sender});
@@ -103,13 +114,16 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         (bytes32 orderId, uint16 rankBit) = _requireOpenable(order, provider, request);
         _requireContent(order, parts, request);
         uint256 escrow = _requirePanel(orderId, order.terms, request.seats, offers);
+
         // Effect:
         _stake(request.token, msg.sender, escrow);
         OrderState storage state = _states[orderId];
         (state.status, state.usedRanks, state.keeper) = (OrderStatus.Running, state.usedRanks | rankBit, msg.sender);
-        (state.token, state.stake) = (request.token, uint96(escrow)); // fits: it was in a balance
+        (state.token, state.stake) = (request.token, uint96(escrow)); // fits: it came from a 96-bit balance
+
         // Interaction: the market makes only static calls here, so nothing can settle the job yet.
         jobId = _market.open(request, spares, offers);
+
         // Effect:
         _orderOf[jobId] = orderId;
         emit OrderOpened(orderId, jobId, order.consumer, msg.sender, uint96(escrow));
@@ -117,10 +131,11 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
 
     /// @inheritdoc IJobCallback
     function onJobSettled(bytes32 jobId, JobStatus, uint8 outcome, bytes27) external {
-        // Check: anyone can name this contract as a job's callback.
+        // Check: anyone can name this contract as a job's callback, so unknown jobs are ignored.
         if (msg.sender != address(_market)) revert NotMarket(msg.sender);
         bytes32 orderId = _orderOf[jobId];
         if (orderId == 0) return;
+
         // Effect:
         _recordSettlement(orderId, jobId, outcome);
     }
@@ -131,6 +146,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         bytes32 orderId = _orderOf[jobId];
         JobState memory job = _market.jobState(jobId);
         if (orderId == 0 || !job.callbackPending) revert NothingToRecover(jobId);
+
         // Effect:
         delete _orderOf[jobId];
         _recoveredOrderOf[jobId] = orderId;
@@ -147,9 +163,11 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         if (orderOf(jobId) != orderId || !_market.verifyResult(jobId, resultKey, result)) {
             revert ResultMismatch(orderId);
         }
+
         // Effect:
         uint96 refunded = _end(order, state, OrderStatus.Delivered);
         emit OrderDelivered(orderId, jobId, order.consumer, refunded, result);
+
         // Interaction:
         _callConsumer(orderId, order, abi.encodeCall(IOrderConsumer.receiveResult, (orderId, result)));
     }
@@ -160,9 +178,11 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         bytes32 orderId = _hash(order);
         OrderState storage state = _states[orderId];
         OrderStatus ending = _requireFailed(orderId, state, order.terms);
+
         // Effect:
         uint96 refunded = _end(order, state, ending);
         emit OrderFailed(orderId, order.consumer, refunded, _toReason(ending));
+
         // Interaction:
         _callConsumer(orderId, order, abi.encodeCall(IOrderConsumer.receiveFailure, (orderId, _toReason(ending))));
     }
@@ -247,7 +267,8 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         return (orderId, bit);
     }
 
-    /// @dev When a keeper of `provider` may act on a Waiting order, and the bit of its unused rank, if it has one.
+    /// @dev Returns when a keeper for `provider` may open a job for a Waiting order. `rankBit` is the provider's bit in
+    /// `usedRanks`, or zero if it's unlisted or has used its rank.
     function _findTurn(
         bytes32 orderId,
         OrderTerms memory terms,
@@ -260,13 +281,14 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         // The list is rotated so that the provider at `orderId % count` is first.
         uint256 rank = (index + count - (uint256(orderId) % count)) % count;
         if (index < count) rankBit = uint16(1 << rank) & ~state.usedRanks; // fits: at most 16 providers
-        // Anyone else comes last, and leaves the ranks a turn after each settlement.
+        // Unranked keepers come after all ranks. They also wait one turn after a settlement, so that ranked keepers can
+        // go first.
         uint256 wait = rankBit != 0 ? rank * terms.turn : Math.max(count * terms.turn, state.settledAfter + terms.turn);
         earliest = state.orderedAt + wait;
     }
 
-    /// @dev Whether everything in a request that the terms fix is as they say. The market requires a seat for
-    /// each vote of the quorum.
+    /// @dev Whether a request matches the order's terms. It may have fewer seats, but the market rejects fewer than the
+    /// quorum.
     function _isOrdered(Request memory request, OrderTerms memory terms) private view returns (bool) {
         bool areSetVotesSafe =
             (terms.spares == 0 || terms.bond >= terms.maxPrice) && terms.commitWindow >= MIN_SET_COMMIT_WINDOW;
@@ -315,8 +337,8 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
 
     // Ending
 
-    /// @dev Returns the job's refund to its keeper. If the job computed something, the budget repays the rest at once,
-    /// so that nobody can hold the stake by withholding the result.
+    /// @dev Returns the job's unspent escrow to its keeper. If the outcome is Ok or Failed, the budget repays the rest
+    /// of the stake at once, so that nobody can freeze it by withholding the result.
     function _recordSettlement(bytes32 orderId, bytes32 jobId, uint8 outcome) private {
         OrderState storage state = _states[orderId];
         (address token, address keeper, uint96 stake) = (state.token, state.keeper, state.stake);
@@ -357,13 +379,13 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         if (block.timestamp < earliest) revert TooEarlyToFail(orderId, earliest);
     }
 
-    /// @dev Ends an order and pays out the rest of its budget. Returns the consumer's part.
+    /// @dev Ends an order, pays the keeper's fee, and refunds the rest of the budget. Returns the refund.
     function _end(Order memory order, OrderState storage state, OrderStatus ending) private returns (uint96) {
         OrderTerms memory terms = order.terms;
         bool isComputed = ending != OrderStatus.Expired;
         uint256 half = terms.keeperFee / 2;
         uint256 forOpening = isComputed ? half : 0;
-        // Withholding a result earns nothing, and neither does front-running the keeper that brings it.
+        // Withholding a result earns no fee, and neither does front-running the keeper's delivery.
         uint256 forEnding = ending == OrderStatus.Undelivered ? 0 : terms.keeperFee - half;
         bool isKeepersTurn = isComputed && block.timestamp < _settledAt(state) + terms.turn;
         uint256 refund = terms.budget() - state.stake - forOpening - forEnding;
@@ -376,7 +398,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
             _credit(terms.token, msg.sender, forEnding);
         }
         _credit(terms.token, order.consumer, refund);
-        return uint96(refund); // fits: it was in a balance
+        return uint96(refund); // fits: it came from a 96-bit balance
     }
 
     function _deadline(OrderState storage state, OrderTerms memory terms) private view returns (uint256) {
@@ -387,6 +409,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         return uint256(state.orderedAt) + state.settledAfter;
     }
 
+    /// @dev Relies on the last three statuses being in the order of {FailureReason}.
     function _toReason(OrderStatus ending) private pure returns (FailureReason) {
         return FailureReason(uint8(ending) - uint8(OrderStatus.Expired));
     }

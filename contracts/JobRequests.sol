@@ -20,15 +20,18 @@ import {IJobMarket} from "./interfaces/IJobMarket.sol";
 import {Callbacks} from "./base/Callbacks.sol";
 import {Windows} from "./base/Windows.sol";
 
-/// @title The part of the job market that reads requests
-/// @notice The actions A1, A2 and A12 of docs/protocol/lifecycle.md. {JobMarket} makes this contract and runs its code on its own storage
-/// and balances: one contract has no room for both.
-/// @dev Called directly it is harmless: it holds no money, takes none, and what it stores nobody reads.
+/// @title Request handling for the job market
+/// @notice Validates requests and offers, opens jobs and retries callbacks: A1, A2 and A12 in
+/// docs/protocol/lifecycle.md. `open` checks each offer, locks the providers' bonds, escrows the payment, and stores
+/// the hash of the job's terms.
+/// @dev {JobMarket} deploys this contract and `delegatecall`s it, because their code together exceeds the contract size
+/// limit. Both get their storage layout from {JobStore}. Calling it directly is harmless: it has no way to take tokens,
+/// and the market never reads its storage.
 contract JobRequests is Callbacks {
     uint16 private constant MAX_CALLOUT_BPS = 5000;
 
-    /// @param minWindow_ of the market, seconds
-    /// @param maxWindow_ of the market, seconds
+    /// @param minWindow_ the market's shortest window, in seconds
+    /// @param maxWindow_ the market's longest window, in seconds
     constructor(uint32 minWindow_, uint32 maxWindow_) Windows(minWindow_, maxWindow_) {}
 
     /// @notice See {IJobMarket-announce}.
@@ -73,9 +76,11 @@ contract JobRequests is Callbacks {
         (Request memory request, bytes32 jobId) = _read(_domainSeparatorV4(), request_);
         JobWord state = _states[jobId];
         if (!state.isCallbackPending()) revert IJobMarket.NoCallbackPending(jobId);
-        // Effect: before the call, so that it cannot be made twice.
+
+        // Effect: clear the flag first, so that the callback can't reenter and be called twice.
         _states[jobId] = state.withoutCallbackPending();
         emit IJobMarket.CallbackCalled({jobId: jobId, callback: request.callback, success: true});
+
         // Interaction:
         if (!_call(jobId, state, request.callback, request.callbackGas)) {
             revert IJobMarket.CallbackFailed(jobId, request.callback);
@@ -104,7 +109,7 @@ contract JobRequests is Callbacks {
         if (msg.sender != request.requester) revert IJobMarket.NotRequester(msg.sender, request.requester);
     }
 
-    /// @dev What makes a request sound at any time.
+    /// @dev The checks on a request that don't depend on time or storage.
     function _requireSound(Request memory request) private view {
         (uint8 seats, uint8 quorum) = (request.seats, request.quorum);
         if (quorum < 2 || quorum > seats || 2 * uint256(quorum) <= seats) revert IJobMarket.BadQuorum(seats, quorum);
@@ -122,7 +127,7 @@ contract JobRequests is Callbacks {
         if (request.encryptionKey == 0) revert IJobMarket.ZeroEncryptionKey();
     }
 
-    /// @dev What `open` asks of a request and of the number of offers.
+    /// @dev Reverts unless the request can be opened now with `places` offers, of which `spares` are spares.
     function _requireOpenable(Request memory request, bytes32 jobId, uint8 spares, uint256 places) private view {
         _requireSound(request);
         if (block.timestamp >= request.expiry) revert IJobMarket.RequestExpired(jobId, request.expiry);
@@ -135,7 +140,7 @@ contract JobRequests is Callbacks {
         if (places < minimum || places > maximum) revert IJobMarket.BadPanelSize(places, minimum, maximum);
     }
 
-    /// @dev Every offer that cannot be opened, with the first cause found, and all offers as the places of a panel.
+    /// @dev Returns each invalid offer with its first failed check, and the panel that all the offers form.
     function _badOffers(
         bytes32 domain,
         Request memory request,
@@ -152,7 +157,7 @@ contract JobRequests is Callbacks {
             if (found == 0) bad = new BadOffer[](end);
             bad[found++] = BadOffer({place: uint8(i), fault: fault}); // fits: at most 16 places
         }
-        // Shortens the array to what was found; it is zero long already when nothing was.
+        // Truncate the array to `found` entries. If there are none, it was never allocated.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             if found {
@@ -161,7 +166,7 @@ contract JobRequests is Callbacks {
         }
     }
 
-    /// @dev Judges an offer, and puts it into its place of the panel.
+    /// @dev Writes an offer into the panel at `place`, and validates it.
     function _judgeOffer(
         bytes32 domain,
         Request memory request,

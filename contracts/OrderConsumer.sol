@@ -13,7 +13,7 @@ import {OrderTermsLib} from "./types/OrderTermsLib.sol";
 abstract contract OrderConsumer is IOrderConsumer {
     using OrderTermsLib for OrderTerms;
 
-    /// @notice Takes the orders, and is the only account that can call back.
+    /// @notice The contract that takes the orders. Only it can call back.
     IJobOrders public immutable jobOrders;
     /// @notice The account that may call {withdrawOrderFunds}. Name it in your constructor: `orderFunder = funder;`.
     /// @dev Warning: the default is `msg.sender`. With a salt or a factory, that is a contract that can't withdraw.
@@ -34,7 +34,7 @@ abstract contract OrderConsumer is IOrderConsumer {
     /// @param jobOrders_ the network's `JobOrders`
     /// @param token the ERC-20 token that pays for orders
     /// @param providers the 2 to 16 providers that may compute results
-    /// @param quorum how many of them must agree, at least 2. That many can forge a result together
+    /// @param quorum how many of them must agree, at least 2. That many can collude to forge a result
     /// @param maxPrice the most that one provider may charge for an order, in base units
     constructor(IJobOrders jobOrders_, address token, address[] memory providers, uint8 quorum, uint96 maxPrice) {
         (jobOrders, orderFunder) = (jobOrders_, msg.sender);
@@ -86,7 +86,7 @@ abstract contract OrderConsumer is IOrderConsumer {
         terms.seats = _quorum;
         while (terms.seats < count && (terms.seats + 1) / 2 < _quorum) ++terms.seats;
         terms.spares = count > terms.seats ? 1 : 0;
-        // A keeper runs the program too.
+        // The keeper's fee equals a provider's price, because a keeper runs the program too.
         (terms.maxPrice, terms.bond, terms.keeperFee) = (_maxPrice, _maxPrice, _maxPrice);
         (terms.commitWindow, terms.revealWindow, terms.turn) = (_window, _window, _turn);
         terms.callbackGas = 500_000;

@@ -21,10 +21,20 @@ import {Ledger} from "./base/Ledger.sol";
 import {Windows} from "./base/Windows.sol";
 
 /// @title Query market
-/// @notice The states of docs/protocol/queries.md. Money is in {Ledger}, signatures in {Agents}, roots in {Datasets}; what a proof says
-/// is the matter of the verifier that a quote names.
+/// @notice Escrows the price of a yes/no query about a data provider's private records, and pays for an encrypted
+/// answer with a valid zero-knowledge proof:
+/// 1. The provider registers a dataset, and publishes the Merkle root of its records.
+/// 2. `ask` takes the provider's signed quote, escrows the price, and locks the provider's bond.
+/// 3. `answer` has the quote's verifier check the proof. It then stores the encrypted answer, marks the nullifier as
+///    used, pays the provider, and releases the bond.
+/// 4. If no answer arrives in time, `expire` refunds the asker and burns the bond.
+///
+/// A "question" is one paid query, and `query` is the hash that hides what it asks. {IQueryMarket} documents each
+/// function, and docs/protocol/queries.md has the protocol.
+/// @dev The market doesn't know what a proof states: it trusts the verifier that the quote names. Balances are in
+/// {Ledger}, signature checks in {Agents}, and Merkle roots in {Datasets}.
 contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
-    /// @dev How the questions of a provider ended. One word; counters stop at their highest value.
+    /// @dev Counts how a provider's questions ended. The counters saturate at their maximum.
     struct Record {
         uint32 answered;
         uint32 expired;
@@ -33,7 +43,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
     bytes32 private constant QUOTE_TYPEHASH = keccak256(
         "Quote(address asker,address provider,uint256 query,bytes32 dataset,uint256 root,address verifier,bytes32 verifierCodeHash,address token,uint96 price,uint96 bond,uint32 window,uint40 expiry)"
     );
-    /// @dev Poseidon of 1 and 2, as circomlib computes it.
+    /// @dev circomlib's Poseidon hash of (1, 2), the test vector for the constructor's `poseidon2_`.
     uint256 private constant POSEIDON_OF_1_2 =
         7853200120776062878684798364095072458815029376092732009249414926327459813530;
 
@@ -41,14 +51,15 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
     address public immutable poseidon2;
 
     mapping(address provider => mapping(uint256 query => QuestionWord)) private _questions;
-    /// @dev Digest of the quote whose answer had the nullifier: with it a reader proves whose answer the cipher of a question is. Per provider:
-    /// else a stranger with a dataset of its own could use up the nullifiers of others.
+    /// @dev Maps each used nullifier to the quote that it answered, which lets {answerTo} authenticate that quote. It's
+    /// keyed by provider, so that nobody can use up another provider's nullifiers.
     mapping(address provider => mapping(uint256 nullifier => bytes32 id)) private _used;
     mapping(address provider => Record) private _records;
 
-    /// @param minWindow_ shortest window of a quote, seconds; below 5 minutes only on the test chains 31337 and 1337
-    /// @param maxWindow_ longest window of a quote, seconds; at most 7 days
-    /// @param poseidon2_ circomlibjs' Poseidon of two inputs
+    /// @param minWindow_ the shortest window that a quote may set, in seconds. At least 5 minutes, except on the local
+    /// chains 31337 and 1337
+    /// @param maxWindow_ the longest window that a quote may set, in seconds. At most 7 days
+    /// @param poseidon2_ the two-input Poseidon contract from circomlibjs
     constructor(uint32 minWindow_, uint32 maxWindow_, address poseidon2_) Windows(minWindow_, maxWindow_) {
         if (poseidon2_.code.length == 0 || _poseidon(poseidon2_, 1, 2) != POSEIDON_OF_1_2) {
             revert NotPoseidon(poseidon2_);
@@ -77,7 +88,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         // Effect:
         _escrow(token, asker, quote.price);
         _lock(token, provider, bond);
-        uint40 deadline = uint40(block.timestamp + window); // a time, fits
+        uint40 deadline = uint40(block.timestamp + window); // timestamps fit in 40 bits
         _questions[provider][query] = QuestionWords.pending(id, deadline);
         emit QuestionAsked({id: id, provider: provider, asker: asker, quote: quote, deadline: deadline});
     }
@@ -88,10 +99,13 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         bytes32 id = quoteDigest(quote);
         (bool good, AnswerFault fault) = _judgeAnswer(id, quote, cipher, nullifier);
         if (!good) _refuse(fault, id, quote, cipher, nullifier);
-        // Interaction: static. The points of a proof, flat, have the encoding of the verifier's three arguments.
+
+        // Interaction: a static call. The proof's eight words are also the ABI encoding of the verifier's `a`, `b` and
+        // `c`.
         uint256[4] memory signals = [cipher, nullifier, quote.root, quote.query];
         bytes memory data = abi.encodeWithSelector(IAnswerVerifier.verifyProof.selector, proof, signals);
         _requireYes(quote.verifier, data);
+
         // Effect:
         _settle(id, quote, cipher, nullifier);
     }
@@ -117,18 +131,20 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
             proofs[count] = answers[i].proof;
             signals[count] = [cipher, nullifier, quote.root, quote.query];
             ++count;
-            // Effect: before the verifier is asked, so that neither question nor nullifier can come twice. Whatever it sees of this
-            // in a static call, it can do nothing with it, and its no undoes it.
+
+            // Effect: settle before verifying, so that a batch can't use a question or nullifier twice. This is safe,
+            // because the verifier only gets a static call, and an invalid proof reverts the batch.
             _settle(id, quote, cipher, nullifier);
         }
         if (count == 0) return;
-        // Shortens the arrays to what was not skipped.
+        // Truncate the arrays to the answers that weren't skipped.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             mstore(proofs, count)
             mstore(signals, count)
         }
-        // Interaction: static.
+
+        // Interaction: a static call.
         _requireYes(verifier, abi.encodeCall(IAnswerVerifier.verifyProofs, (proofs, signals)));
     }
 
@@ -180,11 +196,11 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         uint256 cipher = _requireCipher(provider, query);
         bytes32 id = quoteDigest(quote);
         if (_used[provider][nullifier] != id) revert QuoteMismatch(id);
-        // A key and the same key plus the modulus hash alike: one of them is enough.
+        // Poseidon reduces its inputs, so `k + FIELD_MODULUS` would decrypt too. Accept only the canonical key.
         if (k >= FIELD_MODULUS) revert WrongKey(provider, query);
         uint256 no = _poseidon(poseidon2, k, query);
         if (cipher == no) return false;
-        // Circuits hide a yes in one of two ways: they add it to the hash of key and query, or to the query before it is hashed.
+        // True is encrypted as `Poseidon(k, query + 1)`, or by legacy verifiers as `Poseidon(k, query) + 1`.
         if (cipher == addmod(no, 1, FIELD_MODULUS) || cipher == _poseidon(poseidon2, k, query + 1)) return true;
         revert WrongKey(provider, query);
     }
@@ -205,7 +221,8 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         return _hashTypedDataV4(keccak256(abi.encode(QUOTE_TYPEHASH, quote)));
     }
 
-    /// @dev Stores an answer and pays for it. Requires one that was judged good.
+    /// @dev Stores an answer, uses up its nullifier, pays the provider and releases its bond. The caller must validate
+    /// the answer, and verify its proof in the same call.
     function _settle(bytes32 id, Quote calldata quote, uint256 cipher, uint256 nullifier) private {
         (address provider, uint256 query) = (quote.provider, quote.query);
         _questions[provider][query] = QuestionWords.answered(cipher);
@@ -225,7 +242,8 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         });
     }
 
-    /// @dev Whether the verifier may be asked about an answer, and why not. The root is not looked at: what was asked stays answerable.
+    /// @dev Checks everything about an answer except its proof. The root isn't checked again, so a pending question
+    /// stays answerable after its root is superseded or revoked.
     function _judgeAnswer(
         bytes32 id,
         Quote calldata quote,
@@ -237,7 +255,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         if (word.status() != QuestionStatus.Pending) return (false, AnswerFault.NotPending);
         if (!word.isAskedBy(id)) return (false, AnswerFault.OtherQuote);
         if (block.timestamp > word.deadline()) return (false, AnswerFault.TooLate);
-        // Query and root were in range when the question was asked and the root published.
+        // The other two public signals are already range-checked: `query` by `ask`, and `root` by `publishRoot`.
         if (cipher >= FIELD_MODULUS) return (false, AnswerFault.CipherOutOfRange);
         if (nullifier >= FIELD_MODULUS) return (false, AnswerFault.NullifierOutOfRange);
         if (_used[provider][nullifier] != 0) return (false, AnswerFault.NullifierUsed);
@@ -245,7 +263,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         return (true, fault);
     }
 
-    /// @dev Fails with the error of a fault.
+    /// @dev Reverts with the custom error for `fault`.
     function _refuse(
         AnswerFault fault,
         bytes32 id,
@@ -263,24 +281,24 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         revert VerifierChanged(quote.verifier, quote.verifier.codehash, quote.verifierCodeHash);
     }
 
-    /// @dev The encrypted answer to a question. Fails unless there is one.
+    /// @dev Returns a question's encrypted answer, or reverts if it has none.
     function _requireCipher(address provider, uint256 query) private view returns (uint256) {
         QuestionWord word = _questions[provider][query];
         if (word.status() != QuestionStatus.Answered) revert NotAnswered(provider, query, word.status());
         return word.cipher();
     }
 
-    /// @dev Fails unless there is the code of the quote.
+    /// @dev Reverts unless the verifier has code with the required hash.
     function _requireVerifier(address verifier, bytes32 required) private view {
         if (verifier.code.length == 0) revert VerifierWithoutCode(verifier);
         if (verifier.codehash != required) revert VerifierChanged(verifier, verifier.codehash, required);
     }
 
-    /// @dev Fails unless the verifier answers with one word of 1. One word is copied whatever it returns.
+    /// @dev Reverts unless the verifier accepts the proof by returning exactly one word, `true`.
     function _requireYes(address verifier, bytes memory data) private view {
         bool hasAnswered;
         uint256 word;
-        // Solidity's staticcall copies all return data; this copies one word into scratch space.
+        // Copy only one word, into scratch space. Solidity's `staticcall` would copy a return bomb in full.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             let success := staticcall(gas(), verifier, add(data, 0x20), mload(data), 0x00, 0x20)

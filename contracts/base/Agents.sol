@@ -9,10 +9,12 @@ import {SignerFault} from "../types/Agent.sol";
 import {IAgents} from "../interfaces/IAgents.sol";
 import {Books} from "./Books.sol";
 
-/// @title Signatures, and agents that sign for providers
-/// @notice The EIP-712 domain of a market, and who may sign and act for whom.
+/// @title Provider signatures and agents
+/// @notice Defines a market's EIP-712 domain, and decides who can sign or act for a provider. A signature counts if
+/// it's from the provider's own key, from an agent (a hot key) within its limits, or if the provider's contract accepts
+/// it through ERC-1271.
 abstract contract Agents is Books, IAgents, EIP712 {
-    /// @dev One word per provider, agent and token.
+    /// @dev An agent's limits for one provider and token, in one storage slot.
     struct Authorization {
         uint96 maxBondPerSeat;
         uint32 minCommitWindow;
@@ -20,10 +22,10 @@ abstract contract Agents is Books, IAgents, EIP712 {
         uint88 reserve;
     }
 
-    /// @dev What an ERC-1271 account may spend on judging a signature: enough for a Safe with dozens of owners, or for a passkey where the
-    /// chain has no precompile for its curve. Sixteen accounts that burn it all still leave `open` below what a transaction may use.
+    /// @dev The gas limit of an ERC-1271 check: enough for a Safe with dozens of owners, or for a passkey on a chain
+    /// without the precompile for its curve. If 16 accounts burn it all, `open` still fits in a transaction.
     uint256 private constant ERC1271_GAS = 500_000;
-    /// @dev What has to be left for an account to get that much: a call gets at most 63/64 (EIP-150), and costs something itself.
+    /// @dev The gas that must be left to forward that much: a call gets at most 63/64 (EIP-150), and has its own cost.
     uint256 private constant ERC1271_NEEDS = ERC1271_GAS + ERC1271_GAS / 63 + 1000;
 
     mapping(address provider => mapping(address agent => mapping(address token => Authorization)))
@@ -40,10 +42,12 @@ abstract contract Agents is Books, IAgents, EIP712 {
         uint40 validUntil
     ) external {
         Authorization storage authorization = _authorizations[msg.sender][agent][token];
-        // Check: one that is in force ends now at the earliest, so that what its agent signed for open jobs stays signed; and one that
-        // has ended stays ended when it did.
-        if (validUntil <= block.timestamp) validUntil = uint40(Math.min(authorization.validUntil, block.timestamp)); // fits: a time
-        // Effect: the reserve stays, so that renewing an authorization never opens more to its agent.
+
+        // Check: a revocation can't be backdated, or it would void the agent's signatures on sets for open jobs. An
+        // active authorization ends now, and an expired one keeps its end time.
+        if (validUntil <= block.timestamp) validUntil = uint40(Math.min(authorization.validUntil, block.timestamp)); // timestamps fit in 40 bits
+
+        // Effect: keep the reserve, so that renewing an authorization doesn't expose it to the agent.
         (authorization.maxBondPerSeat, authorization.minCommitWindow) = (maxBondPerSeat, minCommitWindow);
         authorization.validUntil = validUntil;
         emit AgentAuthorized({
@@ -78,21 +82,22 @@ abstract contract Agents is Books, IAgents, EIP712 {
         return (found.maxBondPerSeat, found.minCommitWindow, found.validUntil);
     }
 
-    /// @dev Whether `account` may act for `provider` in what is paid in `token`.
+    /// @dev Whether `account` is `provider`, or its currently authorized agent for `token`.
     function _actsFor(address account, address provider, address token) internal view returns (bool) {
         return _actsForAt(account, provider, token, block.timestamp);
     }
 
-    /// @dev Whether `account` may act for `provider` at `time`, which is not in the future.
+    /// @dev Whether `account` is `provider`, or an agent whose authorization ends after `time`. The authorization may
+    /// have been granted after `time`.
     function _actsForAt(address account, address provider, address token, uint256 time) internal view returns (bool) {
         return account == provider || time < _authorizations[provider][account][token].validUntil;
     }
 
-    /// @dev Whether a signature binds `provider`, and why not: its own, that of an agent within its limits, or what its account accepts.
-    /// The key of an account suffices also where the account has delegated to code (EIP-7702): that key can withdraw everything and undo the
-    /// delegation, so that asking the code as well would protect nothing.
-    /// @param bond that would be locked, base units of `token`
-    /// @param window that the provider would have, seconds
+    /// @dev Checks that a signature is the provider's own, is from an agent within its limits, or passes ERC-1271. An
+    /// account's own key always counts, even after EIP-7702 delegation. That key can withdraw everything and undo the
+    /// delegation, so asking the code as well would protect nothing.
+    /// @param bond the bond that the signature would lock, in base units of `token`
+    /// @param window the time that the provider would have to commit or answer, in seconds
     function _judgeSigner(
         address provider,
         address token,
@@ -107,17 +112,19 @@ abstract contract Agents is Books, IAgents, EIP712 {
             (good, fault) = _judgeAgent(provider, signer, token, bond, window);
             if (good) return (true, fault);
         }
-        // Interaction: static. Whatever else an account with code accepts as its signature.
+
+        // Interaction: a static call, to fall back on ERC-1271.
         if (provider.code.length != 0 && _isValidErc1271(provider, digest, signature)) return (true, fault);
         return (false, fault);
     }
 
-    /// @dev The ECDSA signer, zero if there is none: 65 bytes, low s. Compact signatures are refused, one form is enough.
+    /// @dev Returns the ECDSA signer, or zero if the signature is invalid. Only the 65-byte form with a low `s` is
+    /// valid.
     function _recover(bytes32 digest, bytes calldata signature) internal pure returns (address signer) {
         (signer, , ) = ECDSA.tryRecoverCalldata(digest, signature);
     }
 
-    /// @dev Whether the limits of an agent cover a bond and a window, and why not.
+    /// @dev Checks that an agent is authorized now, and that its limits and reserve allow this bond and window.
     function _judgeAgent(
         address provider,
         address agent,
@@ -125,7 +132,7 @@ abstract contract Agents is Books, IAgents, EIP712 {
         uint256 bond,
         uint256 window
     ) private view returns (bool good, SignerFault fault) {
-        // One word, read once.
+        // Read all fields together, since they share a slot.
         Authorization storage limits = _authorizations[provider][agent][token];
         uint256 reserve = limits.reserve;
         uint256 validUntil = limits.validUntil;
@@ -141,9 +148,9 @@ abstract contract Agents is Books, IAgents, EIP712 {
         return (true, fault);
     }
 
-    /// @dev Asks an account with bounded gas, and reads one word of its answer whatever it returns: neither a gas burner nor a return
-    /// bomb can make a batch fail. Fails when an account says anything but yes with less gas than it may use: then the caller, who decides
-    /// how much there is, could make a good signature look bad.
+    /// @dev Calls `isValidSignature` with capped gas, and copies one word of the result, so that burning gas or a
+    /// return bomb only invalidates that signature. A rejection with less than the full gas reverts instead. Otherwise
+    /// the caller could make a valid signature look invalid by supplying too little.
     function _isValidErc1271(
         address account,
         bytes32 digest,
@@ -152,7 +159,7 @@ abstract contract Agents is Books, IAgents, EIP712 {
         bytes memory data = abi.encodeCall(IERC1271.isValidSignature, (digest, signature));
         bytes32 answer;
         uint256 found = gasleft();
-        // Solidity's staticcall copies all return data; this copies one word into scratch space.
+        // Copy only one word, into scratch space. Solidity's `staticcall` would copy all return data.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             let success := staticcall(ERC1271_GAS, account, add(data, 0x20), mload(data), 0x00, 0x20)

@@ -7,38 +7,40 @@ import {IJobCallback} from "../interfaces/IJobCallback.sol";
 import {IJobMarket} from "../interfaces/IJobMarket.sol";
 import {JobStore} from "./JobStore.sol";
 
-/// @title Telling a contract of a settlement
-/// @notice The callback that a request names: called after everything else, with the gas that it was promised, and never in the way of a
-/// settlement.
+/// @title Settlement callbacks
+/// @notice Calls the contract that a request names, as the last step of settlement, with the gas that the request set.
+/// A failing callback can't revert the settlement: the job is flagged, and anyone can retry the call.
 abstract contract Callbacks is JobStore {
-    /// @dev What this contract spends around a callback: access to a cold account, the mark of a failure, the event.
+    /// @dev Gas reserved around the call, for the cold account access, the failure flag and the event.
     uint256 private constant CALLBACK_OVERHEAD = 15_000;
 
-    /// @dev Calls back, if the request asked for it, and marks the job if that fails. Requires that all else is done.
+    /// @dev Calls the request's callback, if any, and flags the job if it fails. All other effects must come first.
     function _callBack(bytes32 jobId, JobWord state, address callback, uint256 callbackGas) internal {
         if (callback == address(0)) return;
-        // Interaction: last.
+
+        // Interaction:
         bool success = _call(jobId, state, callback, callbackGas);
-        // Effect: of the interaction's failure alone.
+
+        // Effect: only after a failure, which has reverted anything that the callback did.
         if (!success) _states[jobId] = state.withCallbackPending();
         emit IJobMarket.CallbackCalled({jobId: jobId, callback: callback, success: success});
     }
 
-    /// @dev What can be said of a callback at any time.
+    /// @dev Reverts if `callbackGas` exceeds the maximum, or is nonzero without a callback.
     function _requireCallback(address callback, uint32 callbackGas) internal pure {
         if (callbackGas > (callback == address(0) ? 0 : MAX_CALLBACK_GAS)) {
             revert IJobMarket.BadCallbackGas(callback, callbackGas, MAX_CALLBACK_GAS);
         }
     }
 
-    /// @dev Calls with exactly `callbackGas`, and copies nothing of what comes back.
+    /// @dev Calls with exactly `callbackGas`, and copies none of the return data.
     function _call(
         bytes32 jobId,
         JobWord state,
         address callback,
         uint256 callbackGas
     ) internal returns (bool success) {
-        // A call gets at most 63/64 of what is left (EIP-150). With less than it was promised, its failure would be the caller's doing.
+        // A call gets at most 63/64 of the remaining gas (EIP-150). Without this check, the caller could starve it.
         uint256 required = callbackGas + callbackGas / 63 + CALLBACK_OVERHEAD;
         uint256 found = gasleft();
         if (found < required) revert IJobMarket.CallbackNeedsGas(jobId, found, required);

@@ -4,10 +4,11 @@ pragma solidity 0.8.37;
 import {FIELD_MODULUS} from "../types/Question.sol";
 import {IQueryMarket} from "../interfaces/IQueryMarket.sol";
 
-/// @title Datasets of providers and their roots
-/// @notice Who publishes what, and which roots may be asked about. A root stands for all records of a dataset at a time.
+/// @title Datasets and their Merkle roots
+/// @notice A data provider registers a dataset, and publishes a Merkle root of its records whenever they change. A root
+/// accepts questions while it's current, and for a grace period after it's superseded, unless it's revoked.
 abstract contract Datasets is IQueryMarket {
-    /// @dev Two words, and the current root. The first is all that `ask` reads.
+    /// @dev Three storage slots. `ask` only reads the first, with `provider` and `grace`.
     struct Dataset {
         address provider;
         uint32 grace;
@@ -15,7 +16,7 @@ abstract contract Datasets is IQueryMarket {
         uint256 root;
     }
 
-    /// @dev One word.
+    /// @dev One storage slot. `supersededAt` is zero while the root is current.
     struct Root {
         uint40 publishedAt;
         uint40 supersededAt;
@@ -30,6 +31,7 @@ abstract contract Datasets is IQueryMarket {
         // Check:
         dataset = keccak256(abi.encode(msg.sender, definition));
         if (_datasets[dataset].provider != address(0)) revert DatasetExists(dataset);
+
         // Effect:
         _datasets[dataset] = Dataset({provider: msg.sender, grace: grace, publisher: publisher, root: 0});
         emit DatasetRegistered({
@@ -45,6 +47,7 @@ abstract contract Datasets is IQueryMarket {
     function setPublisher(bytes32 dataset, address publisher) external {
         // Check:
         _requireProvider(dataset, msg.sender);
+
         // Effect:
         _datasets[dataset].publisher = publisher;
         emit PublisherSet({dataset: dataset, publisher: publisher});
@@ -57,6 +60,7 @@ abstract contract Datasets is IQueryMarket {
         if (root == 0 || root >= FIELD_MODULUS) revert RootOutOfRange(root);
         if (root == current) revert RootIsCurrent(dataset, root);
         if (_roots[dataset][root].revoked) revert RootIsRevoked(dataset, root);
+
         // Effect:
         if (current != 0) _roots[dataset][current].supersededAt = uint40(block.timestamp);
         _roots[dataset][root] = Root({publishedAt: uint40(block.timestamp), supersededAt: 0, revoked: false});
@@ -71,6 +75,7 @@ abstract contract Datasets is IQueryMarket {
         Root storage found = _roots[dataset][root];
         if (found.publishedAt == 0) revert UnknownRoot(dataset, root);
         if (found.revoked) revert RootIsRevoked(dataset, root);
+
         // Effect:
         found.revoked = true;
         if (root == current) {
@@ -97,7 +102,7 @@ abstract contract Datasets is IQueryMarket {
         return (found.publishedAt, found.supersededAt, found.revoked, _isAskable(found, _datasets[dataset].grace));
     }
 
-    /// @dev Fails unless `provider` may be asked about this root of the dataset.
+    /// @dev Reverts unless the dataset belongs to `provider`, and `root` accepts questions.
     function _requireAskable(bytes32 dataset, address provider, uint256 root) internal view {
         uint32 grace = _requireProvider(dataset, provider);
         Root memory found = _roots[dataset][root];
@@ -106,7 +111,7 @@ abstract contract Datasets is IQueryMarket {
         }
     }
 
-    /// @dev Fails unless the dataset is registered by `found`. Returns its grace.
+    /// @dev Reverts unless `found` registered the dataset. Returns its grace period, in seconds.
     function _requireProvider(bytes32 dataset, address found) private view returns (uint32 grace) {
         Dataset storage entry = _datasets[dataset];
         address provider;
@@ -115,7 +120,7 @@ abstract contract Datasets is IQueryMarket {
         if (found != provider) revert NotDatasetProvider(dataset, found, provider);
     }
 
-    /// @dev Fails unless the dataset is registered and the caller its provider or publisher.
+    /// @dev Reverts unless the dataset is registered, and the caller is its provider or publisher.
     function _requirePublisher(bytes32 dataset) private view returns (Dataset storage entry) {
         entry = _datasets[dataset];
         address provider = entry.provider;

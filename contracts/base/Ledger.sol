@@ -9,8 +9,9 @@ import {Amounts} from "../types/Amounts.sol";
 import {ILedger} from "../interfaces/ILedger.sol";
 import {Books} from "./Books.sol";
 
-/// @title All money of a market
-/// @notice Lets tokens in and out, and keeps count of them in its {Books}.
+/// @title Deposits and withdrawals
+/// @notice The only code in a market that transfers ERC-20 tokens. Everything else moves internal balances in {Books}.
+/// It measures token balances around each transfer, so that a token with fees can't spend other accounts' funds.
 abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
 
@@ -29,7 +30,8 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
         bytes32 r,
         bytes32 s
     ) external nonReentrant {
-        // Interaction: a used permit is as good as a fresh one, the transfer below decides.
+        // Interaction: ignore a failure, since anyone can front-run a permit. The transfer reverts without an
+        // allowance.
         // solhint-disable-next-line no-empty-blocks
         try IERC20Permit(token).permit(msg.sender, address(this), amount, deadline, v, r, s) {} catch {}
         _deposit(token, account, amount);
@@ -39,13 +41,16 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
     function withdraw(address token, address to, uint96 amount) external nonReentrant {
         // Check:
         _requireUseful(to);
+
         // Effect:
         _leave(token, msg.sender, amount);
         emit Withdrawn({token: token, account: msg.sender, to: to, amount: amount});
+
         // Interaction:
         uint256 balanceBefore = _balanceOf(token, address(this));
         IERC20(token).safeTransfer(to, amount);
-        // Check: what the token charges beside the amount would be the money of others, unless there is a surplus.
+
+        // Check: a fee charged on top of `amount` may come out of a surplus, but not out of other accounts' funds.
         uint256 balance = _balanceOf(token, address(this));
         uint256 holds = _totals[token].lower();
         if (balance < holds && balanceBefore > balance + amount) revert BalanceBelowHeld(token, balance, holds);
@@ -70,22 +75,25 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
     function _deposit(address token, address account, uint96 amount) private {
         // Check:
         _requireUseful(account);
-        // Interaction: first, since only what arrived is counted. Deposits and withdrawals cannot be re-entered, and nothing
-        // else changes `held`.
+
+        // Interaction: transfer first, to measure what arrives. Deposits and withdrawals can't be reentered, and
+        // nothing else changes `held`.
         uint256 balanceBefore = _balanceOf(token, address(this));
         uint256 payerBefore = _balanceOf(token, msg.sender);
         IERC20(token).safeTransferFrom(msg.sender, address(this), amount);
         uint256 balance = _balanceOf(token, address(this));
+
         // Check:
         if (balance < balanceBefore || balance - balanceBefore != amount) {
             revert UnexpectedTransfer(token, balance < balanceBefore ? 0 : balance - balanceBefore, amount);
         }
-        // What charges the payer beside the amount would charge the market for each withdrawal.
+        // A token that charges the sender on top would also charge the market for each withdrawal.
         uint256 payer = _balanceOf(token, msg.sender);
         if (payerBefore > payer + amount) revert UnexpectedTransfer(token, payerBefore - payer, amount);
         uint256 holds = _totals[token].lower() + amount;
         if (holds > type(uint96).max) revert HeldAboveMaximum(token, holds, type(uint96).max);
         if (balance < holds) revert BalanceBelowHeld(token, balance, holds);
+
         // Effect:
         _enter(token, account, amount);
         emit Deposited({token: token, account: account, payer: msg.sender, amount: amount});
@@ -95,6 +103,7 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
         return IERC20(token).balanceOf(account);
     }
 
+    /// @dev Rejects the zero address and the market itself, where funds would be lost.
     function _requireUseful(address account) private view {
         if (account == address(0) || account == address(this)) revert UselessAddress(account);
     }

@@ -7,8 +7,8 @@ import {SignerFault} from "../types/Agent.sol";
 import {Request, SetSignature, SignedOffer, OfferFault} from "../types/Job.sol";
 import {Agents} from "./Agents.sol";
 
-/// @title What requesters and providers of jobs sign
-/// @notice Typed data of the job market.
+/// @title The job market's EIP-712 messages
+/// @notice Hashes requests, offers, commitments and commitment sets, and checks the providers' signatures on them.
 abstract contract SignedOffers is Agents {
     bytes32 private constant REQUEST_TYPEHASH = keccak256(
         "Request(address requester,address token,bytes32 packageHash,bytes32 contentHash,bytes32 requirementsHash,bytes32 encryptionKey,uint96 priceCeiling,uint96 bond,uint96 carrierFee,uint8 seats,uint8 quorum,uint8 spares,uint8 shadows,uint16 calloutBps,uint16 standbyBps,uint32 commitWindow,uint32 revealWindow,uint32 flags,address callback,uint32 callbackGas,uint40 expiry,uint256 nonce)"
@@ -27,17 +27,18 @@ abstract contract SignedOffers is Agents {
         "CommitmentSet(bytes32 jobId,bytes32 termsHash,bytes32[] commitments)"
     );
 
-    /// @dev A request in memory, and the job id: its digest.
-    /// @param domain separator of the market, which costs something where {JobRequests} asks for it
+    /// @dev Copies a request into memory, and returns it with its EIP-712 digest, the job ID.
+    /// @param domain the market's EIP-712 domain separator. Callers compute it once, because {JobRequests} can't use
+    /// the cached one under `delegatecall`
     function _read(
         bytes32 domain,
         Request calldata source
     ) internal pure returns (Request memory request, bytes32 jobId) {
         bytes32 typeHash = REQUEST_TYPEHASH;
         bytes32 structHash;
-        // A request has no dynamic field: its 22 words in calldata are its encoding and its layout in memory. The compiler would check
-        // the range of each field by itself; here those of one width are checked together, and refused as it refuses them.
-        // The compiler has made room for `request` already, since it is returned.
+        // A request has no dynamic fields, so its 22 words have the same layout in calldata, in memory and in EIP-712.
+        // Solidity would check each field for dirty high bits. This checks all fields of one width together, and also
+        // reverts without data. `request` is already allocated, because it's a return variable.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             calldatacopy(request, source, 0x2c0)
@@ -69,7 +70,7 @@ abstract contract SignedOffers is Agents {
         jobId = MessageHashUtils.toTypedDataHash(domain, structHash);
     }
 
-    /// @dev The commitment that an opening of `provider` belongs to.
+    /// @dev Returns the commitment to a vote. It includes the job and the provider, so a copied commitment is useless.
     function _commitmentDigest(
         bytes32 jobId,
         address provider,
@@ -80,8 +81,8 @@ abstract contract SignedOffers is Agents {
         return _hashTypedDataV4(keccak256(abi.encode(COMMITMENT_TYPEHASH, jobId, provider, outcome, resultHash, salt)));
     }
 
-    /// @dev Whether a commitment is signed by its provider or by an agent in force. ECDSA only.
-    /// @param termsHash names the panel: after a reorganisation the same request can be opened with another one
+    /// @dev Whether the provider or a currently authorized agent signed a commitment. ERC-1271 isn't supported.
+    /// @param termsHash binds the signature to the panel, since a reorg can reopen the same request with another one
     function _isCommitmentSigned(
         bytes32 domain,
         bytes32 jobId,
@@ -99,16 +100,16 @@ abstract contract SignedOffers is Agents {
         return signer != address(0) && _actsFor(signer, provider, token);
     }
 
-    /// @dev What every member of a set of commitments signs.
-    /// @param termsHash names the panel, as in a signed commitment
-    /// @param set by place, zero for places that take no part
+    /// @dev Returns the digest that every member of a commitment set signs.
+    /// @param termsHash binds the signature to the panel, as in {_isCommitmentSigned}
+    /// @param set the commitments by place, with zero for nonmembers
     function _setDigest(bytes32 jobId, bytes32 termsHash, bytes32[] memory set) internal view returns (bytes32) {
         bytes32 commitments = keccak256(abi.encodePacked(set));
         return _hashTypedDataV4(keccak256(abi.encode(COMMITMENT_SET_TYPEHASH, jobId, termsHash, commitments)));
     }
 
-    /// @dev Whether a set is signed by a member, or by an agent of it whose authorization lasted beyond the opening of the job: what others
-    /// relied on when they opened their votes cannot be taken back. ECDSA only.
+    /// @dev Whether the provider signed a set, or an agent whose authorization ends after the job was opened. A later
+    /// revocation doesn't void the signature, since others rely on it when they reveal. ERC-1271 isn't supported.
     function _isSetSigned(
         bytes32 digest,
         address provider,
@@ -120,7 +121,8 @@ abstract contract SignedOffers is Agents {
         return signer != address(0) && _actsForAt(signer, provider, token, openedAt);
     }
 
-    /// @dev Whether an offer is signed by someone who may sign it, and why not. Requires clean words, as reading its fields ensures.
+    /// @dev Checks an offer's signature. It hashes raw calldata, so the caller must have read each signed field, which
+    /// makes Solidity reject dirty high bits.
     function _judgeSignature(
         bytes32 domain,
         Request memory request,
@@ -130,7 +132,7 @@ abstract contract SignedOffers is Agents {
         address provider = offer.provider;
         bytes32 typeHash = OFFER_TYPEHASH;
         bytes32 structHash;
-        // The offer's first five words in calldata are the encoding of what is signed after the job id.
+        // The signed struct is the job ID, followed by the offer's first five words.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             let free := mload(0x40)
@@ -152,7 +154,7 @@ abstract contract SignedOffers is Agents {
         if (!good) fault = _offerFault(found);
     }
 
-    /// @dev The same fault among those of offers, where the agent's three stand in the same order.
+    /// @dev Converts a {SignerFault} to an {OfferFault}. Both enums list the three agent faults in the same order.
     function _offerFault(SignerFault fault) private pure returns (OfferFault) {
         if (fault == SignerFault.BadSignature) return OfferFault.BadSignature;
         return OfferFault(uint8(OfferFault.BondBeyondAgent) + uint8(fault) - uint8(SignerFault.BondBeyondAgent));

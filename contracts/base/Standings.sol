@@ -7,12 +7,14 @@ import {Standing, QuarantineState} from "../types/Standing.sol";
 import {IStandings} from "../interfaces/IStandings.sol";
 import {Books} from "./Books.sol";
 
-/// @title Standing of providers
-/// @notice Turns verdicts into counters, probation and quarantine. {claimQuarantine} returns what a later fault has not burnt.
+/// @title Providers' track records
+/// @notice Counts each provider's verdicts, and punishes faults. A fault starts a probation and quarantines the bond. A
+/// fault in a job opened during the probation also burns earlier quarantined funds. Once the probation ends,
+/// {claimQuarantine} returns the rest. See T1 to T7 in docs/protocol/lifecycle.md.
 abstract contract Standings is Books, IStandings {
-    /// @dev So long without a fault ends a probation well.
+    /// @dev A probation ends after this long without a fault.
     uint40 internal constant PROBATION_TIME = 180 days;
-    /// @dev So many alignments in a row end a probation well.
+    /// @dev A probation also ends after this many consecutive Aligned verdicts.
     uint8 internal constant PROBATION_ALIGNMENTS = 3;
 
     mapping(address provider => Standing standing) private _standings;
@@ -24,6 +26,7 @@ abstract contract Standings is Books, IStandings {
         // Check:
         (uint96 amount, QuarantineState state) = quarantineOf(provider, token, probation);
         if (state != QuarantineState.Returnable) revert NotClaimable(provider, token, probation, state);
+
         // Effect:
         delete _quarantine[provider][token][probation];
         _credit(token, provider, amount);
@@ -52,8 +55,8 @@ abstract contract Standings is Books, IStandings {
         return (amount, QuarantineState.Returnable);
     }
 
-    /// @dev Records the verdict on one place. For a fault, `bond` was seized and is quarantined here.
-    /// @param openedAt of the job: only jobs opened after a probation began count in it
+    /// @dev Records a provider's verdict. For a fault, the caller must have seized `bond`, which is quarantined here.
+    /// @param openedAt when the job was opened. A job only counts toward a probation that began before then
     function _record(
         address provider,
         Verdict verdict,
@@ -64,9 +67,9 @@ abstract contract Standings is Books, IStandings {
     ) internal {
         Standing storage standing = _standings[provider];
         unchecked {
-            // Seen before a counter is stored, so that the word of the standing is loaded once.
+            // Read before a counter is written, so that the slot is loaded only once.
             bool lasts = _lasts(standing);
-            // Counters of T1 to T3. Each is compared with its highest value first.
+            // The counters saturate at their maximum.
             if (verdict == Verdict.Aligned) {
                 if (standing.aligned != type(uint24).max) ++standing.aligned;
             } else if (verdict == Verdict.Late) {
@@ -87,7 +90,7 @@ abstract contract Standings is Books, IStandings {
             bool counts = lasts && openedAt > standing.probationSince;
             if (verdict == Verdict.Fault) {
                 if (!lasts || counts) {
-                    // T5, T7. Four billion faults of one provider, each settled by a call of its own, are beyond any chain.
+                    // T5 starts a probation, and T7 restarts it. Overflowing its number would take 2^32 settled jobs.
                     if (!lasts) ++standing.probation;
                     standing.probationSince = uint40(block.timestamp);
                     standing.alignedInRow = 0;
@@ -105,8 +108,8 @@ abstract contract Standings is Books, IStandings {
         }
     }
 
-    /// @dev Puts the bond of a fault into quarantine, and burns as much of what lay there in its token if the fault counts as another one of
-    /// the same probation: what a conviction costs is at most what was at stake in its job.
+    /// @dev Quarantines a bond. If the job counts toward an ongoing probation (T7), it also burns earlier quarantine in
+    /// the same token, up to this bond. So a fault never costs more than was at stake in its job.
     function _quarantineBond(
         address provider,
         bytes32 jobId,
@@ -126,7 +129,8 @@ abstract contract Standings is Books, IStandings {
         emit QuarantineClaimed(provider, token, probation, uint96(burns), true); // at most the bond
     }
 
-    /// @dev Whether a probation lasts. Ends by alignments clear `probationSince`, the end by time is seen here only.
+    /// @dev Whether a probation is ongoing. Aligned verdicts end it by clearing `probationSince`. Its timeout is never
+    /// stored, only computed here.
     function _lasts(Standing storage standing) private view returns (bool) {
         return standing.probationSince != 0 && block.timestamp < standing.lastFaultAt + PROBATION_TIME;
     }

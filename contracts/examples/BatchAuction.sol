@@ -60,7 +60,7 @@ contract BatchAuction is ERC20, OrderConsumer {
     Sale public sale;
     /// @notice All bids, in the order in which they were made.
     Bid[] public bids;
-    /// @notice How far the auction has come.
+    /// @notice The auction's current phase.
     Phase public phase;
     /// @notice Bit `i` is set if bid `i` won.
     uint256 public winners;
@@ -70,7 +70,7 @@ contract BatchAuction is ERC20, OrderConsumer {
     uint256 public proceeds;
 
     /// @notice A bid was made and paid.
-    /// @param index its place in {bids}
+    /// @param index its index in {bids}
     /// @param bidder who paid
     /// @param quantity whole tokens
     /// @param amount in base units
@@ -89,7 +89,7 @@ contract BatchAuction is ERC20, OrderConsumer {
     error TooManyBids();
     /// @notice The bid is for nothing, for more than the supply, or below the reserve price.
     error BadBid(uint16 quantity, uint80 amount);
-    /// @notice The currency delivered another amount than it was told to.
+    /// @notice The currency transferred a different amount than requested.
     error UnexpectedTransfer(uint256 found, uint256 required);
     /// @notice The bid was claimed before.
     error AlreadyClaimed(uint256 index);
@@ -122,9 +122,11 @@ contract BatchAuction is ERC20, OrderConsumer {
         if (quantity == 0 || quantity > sale.supply || amount < uint256(quantity) * sale.reservePrice) {
             revert BadBid(quantity, amount);
         }
+
         // Effect:
         emit BidPlaced({index: bids.length, bidder: msg.sender, quantity: quantity, amount: amount});
         bids.push(Bid({bidder: msg.sender, quantity: quantity, amount: amount}));
+
         // Interaction:
         uint256 before = sale.currency.balanceOf(address(this));
         sale.currency.safeTransferFrom(msg.sender, address(this), amount);
@@ -137,20 +139,23 @@ contract BatchAuction is ERC20, OrderConsumer {
     function close() external {
         // Check:
         if (phase != Phase.Bidding || block.timestamp < sale.endsAt) revert WrongTime(phase);
+
         // Effect:
         if (block.timestamp >= sale.endsAt + CLOSING_TIME) return _clear(0);
         phase = Phase.Clearing;
+
         // Interaction:
         order(sale.programId, abi.encode(sale.supply, bids));
     }
 
     /// @notice Gives a winner their tokens, or refunds a loser. Anyone can call.
-    /// @param index the bid's place in {bids}
+    /// @param index the bid's index in {bids}
     function claim(uint256 index) external {
         // Check:
         if (phase != Phase.Cleared) revert WrongTime(phase);
         Bid memory claimed = bids[index];
         if (claimed.bidder == address(0)) revert AlreadyClaimed(index);
+
         // Effect:
         delete bids[index].bidder;
         if ((winners >> index) & 1 == 1 && sold + claimed.quantity <= sale.supply) {
@@ -158,6 +163,7 @@ contract BatchAuction is ERC20, OrderConsumer {
             proceeds += claimed.amount;
             return _mint(claimed.bidder, uint256(claimed.quantity) * 1e18);
         }
+
         // Interaction:
         sale.currency.safeTransfer(claimed.bidder, claimed.amount);
     }

@@ -7,40 +7,41 @@ import {IJobCallback} from "../interfaces/IJobCallback.sol";
 import {IJobMarket} from "../interfaces/IJobMarket.sol";
 import {JobStatus, OUTCOME_OK} from "../types/Job.sol";
 
-/// @title A contract that acts on a result
-/// @notice Sponsors put up a prize for whom a computation names: the judge of a contest, the rating of entries, a draw. The function of
-/// the job returns an address as `abi.encode(winner)`; whoever shows result and result key has the prize paid. Named as the
-/// callback of the job, the payout learns at once when there will be no winner, and sponsors need not wait for their deadline.
-/// @dev Warning: a result is what a quorum of the job's panel agreed on. A sponsor puts up money for one job id, and answers for trusting
-/// its request, panel and requester. Whoever calls {pay} publishes result and result key, for ever.
+/// @title Example: a contract that pays out on a job's result
+/// @notice Escrows a prize for the winner that a job computes, such as in a contest or a draw. The job returns
+/// `abi.encode(winner)`. Anyone can then submit the result and its key, and the market verifies them before the prize
+/// is paid. If the job names this contract as its callback and ends without a result, sponsors can reclaim their prizes
+/// at once.
+/// @dev Warning: a result is only what a quorum of the job's panel agreed on. A sponsor funds one job ID, and must
+/// trust its request, panel and requester. Calling {pay} permanently publishes the result and its key.
 contract ResultPayout is IJobCallback {
     using SafeERC20 for IERC20;
 
-    /// @notice A prize.
-    /// @param token of the prize
-    /// @param amount in base units of the token; zero when there is none, or none any more
-    /// @param refundableAt when the sponsor may take it back whatever became of the job, unix s
+    /// @notice One sponsor's prize for one job.
+    /// @param token the prize's ERC-20 token
+    /// @param amount in base units, or zero if there is no prize, or it was paid or reclaimed
+    /// @param refundableAt when the sponsor can reclaim it regardless of the job's result, in Unix seconds
     struct Prize {
         IERC20 token;
         uint96 amount;
         uint40 refundableAt;
     }
 
-    /// @notice Where jobs are settled. Nobody else is believed.
+    /// @notice The job market, which is the only source of results.
     IJobMarket public immutable market;
     /// @notice The prize that a sponsor put up for a job.
     mapping(bytes32 jobId => mapping(address sponsor => Prize prize)) public prizeOf;
-    /// @notice Whether the market has said that the job will never have a result.
+    /// @notice Whether the market has reported that a job ended without a result.
     mapping(bytes32 jobId => bool) public isWithoutResult;
-    /// @notice All prizes in a token together, base units.
+    /// @notice The sum of all prizes in a token, in base units.
     mapping(IERC20 token => uint256 amount) public held;
 
     /// @notice A sponsor has put up a prize.
     /// @param jobId the job that names the winner
     /// @param sponsor who pays
-    /// @param token of the prize
+    /// @param token the prize's ERC-20 token
     /// @param amount in base units
-    /// @param refundableAt unix s
+    /// @param refundableAt when the sponsor can reclaim it, in Unix seconds
     event PrizePutUp(
         bytes32 indexed jobId,
         address indexed sponsor,
@@ -51,80 +52,76 @@ contract ResultPayout is IJobCallback {
     /// @notice A prize is paid.
     /// @param jobId the job that named the winner
     /// @param sponsor who paid
-    /// @param winner who got it
+    /// @param winner the recipient
     /// @param amount in base units
     event PrizePaid(bytes32 indexed jobId, address indexed sponsor, address indexed winner, uint96 amount);
     /// @notice A sponsor has taken a prize back.
-    /// @param jobId the job that named nobody
+    /// @param jobId the job that the prize was for
     /// @param sponsor who put it up
     /// @param amount in base units
     event PrizeReturned(bytes32 indexed jobId, address indexed sponsor, uint96 amount);
-    /// @notice The job has ended without a result: its prizes may be taken back.
+    /// @notice A job ended without a result, so its prizes can be reclaimed.
     /// @param jobId the job
     event ResultMissing(bytes32 indexed jobId);
 
-    /// @notice Only the market tells of settlements.
-    /// @param caller who called
+    /// @notice Only the market can report a settlement.
     error NotMarket(address caller);
-    /// @notice A prize is more than nothing.
+    /// @notice A prize must be nonzero.
     error NoAmount();
-    /// @notice A sponsor has one prize for a job at a time.
-    /// @param jobId the job
-    /// @param sponsor who put it up
+    /// @notice The sponsor already has a prize for this job.
     error PrizeExists(bytes32 jobId, address sponsor);
-    /// @notice There is no such prize, or none any more.
-    /// @param jobId the job
-    /// @param sponsor that was named
+    /// @notice The prize doesn't exist, or was already paid or reclaimed.
     error NoPrize(bytes32 jobId, address sponsor);
-    /// @notice The token charges for transfers: with such a token one sponsor would live on the prize of another.
-    /// @param token of the prize
+    /// @notice The token charges a transfer fee, which would come out of other sponsors' prizes.
+    /// @param token the prize's ERC-20 token
     /// @param received base units that arrived
     /// @param sent base units that left the sender
     error UnexpectedTransfer(address token, uint256 received, uint256 sent);
-    /// @notice This is not the accepted result of the job, or not with this key.
-    /// @param jobId the job
+    /// @notice The bytes and key don't match the job's accepted result.
     error NotTheResult(bytes32 jobId);
-    /// @notice A winner is named by 32 bytes: an address that is not zero.
-    /// @param jobId the job
+    /// @notice The result isn't the ABI encoding of a nonzero address.
     error NoWinner(bytes32 jobId);
-    /// @notice The job may still name a winner.
-    /// @param jobId the job
-    /// @param refundableAt unix s
+    /// @notice The prize can't be reclaimed before `refundableAt`, in Unix seconds.
     error TooEarly(bytes32 jobId, uint40 refundableAt);
 
-    /// @param market_ where jobs are settled
+    /// @param market_ the job market
     constructor(IJobMarket market_) {
         market = market_;
     }
 
-    /// @notice Puts up a prize for whom the job names. The token has to be approved for this contract.
-    /// @dev Requirements: an amount; no prize of the caller for this job yet; all of it arrives.
-    /// @param jobId the job, known before it is opened: it is the digest of the request
-    /// @param token without a fee on transfer
+    /// @notice Escrows a prize for the job's winner. The caller must have approved this contract for `amount`.
+    /// @dev Requirements: `amount` is nonzero and arrives in full, and the caller has no prize for this job yet.
+    /// @param jobId the request's EIP-712 digest, which is known before the job opens
+    /// @param token an ERC-20 token without transfer fees
     /// @param amount in base units
-    /// @param refundableAt when it may be taken back in any case, unix s; leave time for the job and for whoever shows the result
+    /// @param refundableAt when it can be reclaimed regardless of the result, in Unix seconds. Leave time for the job
+    /// and for {pay}
     function putUp(bytes32 jobId, IERC20 token, uint96 amount, uint40 refundableAt) external {
         // Check:
         if (amount == 0) revert NoAmount();
         if (prizeOf[jobId][msg.sender].amount != 0) revert PrizeExists(jobId, msg.sender);
+
         // Effect:
         prizeOf[jobId][msg.sender] = Prize({token: token, amount: amount, refundableAt: refundableAt});
         held[token] += amount;
         emit PrizePutUp(jobId, msg.sender, address(token), amount, refundableAt);
+
         // Interaction:
         (uint256 sponsorBefore, uint256 before) = (token.balanceOf(msg.sender), token.balanceOf(address(this)));
         token.safeTransferFrom(msg.sender, address(this), amount);
         uint256 received = token.balanceOf(address(this)) - before;
         uint256 sent = sponsorBefore - token.balanceOf(msg.sender);
-        // Check: prizes lie in one heap. Some tokens take a fee from what arrives, others from the sender on top.
+
+        // Check: prizes are pooled, so reject tokens that charge a fee to the recipient or the sender.
         if (received != amount || sent != amount) revert UnexpectedTransfer(address(token), received, sent);
     }
 
-    /// @notice Pays a prize to the winner that the result names. Anybody may call.
-    /// @dev Requirements: a prize; the accepted result of the job, and its key; it names somebody.
+    /// @notice Pays a prize to the winner that the result names. Anyone can call.
+    /// @dev Requirements: the prize exists, `result` and `resultKey` match the accepted result, and it's a nonzero
+    /// address.
     /// @param jobId the job
-    /// @param sponsor whose prize
-    /// @param resultKey of the job, known to its parties
+    /// @param sponsor the account that funded the prize
+    /// @param resultKey the job's result key, which its parties know
     /// @param result what the function returned
     function pay(bytes32 jobId, address sponsor, bytes32 resultKey, bytes calldata result) external {
         // Check:
@@ -133,15 +130,17 @@ contract ResultPayout is IJobCallback {
         uint256 word = result.length == 32 ? uint256(bytes32(result)) : 0;
         if (word == 0 || word >> 160 != 0) revert NoWinner(jobId);
         address winner = address(uint160(word)); // fits: compared above
+
         // Effect:
         delete prizeOf[jobId][sponsor];
         emit PrizePaid({jobId: jobId, sponsor: sponsor, winner: winner, amount: prize.amount});
+
         // Interaction:
         _send(prize.token, winner, prize.amount);
     }
 
-    /// @notice Takes the caller's prize back.
-    /// @dev Requirements: a prize; the job has ended without a result, or the prize is refundable by now.
+    /// @notice Returns the caller's prize to them.
+    /// @dev Requirements: the prize exists, and the market has reported no result or `refundableAt` has come.
     /// @param jobId the job
     function takeBack(bytes32 jobId) external {
         // Check:
@@ -149,15 +148,17 @@ contract ResultPayout is IJobCallback {
         if (!isWithoutResult[jobId] && block.timestamp < prize.refundableAt) {
             revert TooEarly(jobId, prize.refundableAt);
         }
+
         // Effect:
         delete prizeOf[jobId][msg.sender];
         emit PrizeReturned({jobId: jobId, sponsor: msg.sender, amount: prize.amount});
+
         // Interaction:
         _send(prize.token, msg.sender, prize.amount);
     }
 
     /// @inheritdoc IJobCallback
-    /// @dev Needs 60,000 gas. A settlement with a result changes nothing here: {pay} asks the market itself.
+    /// @dev Needs a `callbackGas` of 60,000. A successful job changes nothing here, because {pay} asks the market.
     function onJobSettled(bytes32 jobId, JobStatus status, uint8 outcome, bytes27) external {
         if (msg.sender != address(market)) revert NotMarket(msg.sender);
         if (status == JobStatus.Accepted && outcome == OUTCOME_OK) return;
@@ -165,8 +166,8 @@ contract ResultPayout is IJobCallback {
         emit ResultMissing({jobId: jobId});
     }
 
-    /// @dev Sends a prize out. If the token has begun to charge the sender, the fee must not come out of another prize: somebody has to
-    /// send it to this contract first.
+    /// @dev Transfers a prize. If the token has started to charge the sender, the fee must not come out of other
+    /// prizes, so someone has to send it to this contract first.
     function _send(IERC20 token, address to, uint256 amount) private {
         held[token] -= amount;
         uint256 before = token.balanceOf(address(this));

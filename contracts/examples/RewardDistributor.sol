@@ -9,30 +9,38 @@ import {IJobMarket} from "../interfaces/IJobMarket.sol";
 import {JobStatus, Request, Terms} from "../types/Job.sol";
 import {ResultKeys} from "./ResultKeys.sol";
 
-/// @title Rewards by a list that several providers computed
-/// @notice People claim what a Merkle root says they earned so far. The root comes from a settled job, and from nowhere else: no key sets
-/// it. The sponsor says which program and data count, providers named at deployment run them, anybody may bring the result. Until it
-/// counts anybody may object with a bond, and then a second job decides, run by other providers. Guide: docs/integrate/rewards.md.
-/// @dev What is believed: fewer than `quorum` of the named providers are dishonest, and the sponsor's data. A result can be brought only
-/// with the package key, so everybody can read program and data before the root counts, and claim by the root before.
+/// @title Example: Merkle rewards whose root comes from a job
+/// @notice Accounts claim their cumulative rewards with a Merkle proof. No key can set the root, only a job's accepted
+/// result:
+/// 1. The sponsor fixes the program and data with `agreeOn`.
+/// 2. Providers that were listed at deployment run them. `register` records the panel while the job is open.
+/// 3. Anyone can `propose` the result, which starts the objection period.
+/// 4. Anyone can `object` with a bond. A second job with other providers must then confirm the result (`decide`).
+/// 5. `conclude` activates the root, and accounts `claim`.
 ///
-/// The tree is that of OpenZeppelin's `StandardMerkleTree` with leaves `["address", "uint256"]`: account, and all it ever earned. A result
-/// has 64 bytes: root, and the sum of all amounts.
+/// Guide: docs/integrate/rewards.md.
+/// @dev It trusts the sponsor's data, and that fewer than `quorum` of the listed providers collude. Proposing a result
+/// publishes the package key. So everyone can check the program and data, and claim under the old root, before the new
+/// one is active.
 ///
-/// Warning: a token's transfer fees come out of the surplus, the balance beyond rewards and bonds. Without a surplus such a transfer fails
-/// until somebody sends this contract the fee. If balances shrink, the last accounts to claim bear the loss.
+/// The tree is OpenZeppelin's `StandardMerkleTree` with leaves `["address", "uint256"]`: an account and its cumulative
+/// reward. A result has 64 bytes: the root, and the sum of all amounts.
+///
+/// Warning: a token's transfer fees come out of the surplus, which is the balance beyond rewards and bonds. Without a
+/// surplus, such a transfer fails until someone sends this contract the fee. If balances shrink, the last accounts to
+/// claim bear the loss.
 contract RewardDistributor {
     using SafeERC20 for IERC20;
 
-    /// @notice What holds for good.
-    /// @param market where jobs are settled
-    /// @param token of rewards and bonds
-    /// @param sponsor says which program and data count, and gets back what nobody is owed: best a contract of many
-    /// @param quorum equal answers that a job needs at least
-    /// @param objectionTime between a result and the moment when it counts, seconds
-    /// @param decisionTime for the second job after an objection, seconds
-    /// @param claimTime after the last root, seconds; then the sponsor may take back what nobody claimed
-    /// @param bond of an objection, base units: more than a job costs
+    /// @notice The settings, which are fixed at deployment.
+    /// @param market the job market
+    /// @param token the ERC-20 token for rewards and bonds
+    /// @param sponsor chooses the program and data, and can reclaim unowed funds. A multisig is best
+    /// @param quorum the smallest quorum that a job may have
+    /// @param objectionTime the objection period after a proposal, in seconds
+    /// @param decisionTime the time for a second job after an objection, in seconds
+    /// @param claimTime how long after the latest root the sponsor can reclaim unclaimed rewards, in seconds
+    /// @param bond an objection's bond, in base units. It should exceed a job's cost
     struct Rules {
         IJobMarket market;
         IERC20 token;
@@ -44,8 +52,8 @@ contract RewardDistributor {
         uint96 bond;
     }
 
-    /// @notice What a job that was open here was about, and who could vote in it.
-    /// @param contentHash of program and data
+    /// @notice A registered job's content and voters.
+    /// @param contentHash the hash of the program and data
     /// @param requester who paid for the job
     /// @param voters seats and spares, bit `i` for provider `i` of the constructor
     struct Panel {
@@ -54,13 +62,13 @@ contract RewardDistributor {
         uint96 voters;
     }
 
-    /// @notice A result that does not count yet.
-    /// @param jobId the job that it is from
-    /// @param root of the tree; zero when nothing is proposed
-    /// @param total of all amounts, base units
-    /// @param countsFrom end of the time for objections, unix s
-    /// @param objector who objected; zero for nobody, and again once a second job confirmed the result
-    /// @param decideBy after it an objection that no job has answered stands, unix s
+    /// @notice A proposed root that isn't active yet.
+    /// @param jobId the job that computed it
+    /// @param root the Merkle root, or zero if there is no proposal
+    /// @param total the sum of all amounts, in base units
+    /// @param countsFrom the end of the objection period, in Unix seconds
+    /// @param objector zero if nobody objected, or a second job confirmed the result
+    /// @param decideBy when an unanswered objection succeeds, in Unix seconds. Zero if nobody objected
     struct Proposal {
         bytes32 jobId;
         bytes32 root;
@@ -70,172 +78,149 @@ contract RewardDistributor {
         uint40 decideBy;
     }
 
-    /// @dev As many as {Panel-voters} has bits.
+    /// @dev The number of bits in {Panel-voters}.
     uint256 private constant MAX_PROVIDERS = 96;
 
-    /// @notice Where jobs are settled.
+    /// @notice The job market.
     IJobMarket public immutable market;
-    /// @notice Token of rewards and bonds.
+    /// @notice The ERC-20 token for rewards and bonds.
     IERC20 public immutable token;
-    /// @notice Who says which program and data count.
+    /// @notice The account that chooses the program and data.
     address public immutable sponsor;
-    /// @notice Equal answers that a job needs at least.
+    /// @notice The smallest quorum that a job may have.
     uint8 public immutable quorum;
-    /// @notice Seconds between a result and the moment when it counts.
+    /// @notice The objection period after a proposal, in seconds.
     uint32 public immutable objectionTime;
-    /// @notice Seconds for the second job after an objection.
+    /// @notice The time for a second job after an objection, in seconds.
     uint32 public immutable decisionTime;
-    /// @notice Seconds after the last root until the sponsor may take back what nobody claimed.
+    /// @notice How long after the latest root the sponsor can reclaim unclaimed rewards, in seconds.
     uint32 public immutable claimTime;
-    /// @notice Bond of an objection, base units.
+    /// @notice An objection's bond, in base units.
     uint96 public immutable bond;
-    /// @notice Most seats and spares that a job may have together. The other providers have to be able to answer an objection.
+    /// @notice A job's maximum number of seats plus spares, which leaves enough other providers to answer an objection.
     uint256 public immutable maxVoters;
 
-    /// @notice Place of a provider in the list of the constructor, from 1; zero for everybody else.
+    /// @notice A provider's position in the constructor's list, starting at 1, or zero if it isn't listed.
     mapping(address provider => uint256 number) public numberOf;
-    /// @notice Jobs that were open here with a panel that counts.
+    /// @notice The registered jobs.
     mapping(bytes32 jobId => Panel panel) public panelOf;
-    /// @notice `contentHash` of the program and data that the next root has to come from; zero for none.
+    /// @notice The `contentHash` of the program and data that the next root must come from, or zero for none.
     bytes32 public agreedContent;
-    /// @notice The result that waits until it counts.
+    /// @notice The pending proposal, if any.
     Proposal public proposal;
-    /// @notice By which people claim.
+    /// @notice The active Merkle root.
     bytes32 public root;
-    /// @notice All that the root promises, base units, with what was paid.
+    /// @notice The sum of the active root's amounts, including what is already paid, in base units.
     uint256 public total;
-    /// @notice All that was claimed, base units.
+    /// @notice The sum of all claims so far, in base units.
     uint256 public paid;
-    /// @notice From this time on the sponsor may take back what nobody claimed, unix s.
+    /// @notice When the sponsor can reclaim unclaimed rewards, in Unix seconds.
     uint256 public claimableUntil;
-    /// @notice What an account has claimed, base units.
+    /// @notice What an account has claimed so far, in base units.
     mapping(address account => uint256 amount) public claimedBy;
-    /// @notice Bonds that an account may withdraw, base units.
+    /// @notice The bonds that an account can withdraw, in base units.
     mapping(address account => uint256 amount) public bondOf;
-    /// @notice All bonds that are here, base units: nobody's reward.
+    /// @notice The sum of all bonds held, which can't pay for rewards, in base units.
     uint256 public bonds;
 
-    /// @notice The sponsor has said which program and data count.
-    /// @param contentHash of the request, zero for none
+    /// @notice The sponsor chose the program and data for the next root.
+    /// @param contentHash the request's `contentHash`, or zero for none
     event ContentAgreed(bytes32 contentHash);
-    /// @notice A job is open with a panel that counts.
+    /// @notice An open job with an eligible panel was registered.
     /// @param jobId the job
-    /// @param contentHash of program and data
+    /// @param contentHash the hash of the program and data
     event JobRegistered(bytes32 indexed jobId, bytes32 indexed contentHash);
-    /// @notice A result has come. Program and data can be read with the key, and checked until it counts.
+    /// @notice A root was proposed. Anyone can decrypt its program and data, and check it during the objection period.
     /// @param jobId the job
-    /// @param root of the tree
-    /// @param total of all amounts, base units
-    /// @param packageKey opens program and data
-    /// @param countsFrom unix s
+    /// @param root the Merkle root
+    /// @param total the sum of all amounts, in base units
+    /// @param packageKey decrypts the program and data
+    /// @param countsFrom the end of the objection period, in Unix seconds
     event RootProposed(bytes32 indexed jobId, bytes32 root, uint256 total, bytes32 packageKey, uint40 countsFrom);
-    /// @notice Somebody objects: a second job has to confirm the result.
+    /// @notice Someone objected, so a second job must confirm the result.
     /// @param jobId the job
     /// @param objector who put up the bond
-    /// @param decideBy unix s
+    /// @param decideBy when the objection succeeds if it's unanswered, in Unix seconds
     event Objected(bytes32 indexed jobId, address indexed objector, uint40 decideBy);
-    /// @notice Other providers found the same.
+    /// @notice A second job confirmed the proposal.
     /// @param jobId the job
     /// @param confirmedBy the second job
     event RootConfirmed(bytes32 indexed jobId, bytes32 indexed confirmedBy);
-    /// @notice A result will never count.
+    /// @notice A proposal was dropped.
     /// @param jobId the job
     event RootDropped(bytes32 indexed jobId);
-    /// @notice People claim by this root from now on.
-    /// @param jobId the job that found it
-    /// @param root of the tree
-    /// @param total of all amounts, base units
+    /// @notice A root became active.
+    /// @param jobId the job that computed it
+    /// @param root the Merkle root
+    /// @param total the sum of all amounts, in base units
     event RootSet(bytes32 indexed jobId, bytes32 root, uint256 total);
     /// @notice A reward is paid.
-    /// @param account who got it
-    /// @param amount base units
+    /// @param account the recipient
+    /// @param amount in base units
     event Claimed(address indexed account, uint256 amount);
-    /// @notice The sponsor has taken back what nobody is owed.
-    /// @param amount base units
+    /// @notice The sponsor reclaimed funds that aren't owed to anyone.
+    /// @param amount in base units
     event TakenBack(uint256 amount);
 
-    /// @notice Every job needs `quorum` voters, at least 2, and the second one others than the first; no provider counts twice.
-    /// @param providers how many were named
-    /// @param quorum of the rules
+    /// @notice The quorum must be at least 2, and the list must have between twice the quorum and 96 distinct
+    /// providers.
+    /// @param providers the list's length
     error BadProviders(uint256 providers, uint8 quorum);
-    /// @notice Only the sponsor may do this.
-    /// @param caller who called
+    /// @notice Only the sponsor can make this call.
     error NotSponsor(address caller);
-    /// @notice The job is not open: its panel can no longer be known.
-    /// @param jobId the job
-    /// @param status of the job
+    /// @notice The job isn't open, so the market can't authenticate its panel.
     error JobNotOpen(bytes32 jobId, JobStatus status);
-    /// @notice Somebody could vote who isn't among the providers that count.
-    /// @param jobId the job
-    /// @param provider who it is
+    /// @notice A seat or spare belongs to a provider that isn't listed.
     error StrangerOnPanel(bytes32 jobId, address provider);
-    /// @notice Fewer equal answers are enough for the job than for a root.
-    /// @param jobId the job
-    /// @param found quorum of the job
-    /// @param required by the rules
+    /// @notice The job's quorum is less than {quorum}.
     error QuorumTooSmall(bytes32 jobId, uint8 found, uint8 required);
     /// @notice The job leaves too few providers for a second job, so nobody could answer an objection to it.
-    /// @param jobId the job
-    /// @param found its seats and spares
+    /// @param found its seats plus spares
     /// @param allowed {maxVoters}
     error PanelTooLarge(bytes32 jobId, uint256 found, uint256 allowed);
-    /// @notice The job isn't about the program and data that count, or was not registered while it was open.
-    /// @param jobId the job
-    /// @param found `contentHash` of the job, zero if it was not registered
-    /// @param required `contentHash` that counts
+    /// @notice The job doesn't run the agreed program and data, or wasn't registered while it was open.
+    /// @param found the job's `contentHash`, or zero if it isn't registered
+    /// @param required {agreedContent}
     error OtherContent(bytes32 jobId, bytes32 found, bytes32 required);
-    /// @notice This is not the accepted result of the job, not with this key, or no root with its total.
-    /// @param jobId the job
+    /// @notice The bytes and key don't match the job's accepted result, or the result isn't a nonzero root and a total.
     error NotTheResult(bytes32 jobId);
-    /// @notice Amounts are all that was ever earned, so their sum never falls.
-    /// @param found sum of the result, base units
-    /// @param required sum that was promised before, base units
+    /// @notice Rewards are cumulative, so their total can't decrease. Both values are in base units.
     error TotalFalls(uint256 found, uint256 required);
-    /// @notice There is too little money here for all that is promised.
-    /// @param found base units
-    /// @param required base units
+    /// @notice The contract's balance doesn't cover the unpaid rewards. Both values are in base units.
     error NotFunded(uint256 found, uint256 required);
-    /// @notice Another result waits until it counts, or is decided on.
-    /// @param jobId the job that it is from
+    /// @notice The proposal from this job is still pending.
     error ProposalWaits(bytes32 jobId);
-    /// @notice No such result waits, or nobody objects to it.
-    /// @param jobId the job that was named, zero for any
+    /// @notice There is no such proposal, or it has no open objection.
+    /// @param jobId the proposal's job as named by the call or stored, or zero
     error NothingToDecide(bytes32 jobId);
-    /// @notice Somebody has objected, or the time for it is over.
-    /// @param jobId the job
-    /// @param countsFrom end of the time for objections, unix s
+    /// @notice Someone has already objected, or the objection period is over.
+    /// @param countsFrom the end of the objection period, in Unix seconds
     error NoObjection(bytes32 jobId, uint40 countsFrom);
-    /// @notice A provider could vote in both jobs: others have to decide.
-    /// @param first job
-    /// @param second job
+    /// @notice A provider is a seat or spare in both jobs.
     error SameProviders(bytes32 first, bytes32 second);
-    /// @notice The time for objections or for the second job isn't over.
-    /// @param until unix s
+    /// @notice The objection period, or the time for the second job, isn't over.
+    /// @param until in Unix seconds
     error TooEarly(uint40 until);
-    /// @notice The account has claimed all of it.
-    /// @param account that was named
-    /// @param claimed base units
+    /// @notice The account has already claimed at least this amount.
+    /// @param claimed in base units
     error NothingToClaim(address account, uint256 claimed);
-    /// @notice The list doesn't say that the account earned this amount. A new root needs a new proof.
-    /// @param account that was named
-    /// @param amount that was named, base units
+    /// @notice The Merkle proof is invalid for this account and amount. Each new root needs a new proof.
     error NotInTheList(address account, uint256 amount);
-    /// @notice The list's total is paid out, because others claimed more than it gives them. A list with a higher total pays the rest.
-    /// @param found base units that are left
-    /// @param required base units
+    /// @notice The root's total is paid out, because others claimed more under an earlier root than this one gives
+    /// them. A root with a higher total pays the rest. Both values are in base units.
     error TotalExceeded(uint256 found, uint256 required);
-    /// @notice The token moved another amount than it was told to, and the surplus doesn't cover the difference.
-    /// @param found base units
-    /// @param required base units
+    /// @notice The token transferred a different amount than requested, and the surplus doesn't cover the difference.
+    /// Both values are in base units.
     error UnexpectedTransfer(uint256 found, uint256 required);
 
-    /// @param rules that hold for good
-    /// @param providers whose answers count, independent of each other: the seats and spares of a job, plus the quorum, plus one. Twice the
-    /// quorum is the minimum, and then a single absent provider leaves an objection unanswered
+    /// @param rules the settings
+    /// @param providers independent providers whose votes count. List a job's seats and spares, plus the quorum, plus
+    /// one. The minimum is twice the quorum, but then one absent provider leaves an objection unanswered
     constructor(Rules memory rules, address[] memory providers) {
         // Check:
         bool enough = rules.quorum >= 2 && providers.length >= 2 * uint256(rules.quorum);
         if (!enough || providers.length > MAX_PROVIDERS) revert BadProviders(providers.length, rules.quorum);
+
         // Effect:
         for (uint256 i; i < providers.length; ++i) {
             if (numberOf[providers[i]] != 0) revert BadProviders(providers.length, rules.quorum);
@@ -244,34 +229,37 @@ contract RewardDistributor {
         (market, token, sponsor, quorum) = (rules.market, rules.token, rules.sponsor, rules.quorum);
         (objectionTime, decisionTime, claimTime) = (rules.objectionTime, rules.decisionTime, rules.claimTime);
         bond = rules.bond;
-        // One more than a quorum stays out, or whoever picks the panel could leave a quorum of which one is absent.
+        // Keep a quorum plus one off the panel, if the list allows. Otherwise whoever picks the panel could leave
+        // exactly a quorum for the second job, knowing that one of them is offline.
         maxVoters = Math.max(rules.quorum, providers.length - rules.quorum - 1);
     }
 
     // The root
 
-    /// @notice Says which program and data the next root has to come from. A result that waits is dropped: this corrects a wrong list, and
-    /// the next month's has to wait for it.
+    /// @notice Sets the program and data that the next root must come from. It drops a pending proposal, which lets the
+    /// sponsor correct a wrong list. So only call it for the next period once the current proposal is concluded.
     /// @dev Requirements: the caller is the sponsor.
-    /// @param contentHash of the request; zero for none
+    /// @param contentHash the request's `contentHash`, or zero for none
     function agreeOn(bytes32 contentHash) external {
         // Check:
         _requireSponsor();
+
         // Effect:
         if (proposal.root != 0) _drop();
         agreedContent = contentHash;
         emit ContentAgreed({contentHash: contentHash});
     }
 
-    /// @notice Notes who votes in a job. Anybody may call, and has to while the job is open: a settled one has forgotten its panel.
-    /// @dev Requirements: the job is open, with these terms; only named providers can vote; the quorum is that of the rules, or more; it has
-    /// at most {maxVoters} seats and spares.
-    /// @param request of the job
-    /// @param terms of the job, from `JobOpened`
+    /// @notice Records a job's content and voters. Anyone can call, but only while the job is open, because the market
+    /// doesn't keep a settled job's terms.
+    /// @dev Requirements: the job is open with these terms, its quorum is at least {quorum}, and it has at most
+    /// {maxVoters} seats and spares, which are all listed.
+    /// @param request the job's request
+    /// @param terms the job's terms, from `JobOpened`
     function register(Request calldata request, Terms calldata terms) external {
         // Check:
         bytes32 jobId = market.jobIdOf(request);
-        (JobStatus status, , ) = market.statusOf(jobId, terms); // fails for terms that are not those of an open job
+        (JobStatus status, , ) = market.statusOf(jobId, terms); // reverts if an open job has other terms
         if (status == JobStatus.None || status > JobStatus.Settleable) revert JobNotOpen(jobId, status);
         if (terms.quorum < quorum) revert QuorumTooSmall(jobId, terms.quorum, quorum);
         uint256 count = uint256(terms.seats) + terms.spares;
@@ -282,18 +270,22 @@ contract RewardDistributor {
             if (number == 0) revert StrangerOnPanel(jobId, terms.places[i].provider);
             voters |= uint96(1 << (number - 1)); // fits: at most 96 providers
         }
+
         // Effect:
         panelOf[jobId] = Panel({contentHash: request.contentHash, requester: request.requester, voters: voters});
         emit JobRegistered({jobId: jobId, contentHash: request.contentHash});
     }
 
-    /// @notice Brings the result of a settled job. It counts once the time for objections is over. Anybody may call.
-    /// @dev Requirements: no other result waits; the job was registered, and is about the program and data that the sponsor agreed on; it is
-    /// the accepted result; the sum of all amounts does not fall; the money for all of it is here.
+    /// @notice Proposes a settled job's result as the next root, and starts the objection period. Anyone can call.
+    /// @dev Requirements:
+    /// - no other proposal is pending;
+    /// - the job is registered, and runs the agreed program and data;
+    /// - `result` is its accepted result;
+    /// - the total doesn't decrease, and the contract's balance covers what is unpaid.
     ///
-    /// Warning: the package key lets everybody read program and data, for ever. That's the point.
+    /// Warning: the package key permanently makes the program and data public, so that anyone can check the root.
     /// @param jobId the job
-    /// @param packageKey of the job
+    /// @param packageKey the key that encrypts the job's package
     /// @param result what the program returned
     function propose(bytes32 jobId, bytes32 packageKey, bytes calldata result) external {
         // Check:
@@ -302,6 +294,7 @@ contract RewardDistributor {
         if (newTotal < total) revert TotalFalls(newTotal, total);
         uint256 funds = _funds();
         if (newTotal - paid > funds) revert NotFunded(funds, newTotal - paid);
+
         // Effect:
         uint40 countsFrom = uint40(block.timestamp + objectionTime);
         proposal = Proposal({
@@ -321,12 +314,12 @@ contract RewardDistributor {
         });
     }
 
-    /// @notice Objects to the result that waits. A second job has to confirm it, or it never counts. That catches wrong computing, not a
-    /// wrong or withheld list: the second job computes from the same list. The bond has to be approved for this contract, and is lost to
-    /// whoever pays for a job that confirms the result.
-    /// @dev Requirements: this result waits, its time for objections isn't over, nobody has objected, and all of the bond arrives, or the
-    /// surplus covers the token's fee.
-    /// @param jobId the job that the result is from
+    /// @notice Objects to the pending proposal, which a second job must then confirm. That catches a wrong computation,
+    /// but not wrong or incomplete data, since both jobs use the same. The caller must have approved this contract for
+    /// {bond}. If the result is confirmed, the bond goes to the second job's requester.
+    /// @dev Requirements: this job's proposal is in its objection period, and nobody has objected yet. The bond arrives
+    /// in full, or the surplus covers the token's fee.
+    /// @param jobId the proposal's job
     function object(bytes32 jobId) external {
         // Check:
         Proposal storage waiting = proposal;
@@ -334,11 +327,13 @@ contract RewardDistributor {
         if (waiting.decideBy != 0 || block.timestamp >= waiting.countsFrom) {
             revert NoObjection(jobId, waiting.countsFrom);
         }
+
         // Effect:
         uint40 decideBy = uint40(block.timestamp + decisionTime);
         (waiting.objector, waiting.decideBy) = (msg.sender, decideBy);
         bonds += bond;
         emit Objected({jobId: jobId, objector: msg.sender, decideBy: decideBy});
+
         // Interaction:
         uint256 before = token.balanceOf(address(this));
         token.safeTransferFrom(msg.sender, address(this), bond);
@@ -346,12 +341,13 @@ contract RewardDistributor {
         if (received != bond && !_isSolvent()) revert UnexpectedTransfer(received, bond);
     }
 
-    /// @notice Answers an objection by the result of a second job. Equal results: the bond goes to who paid for the second job. Else the
-    /// first result is dropped and the bond returned; the second may be proposed like any other. Anybody may call.
-    /// @dev Requirements: somebody objects; the second job was registered, is about the same program and data, under the same key, and
-    /// nobody could vote in both; it is the accepted result.
+    /// @notice Resolves an objection with a second job's result. If the results match, the bond goes to the second
+    /// job's requester. Otherwise the proposal is dropped and the bond returned, and the second result can be proposed.
+    /// Anyone can call.
+    /// @dev Requirements: an objection is open, and `result` is the second job's accepted result. That job is
+    /// registered, runs the same program and data under the same key, and shares no seat or spare with the first.
     /// @param jobId the second job
-    /// @param packageKey of both jobs
+    /// @param packageKey the package key of both jobs
     /// @param result what the program returned
     function decide(bytes32 jobId, bytes32 packageKey, bytes calldata result) external {
         // Check:
@@ -360,6 +356,7 @@ contract RewardDistributor {
         Panel memory second = panelOf[jobId];
         if (second.voters & panelOf[first.jobId].voters != 0) revert SameProviders(first.jobId, jobId);
         (bytes32 otherRoot, uint256 otherTotal) = _read(jobId, agreedContent, packageKey, result);
+
         // Effect:
         if (otherRoot == first.root && otherTotal == first.total) {
             bondOf[second.requester] += bond;
@@ -370,8 +367,10 @@ contract RewardDistributor {
         }
     }
 
-    /// @notice Ends the wait: the result counts, or is dropped if no second job has answered an objection in time. Anybody may call.
-    /// @dev Requirements: a result waits, and its time is over.
+    /// @notice Activates the proposed root, or drops it if no second job answered an objection in time. Anyone can
+    /// call.
+    /// @dev Requirements: a proposal is pending, and its objection period is over, or with an open objection its
+    /// `decideBy` has come.
     function conclude() external {
         // Check:
         Proposal memory waiting = proposal;
@@ -379,6 +378,7 @@ contract RewardDistributor {
         bool isDisputed = waiting.objector != address(0);
         uint40 until = isDisputed ? waiting.decideBy : waiting.countsFrom;
         if (block.timestamp < until) revert TooEarly(until);
+
         // Effect:
         if (isDisputed) return _drop();
         (root, total, claimableUntil) = (waiting.root, waiting.total, block.timestamp + claimTime);
@@ -387,66 +387,73 @@ contract RewardDistributor {
         emit RootSet({jobId: waiting.jobId, root: waiting.root, total: waiting.total});
     }
 
-    // Money
+    // Payments
 
-    /// @notice Pays what an account has earned and not claimed, as far as the list's total reaches. The rest stays claimable under a later
-    /// list. Anybody may call.
-    /// @dev Requirements: the list says so; something is left to claim.
+    /// @notice Pays an account's unclaimed rewards, up to what is left of the root's total. Any remainder stays
+    /// claimable under a later root. Anyone can call.
+    /// @dev Requirements: the Merkle proof is valid, and something is left to claim.
     /// @param account who is paid
-    /// @param amount all that it ever earned, as the list says, base units
-    /// @param proof of the leaf
+    /// @param amount its cumulative reward in the tree, in base units
+    /// @param proof the leaf's Merkle proof
     function claim(address account, uint256 amount, bytes32[] calldata proof) external {
         // Check:
         uint256 claimed = claimedBy[account];
         if (amount <= claimed) revert NothingToClaim(account, claimed);
-        // Hashed twice, so that no inner node of the tree passes for a leaf.
+        // The leaf is hashed twice, so that an inner node can't pass for one.
         bytes32 leaf = keccak256(bytes.concat(keccak256(abi.encode(account, amount))));
         if (!MerkleProof.verifyCalldata(proof, root, leaf)) revert NotInTheList(account, amount);
-        // The total runs out early if this list gives somebody less than they claimed by an earlier one.
+        // The total runs out early if this root gives someone less than they claimed under an earlier one.
         uint256 due = Math.min(amount - claimed, total - paid);
         if (due == 0) revert TotalExceeded(0, amount - claimed);
+
         // Effect:
         claimedBy[account] = claimed + due;
         paid += due;
         emit Claimed({account: account, amount: due});
+
         // Interaction:
         _send(account, due);
     }
 
-    /// @notice Returns to the sponsor what nobody is owed. Once the time to claim is over, that's what nobody claimed, too. People whom a
-    /// later list names with what they earned before may still claim it then.
+    /// @notice Returns unowed funds to the sponsor. From {claimableUntil} on, that includes unclaimed rewards, and the
+    /// root is cleared. A later root can make those rewards claimable again.
     /// @dev Requirements: the caller is the sponsor.
     function takeBack() external {
         takeBackUpTo(type(uint256).max);
     }
 
-    /// @notice As {takeBack}, but at most `limit`. For a token that charges the sender: what stays here pays the fee.
+    /// @notice Like {takeBack}, but returns at most `limit`. If the token charges the sender, what stays here pays the
+    /// fee.
     /// @dev Requirements: the caller is the sponsor.
-    /// @param limit base units
+    /// @param limit in base units
     function takeBackUpTo(uint256 limit) public {
         // Check:
         _requireSponsor();
+
         // Effect:
         if (block.timestamp >= claimableUntil) (root, total) = (0, paid);
         (uint256 funds, uint256 owed) = (_funds(), _owed());
         if (funds < owed) revert NotFunded(funds, owed);
         uint256 amount = Math.min(funds - owed, limit);
         emit TakenBack({amount: amount});
+
         // Interaction:
         _send(sponsor, amount);
     }
 
-    /// @notice Pays the caller the bonds that it got back or won.
+    /// @notice Pays out the bonds that the caller got back or won.
     function withdrawBond() external {
         // Effect:
         uint256 amount = bondOf[msg.sender];
         delete bondOf[msg.sender];
         bonds -= amount;
+
         // Interaction:
         _send(msg.sender, amount);
     }
 
-    /// @dev Gives the bond of an open objection back, and forgets the result with its job: it cannot be proposed again.
+    /// @dev Drops the proposal, and returns any open objection's bond. It unregisters the job, so that its result can't
+    /// be proposed again.
     function _drop() private {
         if (proposal.objector != address(0)) bondOf[proposal.objector] += bond;
         emit RootDropped({jobId: proposal.jobId});
@@ -454,9 +461,9 @@ contract RewardDistributor {
         delete proposal;
     }
 
-    /// @dev Sends tokens out. A fee on top may come out of the surplus, never out of somebody's reward or bond.
+    /// @dev Transfers tokens. A fee on top may come out of the surplus, but never out of rewards or bonds.
     function _send(address to, uint256 amount) private {
-        // Or anybody could spend the surplus on fees for empty transfers.
+        // Otherwise anyone could drain the surplus through fees on empty transfers.
         if (amount == 0) return;
         uint256 before = token.balanceOf(address(this));
         token.safeTransfer(to, amount);
@@ -470,7 +477,7 @@ contract RewardDistributor {
         return token.balanceOf(address(this)) >= bonds + _owed();
     }
 
-    /// @dev Rewards that may still be claimed, by the root or by the result that waits.
+    /// @dev The rewards that are still unpaid under the active root or the pending proposal, whichever is more.
     function _owed() private view returns (uint256) {
         return Math.max(total, proposal.total) - paid;
     }
@@ -479,12 +486,12 @@ contract RewardDistributor {
         if (msg.sender != sponsor) revert NotSponsor(msg.sender);
     }
 
-    /// @dev What is here for rewards. Whoever adds money just sends it.
+    /// @dev The balance that is available for rewards. To add funds, transfer tokens to this contract.
     function _funds() private view returns (uint256) {
         return Math.saturatingSub(token.balanceOf(address(this)), bonds);
     }
 
-    /// @dev Root and total that a registered job found from some content.
+    /// @dev Verifies a registered job's content and result, and decodes the root and total.
     function _read(
         bytes32 jobId,
         bytes32 contentHash,

@@ -325,8 +325,9 @@ interface IJobMarket is ILedger, IStandings, IAgents, IWindows {
     /// - the job is Revealing;
     /// - `commitments` lists all of the job's commitments in their on-chain order, with a set's in panel order.
     ///
-    /// The call that reveals the last revealable vote settles the job (see {settle}), and its caller earns the
-    /// settlement fee (`carrierFee`).
+    /// The call that reveals the last vote settles the job (see {settle}), and its caller earns the settlement fee
+    /// (`carrierFee`). It doesn't wait for a set member that declined. If any other commitment stays unrevealed, or was
+    /// voided by a conflicting one, the job waits for {settle}.
     ///
     /// Warning: the call can succeed without revealing anything, and an unrevealed commitment costs its bond, so watch
     /// for {CommitmentOpened}. A reveal that is sent before the job is Revealing reverts, but it's still public and
@@ -359,7 +360,7 @@ interface IJobMarket is ILedger, IStandings, IAgents, IWindows {
     /// On-chain commitments remain valid alongside the set, so promoted spares and shadows outside the set still count.
     /// A promoted spare that hasn't committed returns to standby. A member that declined, or committed to something
     /// else on chain, has no vote and counts as late. The job moves to Revealing if it wasn't there already, and the
-    /// call settles it if no revealable vote is left (see {reveal}).
+    /// call settles it if it reveals the last vote (see {reveal}).
     ///
     /// If `landed` is out of date because another commitment was mined first, the set is still recorded. Votes that
     /// were committed on chain must then be revealed with {reveal}.
@@ -412,7 +413,8 @@ interface IJobMarket is ILedger, IStandings, IAgents, IWindows {
     /// @return status the current status
     /// @return revealAt when the job becomes Revealing, in Unix seconds. It can still change while the job is
     /// Committing
-    /// @return revealDeadline when the job becomes Settleable, in Unix seconds: `revealAt` plus the reveal window
+    /// @return revealDeadline when the job becomes Settleable, in Unix seconds: `revealAt` plus the reveal window, or
+    /// `revealAt` itself while nobody has committed
     function statusOf(
         bytes32 jobId,
         Terms calldata terms

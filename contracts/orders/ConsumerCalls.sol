@@ -4,10 +4,11 @@ pragma solidity 0.8.37;
 import {IJobOrders} from "../interfaces/IJobOrders.sol";
 import {Order} from "../types/Order.sol";
 
-/// @title Calls to consumers
-/// @notice A consumer gets the gas that it asked for, and whatever it does harms only itself.
+/// @title Consumer callbacks
+/// @notice Calls a consumer when its order ends, with the gas that its terms set. A failing callback can't revert the
+/// delivery: the call's hash is stored, and anyone can retry exactly that call.
 abstract contract ConsumerCalls is IJobOrders {
-    /// @dev Gas around the call: access to a cold account, the record of a failure, the event.
+    /// @dev Gas reserved around the call, for the cold account access, recording a failure, and the event.
     uint256 private constant CALL_OVERHEAD = 35_000;
 
     /// @dev The hash of the calldata of each call that failed.
@@ -18,12 +19,14 @@ abstract contract ConsumerCalls is IJobOrders {
         return _pending[orderId] != 0;
     }
 
-    /// @dev Calls the consumer, and records a failure. Requires that all else is done.
+    /// @dev Calls the consumer, and records a failure. All other effects must come first.
     function _callConsumer(bytes32 orderId, Order memory order, bytes memory data) internal {
         bytes32 dataHash = keccak256(data);
+
         // Interaction:
         bool success = _call(orderId, order, data);
-        // Effect: of the interaction's failure alone.
+
+        // Effect: only after a failure, which has reverted anything that the consumer did.
         if (!success) _pending[orderId] = dataHash;
         emit ConsumerCalled(orderId, success);
     }
@@ -32,9 +35,11 @@ abstract contract ConsumerCalls is IJobOrders {
     function _retryConsumer(bytes32 orderId, Order memory order, bytes memory data) internal {
         // Check:
         if (_pending[orderId] != keccak256(data)) revert ResultMismatch(orderId);
-        // Effect: before the call, so that it can't be made twice.
+
+        // Effect: clear the record first, so that the consumer can't reenter and be called twice.
         delete _pending[orderId];
         emit ConsumerCalled(orderId, true);
+
         // Interaction:
         if (!_call(orderId, order, data)) revert ConsumerFailed(orderId);
     }

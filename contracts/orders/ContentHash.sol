@@ -2,7 +2,9 @@
 pragma solidity 0.8.37;
 
 /// @title The content hash of a public job
-/// @notice The derivations of docs/protocol/keys.md, from the well-known secret to the hash of a package's parts.
+/// @notice Recomputes a request's `contentHash` on chain, which ties a job to the ordered program and input. A public
+/// job's keys derive from a well-known secret, so anyone can compute the salts and hash the package's parts. See
+/// docs/protocol/keys.md.
 library ContentHash {
     bytes32 private constant PUBLIC_SECRET = keccak256("quorate/requester/public/v1");
     bytes32 private constant LABEL = "quorate/package-parts/v1";
@@ -10,9 +12,9 @@ library ContentHash {
     bytes32 private constant OUTER = 0x5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c5c;
 
     /// @notice Computes the content hash of a program with an input.
-    /// @param parts of a published program, so at most 16
+    /// @param parts a published program's parts, so at most 16
     /// @param inputHash SHA-256 of the input
-    /// @param nonce of the request
+    /// @param nonce the request's nonce
     /// @param market where the job runs, on this chain
     function compute(
         bytes[] calldata parts,
@@ -41,7 +43,7 @@ library ContentHash {
         return _hmac(salt, bytes.concat(secret));
     }
 
-    /// @dev HMAC-SHA256. The key fills half of a block, zeros the rest.
+    /// @dev HMAC-SHA256 with a 32-byte key, which is padded with zeros to the 64-byte block.
     function _hmac(bytes32 key, bytes memory message) private pure returns (bytes32) {
         return sha256(bytes.concat(key ^ OUTER, OUTER, sha256(bytes.concat(key ^ INNER, INNER, message))));
     }

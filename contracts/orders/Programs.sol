@@ -5,7 +5,8 @@ import {IJobOrders} from "../interfaces/IJobOrders.sol";
 import {MAX_PROGRAM_PARTS, ProgramFile} from "../types/Order.sol";
 
 /// @title Published programs
-/// @notice A program's bytes are in an event, so it outlives every relay.
+/// @notice Publishes a program's files in an event, so that keepers can get them without a relay. The program's ID is
+/// the hash of its files' hashes and names, and only the time of publication is stored.
 abstract contract Programs is IJobOrders {
     /// @inheritdoc IJobOrders
     mapping(bytes32 programId => uint40 time) public publishedAt;
@@ -23,6 +24,7 @@ abstract contract Programs is IJobOrders {
             parts[i] = bytes.concat(isInput ? bytes32(0) : sha256(content), name);
         }
         if (inputs != 1 || files.length > MAX_PROGRAM_PARTS) revert MalformedProgram();
+
         // Effect:
         programId = keccak256(abi.encode(parts));
         publishedAt[programId] = uint40(block.timestamp);

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @dev A whole in basis points.
+/// @dev 100%, in basis points.
 uint16 constant BPS = 10_000;
 
-/// @notice What the escrow of a job has to cover, added up place by place.
+/// @notice The running totals from which a job's escrow is computed.
 struct Escrow {
-    uint256 highest; // price of a seat or spare: whoever holds a seat in the end costs no more
-    uint256 beside; // prices of shadows, standby fees of spares
+    uint256 highest; // highest price among seats and spares, which covers whoever ends up in a seat
+    uint256 beside; // the shadows' prices plus the spares' standby fees
 }
 
 using EscrowLib for Escrow global;
 
-/// @title Escrow of a job
-/// @notice Counted when a job is opened, and again when it is settled: it is not stored.
+/// @title A job's escrow
+/// @notice The escrow isn't stored. It's computed from the panel when the job opens, and again at settlement.
 library EscrowLib {
-    /// @notice Adds a place.
-    /// @param place its number
-    /// @param seats number of seats, the first places
-    /// @param shadows number of the first shadow: what lies between are spares
-    /// @param price of the place
-    /// @param standbyBps standby fee, basis points of the price
+    /// @notice Adds one panel member.
+    /// @param place its panel index
+    /// @param seats the number of seats, which come first in the panel
+    /// @param shadows the first shadow's panel index. Spares come between the seats and the shadows
+    /// @param price the member's price, in base units
+    /// @param standbyBps the standby fee, in basis points of the price
     function add(
         Escrow memory self,
         uint256 place,
@@ -37,15 +37,15 @@ library EscrowLib {
         if (place >= seats) self.beside += shareOf(price, standbyBps);
     }
 
-    /// @notice The whole escrow.
+    /// @notice Returns the escrow: every seat at the highest price, plus shadows, standby fees and the settlement fee.
     function total(Escrow memory self, uint256 seats, uint256 carrierFee) internal pure returns (uint256) {
         return seats * self.highest + self.beside + carrierFee;
     }
 
-    /// @notice A share in basis points, at most 10000, rounded down: the rest stays with the requester.
+    /// @notice Returns `bps` basis points of `amount`, rounded down in the requester's favor. `bps` is at most 10000.
     function shareOf(uint256 amount, uint256 bps) internal pure returns (uint256) {
         unchecked {
-            return (amount * bps) / BPS; // amounts are below 2^96
+            return (amount * bps) / BPS; // can't overflow: amounts are below 2^96
         }
     }
 }

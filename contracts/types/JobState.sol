@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// The word and the sets of places that it holds belong together.
+// The packed job state and its bitmap helpers belong together.
 // solhint-disable one-contract-per-file
 
 /// @notice What the contract has recorded about a job. The status also depends on the clock, see `statusOf`.
@@ -12,30 +12,30 @@ enum Phase {
     Inconclusive
 }
 
-/// @dev How an opening counts, two bits a place. Numbers and not an enum: each reading of an enum is checked for its range.
+/// @dev A reveal's class, stored in two bits per place. An enum would cost a range check on every read.
 uint256 constant VOTE_OK = 0;
 uint256 constant VOTE_FAILED = 1;
 uint256 constant VOTE_REPORT = 2;
-uint256 constant VOTE_MALFORMED = 3; // is no vote
+uint256 constant VOTE_MALFORMED = 3; // doesn't count as a vote
 
-/// @notice The facts of a job beside its terms, as views return them. Bitmaps have bit `i` for place `i`.
+/// @notice A job's stored state, unpacked. In the bitmaps, bit `i` is place `i`.
 struct JobState {
     Phase phase;
-    uint8 outcome; // accepted outcome; this and the next four are written by the settlement
+    uint8 outcome; // the accepted outcome; this and the next four fields are set at settlement
     uint8 seats;
     uint8 quorum;
-    uint8 agreeing; // equal weighted votes for the most supported answer, zero without a majority
-    bytes27 resultHash; // the first 27 bytes of the accepted answer's
-    uint16 committed; // this and the following are kept while the job is open
+    uint8 agreeing; // how many seats cast the majority's vote, or zero without a majority
+    bytes27 resultHash; // first 27 bytes of the accepted result hash
+    uint16 committed; // this and the fields up to `bySet` are only set while the job is open
     uint16 declined;
-    uint16 opened;
+    uint16 opened; // places that revealed
     uint16 used; // spares that were promoted
-    uint32 classes; // class of the vote of place i in bits 2i and 2i + 1, meaningful where `opened`
+    uint32 classes; // place i's vote class in bits 2i and 2i + 1, if it has revealed
     uint40 openedAt;
-    uint40 lastCommitAt; // of any place; the decline of a shadow counts as well
-    uint40 lastDeclineAt; // of a seat or a spare, never of a shadow
-    bool bySet; // a signed set was placed
-    bool callbackPending; // written by the settlement: the callback failed and may be tried again
+    uint40 lastCommitAt; // the latest commitment or shadow's decline; after a set, the start of the reveal phase
+    uint40 lastDeclineAt; // the latest decline by a seat or spare
+    bool bySet; // a commitment set was recorded
+    bool callbackPending; // the settlement callback failed, and can be retried
 }
 
 /// @notice Which seat a spare took, and when.
@@ -44,24 +44,27 @@ struct Promotion {
     uint40 promotedAt;
 }
 
-/// @notice {JobState} in one word. A job is this word alone until something happens to it, then this word and its chain of commitments.
-/// @dev Bits, from the lowest. Fresh, nothing has happened since `open`: code 8, openedAt 40, first 208 bits of the hash of the terms.
-/// Open: code 8, bySet 1, (unused 31), committed 16, declined 16, opened 16, used 16, classes 32, openedAt 40, lastCommitAt 40,
-/// lastDeclineAt 40. Settled: code 7, callbackPending 1, outcome 8, seats 8, quorum 8, agreeing 8, resultHash 216.
+/// @notice {JobState}, packed into one storage word. A job is "fresh" from `open` until a later call stores it, such as
+/// its first commitment. A fresh job uses only this word. After that, its commitments' hash chain takes a second one.
+/// @dev There are three layouts, listed from the lowest bit, with sizes in bits:
+/// - Fresh: code 8, openedAt 40, the first 208 bits of the terms' hash;
+/// - Open: code 8, bySet 1, unused 31, committed 16, declined 16, opened 16, used 16, classes 32, openedAt 40,
+///   lastCommitAt 40, lastDeclineAt 40;
+/// - Settled: code 7, callbackPending 1, outcome 8, seats 8, quorum 8, agreeing 8, resultHash 216.
 type JobWord is uint256;
 
 using JobWords for JobWord global;
 
-/// @title Facts of a job in one word
-/// @notice Readers and verbs of {JobWord}. Verbs return the new word; who stores it is the caller's business.
-/// @dev Times fit in 40 bits for the next 34,000 years. Places are below 16 wherever they are written.
+/// @title Packing and unpacking of job words
+/// @notice Reads and updates a {JobWord}. Updates return the new word, for the caller to store.
+/// @dev Timestamps fit in 40 bits for the next 34,000 years. Callers must only pass places below 16.
 library JobWords {
-    /// @dev The code of a word is its phase, but for fresh jobs, whose phase is Open.
+    /// @dev A word's code is its {Phase}, except that fresh jobs, which are also Open, have this one.
     uint256 private constant FRESH = 4;
     uint256 private constant CODE = 7;
     uint256 private constant CALLBACK_PENDING = 1 << 7;
     uint256 private constant FRESH_OPENED_AT = 8;
-    uint256 private constant FRESH_TERMS = 48; // to 256: the hash keeps its first 208 bits where they are
+    uint256 private constant FRESH_TERMS = 48; // the hash's first 208 bits stay in place, in bits 48 to 255
     uint256 private constant BY_SET = 1 << 8;
     uint256 private constant COMMITTED = 40;
     uint256 private constant DECLINED = 56;
@@ -73,24 +76,24 @@ library JobWords {
     uint256 private constant LAST_DECLINE_AT = 216;
     uint256 private constant TIME = type(uint40).max;
 
-    /// @notice A job that was opened at `time` with terms of this hash.
+    /// @notice Packs a job that was just opened.
     function fresh(uint256 time, bytes32 termsHash) internal pure returns (JobWord) {
         uint256 terms = (uint256(termsHash) >> FRESH_TERMS) << FRESH_TERMS;
         return JobWord.wrap(terms | (time << FRESH_OPENED_AT) | FRESH);
     }
 
-    /// @notice Whether nothing has happened to the job since it was opened.
+    /// @notice Whether the word has the Fresh layout.
     function isFresh(JobWord word) internal pure returns (bool) {
         return JobWord.unwrap(word) & CODE == FRESH;
     }
 
-    /// @notice Whether a fresh job has terms of this hash.
-    /// @dev 208 bits: terms of one's choice with the hash of others' cost 2^208 hashes, two of one's own with one hash 2^104.
+    /// @notice Whether a fresh job's terms have this hash.
+    /// @dev It compares 208 bits, so a second preimage costs about 2^208 hashes, and a collision 2^104.
     function hasTerms(JobWord word, bytes32 termsHash) internal pure returns (bool) {
         return JobWord.unwrap(word) >> FRESH_TERMS == uint256(termsHash) >> FRESH_TERMS;
     }
 
-    /// @notice The word of a fresh job with room for what happens now.
+    /// @notice Converts a fresh job's word to the Open layout, which drops the terms' hash.
     function expanded(JobWord word) internal pure returns (JobWord) {
         return
             JobWord.wrap((uint256(uint40(JobWord.unwrap(word) >> FRESH_OPENED_AT)) << OPENED_AT) | uint256(Phase.Open));
@@ -106,99 +109,100 @@ library JobWords {
         return word.isFresh() ? Phase.Open : Phase(uint8(JobWord.unwrap(word) & CODE));
     }
 
-    /// @notice Whether a signed set gave the commitments.
-    /// @dev This and the readers up to `lastDeclineAt` require an open job that is not fresh.
+    /// @notice Whether a commitment set was recorded.
+    /// @dev This and the getters up to `lastDeclineAt` require the Open layout.
     function bySet(JobWord word) internal pure returns (bool) {
         return JobWord.unwrap(word) & BY_SET != 0;
     }
 
-    /// @notice Places with a commitment.
+    /// @notice The bitmap of places that committed, or are members of the set.
     function committed(JobWord word) internal pure returns (uint256) {
         return uint16(JobWord.unwrap(word) >> COMMITTED);
     }
 
-    /// @notice Places that declined.
+    /// @notice The bitmap of places that declined.
     function declined(JobWord word) internal pure returns (uint256) {
         return uint16(JobWord.unwrap(word) >> DECLINED);
     }
 
-    /// @notice Places whose commitment was opened.
+    /// @notice The bitmap of places that revealed.
     function opened(JobWord word) internal pure returns (uint256) {
         return uint16(JobWord.unwrap(word) >> OPENED);
     }
 
-    /// @notice Places of spares that were promoted.
+    /// @notice The bitmap of promoted spares.
     function used(JobWord word) internal pure returns (uint256) {
         return uint16(JobWord.unwrap(word) >> USED);
     }
 
-    /// @notice Class of the vote of an opened place.
+    /// @notice The `VOTE_` class of a place that revealed.
     function classOf(JobWord word, uint256 place) internal pure returns (uint256) {
         unchecked {
-            // A place is below 16.
+            // Can't overflow: places are below 16.
             return (JobWord.unwrap(word) >> (CLASSES + 2 * place)) & 3;
         }
     }
 
-    /// @notice When the job was opened, unix s.
+    /// @notice When the job was opened, in Unix seconds.
     function openedAt(JobWord word) internal pure returns (uint256) {
         return uint40(JobWord.unwrap(word) >> OPENED_AT);
     }
 
-    /// @notice When a seat or promoted spare last committed, unix s.
+    /// @notice The time of the latest commitment or shadow's decline, in Unix seconds. After a set, it's the start of
+    /// the reveal phase.
     function lastCommitAt(JobWord word) internal pure returns (uint256) {
         return uint40(JobWord.unwrap(word) >> LAST_COMMIT_AT);
     }
 
-    /// @notice When a seat or spare last declined, unix s.
+    /// @notice The time of the latest decline by a seat or spare, in Unix seconds.
     function lastDeclineAt(JobWord word) internal pure returns (uint256) {
         return JobWord.unwrap(word) >> LAST_DECLINE_AT;
     }
 
-    /// @notice `place` has committed.
+    /// @notice Marks `place` as committed.
     function withCommitment(JobWord word, uint256 place) internal pure returns (JobWord) {
         unchecked {
-            // A place is below 16.
+            // Can't overflow: places are below 16.
             return JobWord.wrap(JobWord.unwrap(word) | (1 << (COMMITTED + place)));
         }
     }
 
-    /// @notice A seat or promoted spare has committed at `time`.
+    /// @notice Sets `lastCommitAt`.
     function withCommitTime(JobWord word, uint256 time) internal pure returns (JobWord) {
         return JobWord.wrap((JobWord.unwrap(word) & ~(TIME << LAST_COMMIT_AT)) | (time << LAST_COMMIT_AT));
     }
 
-    /// @notice `place` has declined.
+    /// @notice Marks `place` as declined.
     function withDecline(JobWord word, uint256 place) internal pure returns (JobWord) {
         unchecked {
-            // A place is below 16.
+            // Can't overflow: places are below 16.
             return JobWord.wrap(JobWord.unwrap(word) | (1 << (DECLINED + place)));
         }
     }
 
-    /// @notice A seat or spare has declined at `time`.
+    /// @notice Sets `lastDeclineAt`.
     function withDeclineTime(JobWord word, uint256 time) internal pure returns (JobWord) {
         return JobWord.wrap((JobWord.unwrap(word) & ~(TIME << LAST_DECLINE_AT)) | (time << LAST_DECLINE_AT));
     }
 
-    /// @notice The spare at place `spare` was promoted.
+    /// @notice Marks the spare at this panel index as promoted.
     function withPromotion(JobWord word, uint256 spare) internal pure returns (JobWord) {
         unchecked {
-            // A place is below 16.
+            // Can't overflow: places are below 16.
             return JobWord.wrap(JobWord.unwrap(word) | (1 << (USED + spare)));
         }
     }
 
-    /// @notice The commitment of `place` was opened to a vote of this class.
+    /// @notice Marks `place` as revealed, with its vote's class.
     function withOpening(JobWord word, uint256 place, uint256 class) internal pure returns (JobWord) {
         unchecked {
-            // A place is below 16.
+            // Can't overflow: places are below 16.
             return JobWord.wrap(JobWord.unwrap(word) | (1 << (OPENED + place)) | (class << (CLASSES + 2 * place)));
         }
     }
 
-    /// @notice A set that `members` signed was placed, and revealing begins at `time`. A spare that was promoted and has not committed is
-    /// a spare again.
+    /// @notice Records a commitment set: `members` count as committed, and the reveal phase starts at `time`. A
+    /// promoted spare that hasn't committed returns to standby.
     function withSet(JobWord word, uint256 members, uint256 time) internal pure returns (JobWord) {
         uint256 idle = word.used() & ~word.committed();
         return
@@ -207,7 +211,7 @@ library JobWords {
             );
     }
 
-    /// @notice A settled job.
+    /// @notice Packs a settled job.
     function settled(
         Phase phase_,
         uint256 outcome,
@@ -227,32 +231,32 @@ library JobWords {
             );
     }
 
-    /// @notice Whether the job is settled, and its callback failed and may be tried again.
+    /// @notice Whether the job's settlement callback failed, and can be retried.
     function isCallbackPending(JobWord word) internal pure returns (bool) {
         return JobWord.unwrap(word) & CALLBACK_PENDING != 0;
     }
 
-    /// @notice The callback of a settled job failed.
+    /// @notice Flags a settled job's callback as failed.
     function withCallbackPending(JobWord word) internal pure returns (JobWord) {
         return JobWord.wrap(JobWord.unwrap(word) | CALLBACK_PENDING);
     }
 
-    /// @notice The callback of a settled job is done.
+    /// @notice Clears the flag of a failed callback.
     function withoutCallbackPending(JobWord word) internal pure returns (JobWord) {
         return JobWord.wrap(JobWord.unwrap(word) & ~CALLBACK_PENDING);
     }
 
-    /// @notice Accepted outcome of a settled job.
+    /// @notice A settled job's accepted outcome, or zero if it was inconclusive.
     function outcomeOf(JobWord word) internal pure returns (uint8) {
         return uint8(JobWord.unwrap(word) >> 8);
     }
 
-    /// @notice First 27 bytes of the result hash of a settled job.
+    /// @notice The first 27 bytes of a settled job's result hash.
     function resultHashOf(JobWord word) internal pure returns (bytes27) {
         return bytes27(bytes32(JobWord.unwrap(word)));
     }
 
-    /// @notice The word, field by field.
+    /// @notice Unpacks a word of any layout.
     function unpack(JobWord word) internal pure returns (JobState memory state) {
         uint256 bits = JobWord.unwrap(word);
         state.phase = word.phase();
@@ -279,10 +283,10 @@ library JobWords {
     }
 }
 
-/// @title Sets of places
-/// @notice A set of at most 16 places as a bitmap.
+/// @title Bitmaps of places
+/// @notice A set of up to 16 panel indices, in which bit `i` is place `i`.
 library Places {
-    /// @notice Whether `place` is in `set`; false for every place beyond the last.
+    /// @notice Whether `place` is in `set`.
     function has(uint256 set, uint256 place) internal pure returns (bool) {
         return (set >> place) & 1 != 0;
     }
@@ -298,7 +302,7 @@ library Places {
     /// @notice How many places are in `set`.
     function count(uint256 set) internal pure returns (uint256 places) {
         unchecked {
-            // Each round removes the lowest place.
+            // Each iteration clears the lowest set bit.
             for (; set != 0; set &= set - 1) ++places;
         }
     }

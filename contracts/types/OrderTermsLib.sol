@@ -7,7 +7,8 @@ import {EscrowLib} from "./Escrow.sol";
 import {MAX_PLACES} from "./Job.sol";
 import {MAX_ORDER_CALLBACK_GAS, ORDER_CARRIER_BPS, ORDER_STANDBY_BPS, OrderTerms} from "./Order.sol";
 
-/// @title What follows from an order's terms
+/// @title Validation of an order's terms
+/// @notice Checks an order's terms, and derives its fees, budget and time limits from them.
 library OrderTermsLib {
     /// @notice Reverts unless a market with these window limits can run a job under the terms.
     function validate(OrderTerms memory terms, uint32 minWindow, uint32 maxWindow) internal pure {

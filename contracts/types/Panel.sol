@@ -4,17 +4,18 @@ pragma solidity 0.8.37;
 import {Request, SignedOffer} from "./Job.sol";
 import {IJobMarket} from "../interfaces/IJobMarket.sol";
 
-/// @notice Pointer to the places of a job in memory: their number, then provider and price of each, exactly as `abi.encode` writes a
-/// `Place[]`. So the hash of the terms and the event take them as they are.
+/// @notice A memory pointer to a job's panel: its length, then each member's provider and price. That is the ABI
+/// encoding of a `Place[]`, so it can be copied as is into the terms' hash and the event.
 type Panel is uint256;
 
 using Panels for Panel global;
 
-/// @title Panel of a job that is being opened
-/// @dev Assembly, since the compiler would copy every word three times: into memory, into the terms, into the event.
+/// @title A job's panel during `open`
+/// @notice Builds the panel in memory, hashes it into the job's terms, and emits it.
+/// @dev It uses assembly, because Solidity would copy each word three times: into memory, the terms and the event.
 library Panels {
-    /// @notice Room for a number of places, all of them still zero.
-    /// @dev Requires a small number: memory is not bounded here.
+    /// @notice Allocates a zeroed panel.
+    /// @dev The caller must bound `places`.
     function create(uint256 places) internal pure returns (Panel panel) {
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
@@ -26,8 +27,8 @@ library Panels {
         }
     }
 
-    /// @notice Puts somebody in a place.
-    /// @dev Requires `place` below the number of places.
+    /// @notice Sets the provider and price at `place`.
+    /// @dev There is no bounds check.
     function set(Panel panel, uint256 place, address provider, uint256 price) internal pure {
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
@@ -37,8 +38,8 @@ library Panels {
         }
     }
 
-    /// @notice Provider of a place.
-    /// @dev Requires `place` below the number of places.
+    /// @notice Returns the provider at `place`.
+    /// @dev There is no bounds check.
     function providerOf(Panel panel, uint256 place) internal pure returns (address provider) {
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
@@ -46,8 +47,8 @@ library Panels {
         }
     }
 
-    /// @notice Price of a place.
-    /// @dev Requires `place` below the number of places.
+    /// @notice Returns the price at `place`.
+    /// @dev There is no bounds check.
     function priceOf(Panel panel, uint256 place) internal pure returns (uint256 price) {
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
@@ -55,7 +56,7 @@ library Panels {
         }
     }
 
-    /// @notice `keccak256(abi.encode(terms))` of the terms of a job that is opened with this panel.
+    /// @notice Returns `keccak256(abi.encode(terms))` for the job that this request and panel open.
     function termsHash(Panel panel, Request memory request, uint256 spares) internal pure returns (bytes32 digest) {
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
@@ -65,7 +66,7 @@ library Panels {
             mcopy(add(free, 0x60), add(request, 0xe0), 0x80) // bond, carrierFee, seats, quorum
             mstore(add(free, 0xe0), spares)
             mcopy(add(free, 0x100), add(request, 0x1a0), 0xe0) // calloutBps to callbackGas
-            mstore(add(free, 0x1e0), 0x1e0) // where the places are
+            mstore(add(free, 0x1e0), 0x1e0) // offset of the places
             let size := add(0x20, shl(6, mload(panel)))
             mcopy(add(free, 0x200), panel, size)
             digest := keccak256(free, add(0x200, size))
@@ -73,7 +74,7 @@ library Panels {
     }
 
     /// @notice Emits {IJobMarket-JobOpened}, with the key wraps straight from calldata.
-    /// @param offers as many as there are places
+    /// @param offers one per place
     function emitOpened(
         Panel panel,
         bytes32 jobId,
@@ -86,29 +87,29 @@ library Panels {
         uint256 wraps;
         uint256 end;
         uint256 count = offers.length;
-        // The data is written beyond the free memory pointer; nothing below allocates before it is logged.
+        // The event's data is built past the free memory pointer, so nothing may allocate until it's logged.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             data := mload(0x40)
             let size := add(0x20, shl(6, count))
             mcopy(data, request, 0x2c0)
             mstore(add(data, 0x2c0), spares)
-            mstore(add(data, 0x2e0), 0x320) // where the places are
-            mstore(add(data, 0x300), add(0x320, size)) // where the key wraps are
+            mstore(add(data, 0x2e0), 0x320) // offset of the places
+            mstore(add(data, 0x300), add(0x320, size)) // offset of the key wraps
             mcopy(add(data, 0x320), panel, size)
             mstore(add(data, add(0x320, size)), count)
             wraps := add(data, add(0x340, size))
             end := add(wraps, shl(5, count))
         }
         unchecked {
-            // Calldata holds every offer, so no length overflows.
+            // Can't overflow: the offers fit in calldata.
             for (uint256 i; i < count; ++i) {
                 bytes calldata wrap = offers[i].keyWrap;
                 // solhint-disable-next-line no-inline-assembly
                 assembly ("memory-safe") {
                     let size := and(add(wrap.length, 0x1f), not(0x1f))
                     mstore(add(wraps, shl(5, i)), sub(end, wraps))
-                    mstore(add(end, size), 0) // the padding; an empty wrap has its length here, which is zero too
+                    mstore(add(end, size), 0) // zero the last word first, as padding
                     mstore(end, wrap.length)
                     calldatacopy(add(end, 0x20), wrap.offset, wrap.length)
                     end := add(end, add(0x20, size))

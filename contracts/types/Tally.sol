@@ -4,27 +4,28 @@ pragma solidity 0.8.37;
 import {Verdict} from "./Job.sol";
 import {JobWord, Places, VOTE_MALFORMED, VOTE_REPORT} from "./JobState.sol";
 
-/// @notice What the weighted votes of a job say.
+/// @notice The result of counting a job's votes. Only seats and promoted spares count.
 struct Tally {
-    bool majority; // more than n/2 weighted seats gave this answer
-    bool accepted; // at least q did
-    uint256 class; // of the majority's answer
-    bytes32 resultHash; // of the majority's answer, zero for reports
-    uint256 agreeing; // weighted votes for it
+    bool majority; // more than half of the seats cast the same vote
+    bool accepted; // that majority also reached the quorum
+    uint256 class; // the majority's `VOTE_` class; this and `resultHash` are meaningless without a majority
+    bytes32 resultHash; // the majority's result hash, or zero for reports
+    uint256 agreeing; // the size of the majority, or zero
 }
 
 using TallyLib for Tally global;
 
-/// @title Counting votes
-/// @notice Pure: from the openings of a job to the verdict on each place. Rows M1 to M12 of docs/protocol/lifecycle.md.
+/// @title Vote counting
+/// @notice Finds a job's majority vote, and derives each provider's verdict from it. IDs such as M1 refer to
+/// docs/protocol/lifecycle.md.
 library TallyLib {
     using Places for uint256;
 
-    /// @notice Counts the weighted votes.
-    /// @dev A quorum and a fault both need more than n/2 equal votes, so one candidate is enough: the survivor of
-    /// pairing off unequal votes (Boyer and Moore, 1981).
-    /// @param state the openings and their classes
-    /// @param votes places that have weight and were opened
+    /// @notice Counts the votes of seats and promoted spares.
+    /// @dev A quorum and a fault both need matching votes from more than half of the seats, so only one vote can
+    /// qualify. The first pass finds that candidate by the Boyer-Moore majority algorithm, and the second counts it.
+    /// @param state the job's word, which holds each vote's class
+    /// @param votes bitmap of the seats and promoted spares that revealed
     /// @param hashes result hash of each vote, by place
     function count(
         JobWord state,
@@ -62,18 +63,18 @@ library TallyLib {
         }
     }
 
-    /// @notice Whether a vote equals the counted answer. All reports are equal: their result hash is zero.
+    /// @notice Whether a vote matches the tally's candidate. All reports match, because their result hash is zero.
     function agrees(Tally memory tally, uint256 class, bytes32 resultHash) internal pure returns (bool) {
         return tally.class == class && tally.resultHash == resultHash;
     }
 
-    /// @notice Whether a vote of this class is a computed answer.
+    /// @notice Whether a vote of this class is computed, that is, Ok or Failed.
     function isComputed(uint256 class) internal pure returns (bool) {
         return class < VOTE_REPORT;
     }
 
-    /// @notice The verdict on an opened place.
-    /// @param atStake whether the bond is above zero: without one there is no fault
+    /// @notice Returns the verdict for a provider that revealed.
+    /// @param atStake whether the bond is nonzero. There is no fault without a bond
     function verdictOn(
         Tally memory tally,
         uint256 class,
@@ -91,11 +92,11 @@ library TallyLib {
         return Verdict.Undecided; // M7
     }
 
-    /// @notice The verdict on a place that nobody opened.
+    /// @notice Returns the verdict for a provider that didn't reveal.
     /// @param isSeat whether the place is a seat or a promoted spare
     /// @param isSpare whether the place is a spare that was not promoted
     function verdictOnSilence(JobWord state, uint256 place, bool isSeat, bool isSpare) internal pure returns (Verdict) {
-        if (state.committed().has(place)) return Verdict.Late; // M10, also who signed a set and declined
+        if (state.committed().has(place)) return Verdict.Late; // M10, including a set member that declined
         if (state.declined().has(place)) return Verdict.Declined; // M9
         if (isSpare) return Verdict.Standby; // M11
         return isSeat ? Verdict.Late : Verdict.None; // M10, M12

@@ -3,16 +3,17 @@ pragma solidity 0.8.37;
 
 import {Terms, MAX_PLACES, SET_VOTES} from "./Job.sol";
 
-/// @title Terms in calldata
-/// @notice Hash of the terms that a call brings, and cheap access to their fields.
-/// @dev Assembly, since the compiler copies and checks word by word what one hash over the raw words has already proved: terms whose
-/// hash the market stored are encoded exactly as `abi.encode(terms)`, so the places are where it puts them and every word is
-/// clean. Other encodings of the same terms hash differently and are refused.
+/// @title A job's terms in calldata
+/// @notice Hashes the terms that a call passes, and reads their fields without Solidity's range and bounds checks.
+/// @dev The getters are only safe once {hash} has matched the job's stored hash. That hash is over `abi.encode(terms)`,
+/// so a match proves that the calldata is canonical: the places are at the expected offset, and no word has dirty high
+/// bits. Any other encoding of the same terms hashes differently, and is rejected.
 library TermsLib {
-    /// @notice `keccak256(abi.encode(terms))` for terms in the canonical encoding, and no hash of any terms otherwise.
+    /// @notice Hashes the raw calldata, which gives `keccak256(abi.encode(terms))` if it's canonically encoded. Returns
+    /// zero if there are too many places.
     function hash(Terms calldata terms) internal pure returns (bytes32 digest) {
         uint256 places;
-        // 15 words of fields, the last of them the offset of the places; then their number, then two words each.
+        // The layout is 14 fields, the offset of the places, their count, and then two words per place.
         // solhint-disable-next-line no-inline-assembly
         assembly {
             places := calldataload(add(terms, 0x1e0))
@@ -28,91 +29,90 @@ library TermsLib {
         }
     }
 
-    // Scalars. All of them require terms whose hash was recognized: then no word needs the check of its range that the compiler makes
-    // at each reading of a field in calldata.
+    // Getters. Each requires terms whose hash has been checked.
 
-    /// @notice Who pays.
+    /// @notice The account that pays for the job.
     function requesterOf(Terms calldata terms) internal pure returns (address) {
         return address(uint160(_word(terms, 0x00)));
     }
 
-    /// @notice Token of every amount.
+    /// @notice The ERC-20 token of all amounts.
     function tokenOf(Terms calldata terms) internal pure returns (address) {
         return address(uint160(_word(terms, 0x20)));
     }
 
-    /// @notice Bond of each place.
+    /// @notice Each provider's bond.
     function bondOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x40);
     }
 
-    /// @notice Fee of the account whose call settles.
+    /// @notice The settlement fee, paid to the account whose call settles the job.
     function carrierFeeOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x60);
     }
 
-    /// @notice Number of seats.
+    /// @notice The number of seats.
     function seatsOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x80);
     }
 
-    /// @notice Equal votes that an answer needs.
+    /// @notice The number of matching votes that a result needs.
     function quorumOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0xa0);
     }
 
-    /// @notice Number of spares.
+    /// @notice The number of spares.
     function sparesOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0xc0);
     }
 
-    /// @notice Call-out fee, basis points of the price.
+    /// @notice The no-result fee, in basis points of the price.
     function calloutBpsOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0xe0);
     }
 
-    /// @notice Standby fee, basis points of the price.
+    /// @notice The standby fee, in basis points of the price.
     function standbyBpsOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x100);
     }
 
-    /// @notice Window of a commitment, seconds.
+    /// @notice The time to commit, in seconds.
     function commitWindowOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x120);
     }
 
-    /// @notice Window of revealing, seconds.
+    /// @notice The time to reveal, in seconds.
     function revealWindowOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x140);
     }
 
-    /// @notice Whether votes may come by a set.
+    /// @notice Whether the job has the {SET_VOTES} flag.
     function hasSetVotes(Terms calldata terms) internal pure returns (bool) {
         return _word(terms, 0x160) & SET_VOTES != 0;
     }
 
-    /// @notice Whom the market tells of the settlement, zero for nobody.
+    /// @notice The contract to call after settlement, or zero for none.
     function callbackOf(Terms calldata terms) internal pure returns (address) {
         return address(uint160(_word(terms, 0x180)));
     }
 
-    /// @notice Gas that the callback gets.
+    /// @notice The callback's gas limit.
     function callbackGasOf(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x1a0);
     }
 
-    /// @notice Number of places.
+    /// @notice The panel's size.
     function count(Terms calldata terms) internal pure returns (uint256) {
         return _word(terms, 0x1e0);
     }
 
-    /// @notice Provider of a place.
+    /// @notice The provider at `place`.
     /// @dev Requires `place < count`.
     function providerOf(Terms calldata terms, uint256 place) internal pure returns (address) {
         return address(uint160(_placeWord(terms, place, 0x200)));
     }
 
-    /// @notice Price of a place.
+    /// @notice The price at `place`.
     /// @dev Requires `place < count`.
     function priceOf(Terms calldata terms, uint256 place) internal pure returns (uint256) {
         return _placeWord(terms, place, 0x220);
@@ -120,12 +120,12 @@ library TermsLib {
 
     function _placeWord(Terms calldata terms, uint256 place, uint256 offset) private pure returns (uint256) {
         unchecked {
-            // A place is below 16.
+            // Can't overflow: places are below 16.
             return _word(terms, offset + (place << 6));
         }
     }
 
-    /// @dev The word at an offset from the beginning of the terms.
+    /// @dev Reads the word at a byte offset into the terms.
     function _word(Terms calldata terms, uint256 offset) private pure returns (uint256 value) {
         // solhint-disable-next-line no-inline-assembly
         assembly {
