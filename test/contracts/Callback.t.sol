@@ -23,7 +23,7 @@ contract CallbackTest is MarketTest {
         revealAll(job);
     }
 
-    /// @dev Whatever the callback does, everybody has what is theirs.
+    /// @dev Whatever the callback does, every account is paid correctly.
     function requirePaid(Case memory job) private view {
         sameStatus(status(job), JobStatus.Accepted, "settled");
         same(freeOf(provider(0)), FUNDS + PRICE, "paid");

@@ -13,7 +13,7 @@ import {
     SetSignature
 } from "../../contracts/types/Job.sol";
 
-/// @notice What no rule of the market prevents, at the price that docs/security/threat-model.md names ("What it costs").
+/// @notice Griefing that the market doesn't prevent, and its cost as stated in docs/security/threat-model.md.
 /// Branches: Costs.tree.
 contract CostsTest is AttackTest {
     uint256 private constant TERM = 180 days;
@@ -114,8 +114,8 @@ contract CostsTest is AttackTest {
         same(wealth(attacker), FEE, "and has the fee");
     }
 
-    /// @dev Days that the bond of seat 1 is locked by another seat and fourteen spares that come to nothing.
-    /// @param loss of each of them
+    /// @dev How many days another seat and 14 spares that never commit can keep seat 1's bond locked.
+    /// @param loss what each of them loses
     /// @param idle seconds before each promotion
     function lockedDays(bool silent, uint256 loss, uint256 idle) private returns (uint256) {
         Request memory request = requestFor(2, 2, 14, 0);

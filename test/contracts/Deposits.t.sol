@@ -8,7 +8,7 @@ import {Slots} from "./support/VmStorage.sol";
 import {WeirdToken} from "./support/WeirdTokens.sol";
 import {ILedger} from "../../contracts/interfaces/ILedger.sol";
 
-/// @notice A token that takes from the market while it pays it.
+/// @notice A token that reduces the market's balance during a deposit.
 contract TakingToken is ERC20 {
     uint256 public taken;
 
@@ -28,7 +28,7 @@ contract TakingToken is ERC20 {
     }
 }
 
-/// @notice Deposits upon deposits: what arrives is counted, from whichever door. Branches: Deposits.tree.
+/// @notice Repeated deposits, with and without a permit. Branches: Deposits.tree.
 contract DepositsTest is MarketTest {
     WeirdToken private odd;
 
@@ -51,7 +51,7 @@ contract DepositsTest is MarketTest {
         same(lockedOf(provider(0)), BOND, "locked stays");
     }
 
-    /// An account is one word: free in the lowest 96 bits, locked above; the totals held and burnt alike.
+    /// An account is one word: available in the lowest 96 bits, and locked above. The totals are packed the same way.
     function test_AccountsAreOneWord() public {
         opened(2, 2, 0, 0);
         same(wordOf(provider(0)), uint256(FUNDS - BOND) | (uint256(BOND) << 96), "free and locked");
@@ -69,7 +69,7 @@ contract DepositsTest is MarketTest {
         }
     }
 
-    /// Both doors are one: neither lets a token in while the other is open.
+    /// `deposit` and `depositWithPermit` share one reentrancy guard.
     function test_DoorsAreGuardedTogether() public {
         bytes memory deposit = abi.encodeCall(market.deposit, (address(odd), provider(0), 1));
         bytes memory withPermit = abi.encodeCall(
@@ -98,7 +98,7 @@ contract DepositsTest is MarketTest {
         same(oddFree(address(this)), 100, "nothing moved");
     }
 
-    /// What is missing is named, also when the balance shrinks below what it was.
+    /// The error reports the shortfall, even if the balance falls during the deposit.
     function test_ShortfallIsNamed() public {
         TakingToken taking = new TakingToken();
         taking.mint(address(this), 1000);

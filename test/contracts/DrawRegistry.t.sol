@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {Vm} from "./support/Vm.sol";
 import {DrawRegistry} from "../../contracts/DrawRegistry.sol";
 
-/// @notice One commitment for each account and name, for good.
+/// @notice An account can commit only once per name.
 contract DrawRegistryTest {
     Vm private constant vm = Vm(address(uint160(uint256(keccak256("hevm cheat code")))));
     address private constant ADA = address(0xADA);

@@ -6,7 +6,7 @@ import {Vm} from "./support/Vm.sol";
 import {IQueryMarket} from "../../contracts/interfaces/IQueryMarket.sol";
 import {QuestionStatus, Quote} from "../../contracts/types/Question.sol";
 
-/// @notice The market of questions that integrators test with, seen as their contracts see it. Branches: MockQueryMarket.tree.
+/// @notice The published mock of the query market. Branches: MockQueryMarket.tree.
 contract MockQueryMarketTest {
     Vm private constant vm = Vm(0x7109709ECfa91a80626fF3989D68f67F5b1DD12D);
     uint256 private constant NULLIFIER = 3;

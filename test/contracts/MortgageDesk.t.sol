@@ -8,7 +8,8 @@ import {IPoseidon1, IPoseidon2, IPoseidon6} from "../../contracts/interfaces/IPo
 import {Quote} from "../../contracts/types/Question.sol";
 import {IQueryMarket} from "../../contracts/interfaces/IQueryMarket.sol";
 
-/// @notice Stands for both hashes: what matters here is that every word counts. Proofs with the real ones are in test/integration/queries.
+/// @notice Stands in for both Poseidon contracts, with a hash of all inputs. test/integration/queries uses the real
+/// ones.
 contract AnyHash is IPoseidon1, IPoseidon6 {
     function poseidon(uint256[1] calldata words) external pure returns (uint256) {
         return uint256(keccak256(abi.encode(words))) >> 8;
@@ -35,7 +36,7 @@ contract MortgageDeskTest is QueryMarketTest {
         ready();
     }
 
-    /// @dev The lender takes the dataset and knows the applicant.
+    /// @dev The lender accepts the dataset, and registers the applicant.
     function ready() private {
         vm.prank(asker);
         desk.accept(dataset);
@@ -129,7 +130,7 @@ contract MortgageDeskTest is QueryMarketTest {
         check(!desk.isApproved(APPLICANT), "nobody");
     }
 
-    /// Whoever signs for the provider chooses asker, verifier and records: each is the lender's or the answer is nothing.
+    /// The quote's signer chooses the asker, verifier and dataset, so the desk checks each of them.
     function test_AnswersToOthersApproveNobody() public {
         MortgageDesk.Opening memory about = opening();
         uint256 query = desk.queryFor(PERSON, about);

@@ -263,7 +263,7 @@ contract OpenTest is MarketTest {
         market.open(job.request, 0, job.offers);
     }
 
-    /// An offer for another job, market or chain is no offer.
+    /// An offer signed for another job, market or chain is invalid.
     function test_OffersAreBoundToTheJob() public {
         Case memory job = caseOf(requestFor(2, 2, 0, 0));
         Case memory other = caseOf(requestFor(2, 2, 0, 0));
@@ -381,7 +381,7 @@ contract OpenTest is MarketTest {
         accepts(job);
     }
 
-    /// An agent beyond its limits may still have the account's own word.
+    /// If an agent exceeds its limits, the account can still accept the signature through ERC-1271.
     function test_WalletOverrulesAgentLimits() public {
         (Case memory job, Wallet wallet) = walletCase();
         wallet.run(

@@ -338,7 +338,7 @@ contract PanelTest is MarketTest {
         same(freeOf(requester), FUNDS - FEE, "only the carrier fee is paid");
     }
 
-    // The rules once more, as the page says them, against random histories
+    // The rules once more, as the spec states them, against random histories
 
     struct Model {
         uint256[] occupant;
@@ -349,7 +349,7 @@ contract PanelTest is MarketTest {
         uint256 last;
     }
 
-    /// R1 to R4 as the page words them, with occupants looked up one by one.
+    /// R1 to R4 as the spec states them, with occupants looked up one by one.
     function expectedR(Case memory job, Model memory model) private pure returns (uint256 r) {
         uint256 seats = job.terms.seats;
         bool all = true;
@@ -383,7 +383,7 @@ contract PanelTest is MarketTest {
         if (lastDecline > r) r = lastDecline;
     }
 
-    /// R1 to R4, A6: any history gives the R of the page; R never falls behind the clock before it has come, never moves once it
+    /// R1 to R4, A6: any history gives the spec's R; R never falls behind the clock before it has come, never moves once it
     /// has, and the status never goes back.
     function testFuzz_StatusFollowsThePage(uint256 seed, uint8 seats, uint8 spares) public {
         seats = uint8(bound(seats, 2, 4));

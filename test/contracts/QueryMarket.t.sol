@@ -463,7 +463,7 @@ contract QueryMarketUnitTest is QueryMarketTest {
         refusesAnswer(quote, 1, 2, abi.encodeWithSelector(selector, digestOf(quote), QuestionStatus.Expired));
     }
 
-    /// No field of the quote can be another one than was asked.
+    /// Every field of the quote must match the one that was asked.
     function testFuzz_OtherQuotesAreRefused(uint256 field, uint256 change) public {
         Quote memory quote = asked();
         change = bound(change, 1, 100);
@@ -600,7 +600,7 @@ contract QueryMarketUnitTest is QueryMarketTest {
         same(statusOf(other), QuestionStatus.Answered, "answered");
     }
 
-    /// The word of a question keeps every cipher whole.
+    /// Packing a question doesn't truncate any cipher.
     function testFuzz_CiphersAreKept(uint256 cipher, uint256 nullifier) public {
         (cipher, nullifier) = (cipher % P, nullifier % P);
         Quote memory quote = asked();
@@ -704,7 +704,7 @@ contract QueryMarketUnitTest is QueryMarketTest {
         same(answered, 3, "record");
     }
 
-    /// Nothing to ask the verifier about is no failure.
+    /// A batch without valid items doesn't revert.
     function test_BatchOfNothingDoesNothing() public {
         verifier.set(MoodyVerifier.Mood.Reverts);
         market.answerBatch(new Answer[](0));
@@ -849,7 +849,7 @@ contract QueryMarketUnitTest is QueryMarketTest {
         }
     }
 
-    /// The reader of the first version cannot say whose answer it is: it names the one that can.
+    /// `answerOf` can't authenticate the quote, so it reverts and points to `answerTo`.
     function test_AnswersWithoutAQuoteAreNotTold() public {
         Quote memory quote = asked();
         answer(quote, poseidon(7, quote.query), 1);
@@ -914,7 +914,7 @@ contract QueryMarketUnitTest is QueryMarketTest {
         market.answer{gas: 1_000_000}(quote, signals[0], signals[1], proof);
     }
 
-    /// Any choice of good proofs holds as a batch, and none with one wrong word at any place.
+    /// Any batch of valid proofs verifies, and none does once a word is changed.
     function testFuzz_BatchesBindEveryWord(uint256 choice, uint256 place, uint256 change) public {
         IAnswerVerifier real = IAnswerVerifier(create(vm.getCode("SealedAnswerVerifier.sol:SealedAnswerVerifier")));
         uint256 count = 1 + (choice % 4);

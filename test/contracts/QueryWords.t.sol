@@ -9,7 +9,7 @@ import {IAnswerVerifier} from "../../contracts/interfaces/IAnswerVerifier.sol";
 import {IPoseidon2} from "../../contracts/interfaces/IPoseidon.sol";
 import {IQueryMarket} from "../../contracts/interfaces/IQueryMarket.sol";
 
-/// @notice Questions word by word, counters and amounts at their edges. Branches: QueryWords.tree.
+/// @notice The storage layout of questions, and boundary values of counters and amounts. Branches: QueryWords.tree.
 contract QueryWordsTest is QueryMarketTest {
     /// @dev The word of a question of `provider`.
     function word(uint256 query) private view returns (uint256 found) {
@@ -43,7 +43,7 @@ contract QueryWordsTest is QueryMarketTest {
         market.expire(quote);
     }
 
-    /// What opens to neither 0 nor 1 was not the key.
+    /// A key that decrypts to neither true nor false is rejected.
     function test_OnlyBitsAreAnswers() public {
         for (uint256 opened; opened < 4; ++opened) {
             Quote memory quote = asked();
@@ -100,7 +100,7 @@ contract QueryWordsTest is QueryMarketTest {
         same(freeOf(provider), uint256(quote.bond) + PRICE, "free");
     }
 
-    /// The verifier sees what was not skipped, and no more; a fault is named before the other verifier is.
+    /// The verifier only sees items that weren't skipped. Other faults take precedence over OtherVerifier.
     function test_VerifierSeesNoSkippedItem() public {
         MoodyVerifier twin = new MoodyVerifier();
         Quote memory foreign = quoteFor(freshQuery());

@@ -10,7 +10,7 @@ import {RewardDistributor} from "../../contracts/examples/RewardDistributor.sol"
 import {IJobMarket} from "../../contracts/interfaces/IJobMarket.sol";
 import {JobStatus, Request} from "../../contracts/types/Job.sol";
 
-/// @notice Rewards by roots that jobs found, against a real market. Branches: RewardDistributor.tree.
+/// @notice The Merkle rewards example, against a real market. Branches: RewardDistributor.tree.
 contract RewardDistributorTest is MarketTest {
     bytes32 private constant KEY = keccak256("package key");
     bytes32 private constant CONTENT = keccak256("content");
@@ -36,7 +36,7 @@ contract RewardDistributorTest is MarketTest {
 
     // Builders
 
-    /// @dev The first providers of the market count, two equal answers are enough.
+    /// @dev Lists the market's first providers, with a quorum of two.
     function distributorOf(address token_, uint256 count) private returns (RewardDistributor) {
         return distributorOf(token_, firstProviders(count), 2);
     }
@@ -133,7 +133,7 @@ contract RewardDistributorTest is MarketTest {
         proof[0] = leafOf(other, amount);
     }
 
-    /// @dev A list that counts.
+    /// @dev Activates a root.
     function publish(uint256 annas, uint256 belas) private {
         agree(CONTENT);
         bytes memory result = listOf(annas, belas);

@@ -18,7 +18,8 @@ import {
 import {IAgents} from "../../contracts/interfaces/IAgents.sol";
 import {IJobMarket} from "../../contracts/interfaces/IJobMarket.sol";
 
-/// @notice Accounts with code that sign or are called back, and signatures of nobody. Branches: Signers.tree.
+/// @notice Contract accounts as signers and callbacks, and signatures that recover to no address. Branches:
+/// Signers.tree.
 contract SignersTest is MarketTest {
     address private constant WALLET = address(0x3A11E7);
     bytes32 private constant MAGIC = bytes32(bytes4(0x1626ba7e));
@@ -63,7 +64,8 @@ contract SignersTest is MarketTest {
         }
     }
 
-    /// What real accounts need: a passkey without the precompile of its curve 287,335 gas, a Safe about 8,000 for each owner that signs.
+    /// Real accounts fit the limit: a passkey without its precompile needs 287,335 gas, and a Safe about 8,000 per
+    /// signing owner.
     function test_DearAccountsSign() public {
         DearWallet dear = new DearWallet();
         fund(address(dear), FUNDS);
@@ -80,7 +82,7 @@ contract SignersTest is MarketTest {
         same(uint256(bad[0].fault), uint256(OfferFault.BadSignature), "fault");
     }
 
-    /// To the unit: with one gas less than a refusal needs to count, the lack is named.
+    /// With one gas less than a rejection needs to count, the call reverts with SignatureNeedsGas.
     function test_RefusalsNeedTheirGas() public {
         fund(WALLET, FUNDS);
         vm.etch(WALLET, answers(32, 0xfd));
@@ -110,8 +112,8 @@ contract SignersTest is MarketTest {
         sameStatus(status(job), JobStatus.Committing, "open");
     }
 
-    /// A reserve is kept from bonds, and from nothing else: an offer without one needs no balance, and without a reserve a bond that is
-    /// too high for the balance is no fault of the agent.
+    /// The reserve only limits bonds: an offer without a bond needs no balance. Without a reserve, a bond above the
+    /// balance isn't reported as the agent's fault.
     function test_ReserveIsKeptFromBonds() public {
         vm.prank(provider(0));
         market.authorize(vm.addr(0xA6E7), address(token), type(uint96).max, 0, type(uint40).max);

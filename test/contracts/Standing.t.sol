@@ -134,7 +134,7 @@ contract StandingTest is MarketTest {
         same(standing().alignedInRow, 1, "in the row");
     }
 
-    /// T2: lateness breaks the row, but not in a job from before.
+    /// T2: lateness resets the streak, except in a job from before the probation.
     function test_LatenessBreaksTheRow() public {
         Case memory old = shadowJob();
         fault();
@@ -159,7 +159,7 @@ contract StandingTest is MarketTest {
         same(standing().alignedInRow, 0, "broken");
     }
 
-    /// T3, T4: reports and silence of a shadow leave the row alone.
+    /// T3, T4: reports and a shadow's silence don't affect the streak.
     function test_OtherVerdictsLeaveTheRow() public {
         fault();
         skip(1);
@@ -202,7 +202,7 @@ contract StandingTest is MarketTest {
         finish(job, OTHER);
     }
 
-    /// T7: a fault in a job opened during probation burns its bond's worth of the entry, and the probation begins again.
+    /// T7: a fault in a job opened during a probation burns as much quarantine as its bond, and restarts the probation.
     function test_FaultDuringProbationBurns() public {
         fault();
         skip(1);
@@ -264,7 +264,7 @@ contract StandingTest is MarketTest {
         same(market.burnt(address(token)), BOND, "but by the next one in it");
     }
 
-    /// T5 after 180 days: the old number ended well, though nobody touched it.
+    /// T5 after 180 days: the earlier probation ended by its timeout, without any call.
     function test_TermEndsProbationWell() public {
         fault();
         goTo(START + TERM);

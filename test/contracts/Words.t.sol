@@ -8,9 +8,10 @@ import {Phase} from "../../contracts/types/JobState.sol";
 import {Request, SignedOffer} from "../../contracts/types/Job.sol";
 import {IJobMarket} from "../../contracts/interfaces/IJobMarket.sol";
 
-/// @notice What is stored, hashed, read and logged word by word, as the comments of types/ draw it. Branches: Words.tree.
+/// @notice The exact layouts of storage, hashes, calldata and events, as contracts/types documents them. Branches:
+/// Words.tree.
 contract WordsTest is MarketTest {
-    /// @dev Words of a request that are narrower than a word, and their widths in bits.
+    /// @dev A request's fields that are narrower than a word, and their widths in bits.
     uint8[19] private narrow = [0, 1, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 20, 20];
     uint8[19] private widths = [160, 160, 96, 96, 96, 8, 8, 8, 8, 16, 16, 32, 32, 32, 160, 32, 40, 40, 40];
 
@@ -119,7 +120,7 @@ contract WordsTest is MarketTest {
         same(word(job.id), expected, "who declined is bound too, and the idle spare is a spare again");
     }
 
-    /// What a job stored along its way is gone when it is settled.
+    /// Settlement clears a job's temporary storage.
     function test_SettledJobLeavesOneWord() public {
         Case memory job = opened(3, 2, 1, 0);
         for (uint8 place; place < 3; ++place) commit(job, place, 1, ANSWER);
@@ -140,7 +141,7 @@ contract WordsTest is MarketTest {
         }
     }
 
-    /// The chain folds as `abi.encode` lays out: any bit of a commitment changes it.
+    /// The hash chain matches `abi.encode`, and any bit of a commitment changes it.
     function test_ChainFoldsWholeWords() public {
         Case memory job = opened(2, 2, 0, 0);
         commit(job, 1, 1, ANSWER);
@@ -199,7 +200,7 @@ contract WordsTest is MarketTest {
         open(job);
     }
 
-    /// Terms with more places than a job can have are those of no job.
+    /// Terms with more than 16 places match no job.
     function test_TermsBeyondSixteenPlacesAreNone() public {
         Case memory job = opened(2, 2, 0, 0);
         SignedOffer[] memory many = new SignedOffer[](17);

@@ -194,8 +194,8 @@ contract OrdersAttacks is OrdersTest {
         hasStatus(order, OrderStatus.JobOk);
     }
 
-    /// Attack: A token's hook settles a job in the middle of a deposit, while the books are off.
-    /// Market: The books are exact at every external call.
+    /// Attack: A token's hook settles a job in the middle of a deposit, while the accounting is inconsistent.
+    /// Market: The accounting is exact at every external call.
     function test_attack_HookSettlesDuringADeposit() public {
         CallingToken calling = new CallingToken();
         useToken(address(calling));

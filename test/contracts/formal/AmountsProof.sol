@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// What is required is the hypothesis of a theorem: nobody reads a message.
+// Each `require` is an assumption for the solver, so it needs no message.
 // solhint-disable reason-string
 
 import {Amounts} from "../../../contracts/types/Amounts.sol";
 
-/// @title What is proved of two amounts in a word
-/// @notice For all amounts below 2^96. Each `assert` is a theorem of scripts/verify/formal.ts; `require` says what it presupposes.
+/// @title Proofs about packed amounts
+/// @notice For all amounts below 2^96, updating one half leaves the other unchanged. scripts/verify/formal.ts proves
+/// each `assert`.
 contract AmountsProof {
     uint256 private constant UNIT = 2 ** 96;
 
@@ -41,7 +42,7 @@ contract AmountsProof {
         assert(next.upper() == upper + amount);
     }
 
-    /// @dev Does not presuppose `amount <= upper`: more than there is fails.
+    /// @dev It doesn't assume `amount <= upper`, but proves that the subtraction reverts otherwise.
     function subUpperNeverTakesMoreThanThereIs(uint256 lower, uint256 upper, uint256 amount) external pure {
         Amounts word = _word(lower, upper);
         require(amount < UNIT);

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// What is required is the hypothesis of a theorem: nobody reads a message.
+// Each `require` is an assumption for the solver, so it needs no message.
 // solhint-disable reason-string
 
 import {Books} from "../../../contracts/base/Books.sol";
 import {Amounts} from "../../../contracts/types/Amounts.sol";
 
-/// @title What is proved of the books
-/// @notice Whatever stands in the words of the account and of the token that an entry names: what it makes of them. Each `assert` is a
-/// theorem of scripts/verify/formal.ts; `require` says what it presupposes: that the words are those of two amounts.
-/// @dev The words are put there first: a contract begins with zeros, and would prove its claims of zeros alone.
-/// A deposit adds to the free balance and to what is held.
+/// @title Proof about deposits
+/// @notice From any starting balances, a deposit adds its amount to both the available balance and the total held.
+/// scripts/verify/formal.ts proves each `assert`.
+/// @dev It first writes arbitrary values to storage. Otherwise the proof could rely on storage starting at zero.
 contract EnterProof is Books {
     function prove(address token, address owner, uint256 account, uint256 totals, uint96 amount) external {
         require(account < 2 ** 192);

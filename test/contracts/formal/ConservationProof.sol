@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// What is required is the hypothesis of a theorem: nobody reads a message.
+// Each `require` is an assumption for the solver, so it needs no message.
 // solhint-disable reason-string
 
 import {Amounts} from "../../../contracts/types/Amounts.sol";
 
-/// @title That no entry of the books makes or loses money
-/// @notice For one account and the sums of everything else: if accounts, pots and burnt money are what is held before an entry, they are
-/// after it. What the entry does to the words is what BooksProof.sol proves of it.
+/// @title Proofs that accounting conserves funds
+/// @notice Each function models one operation of {Books} on one account, and proves that it preserves
+/// `held = accounts + escrow + quarantine + burned`. `pots` is escrow plus quarantine, and `rest` is everything else.
+/// @dev Only the model of deposits is proved to match {Books}, in BooksProof.sol.
 contract ConservationProof {
     uint256 private constant UNIT = 2 ** 96;
 
@@ -44,7 +45,7 @@ contract ConservationProof {
         assert(next.lower() + next.upper() + rest == held);
     }
 
-    /// @dev With no bond it is the credit.
+    /// @dev With a zero bond, this models `_credit`.
     function releaseConserves(
         uint256 free,
         uint256 locked,

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// What is required is the hypothesis of a theorem: nobody reads a message.
+// Each `require` is an assumption for the solver, so it needs no message.
 // solhint-disable reason-string
 
 import {Verdict} from "../../../contracts/types/Job.sol";
 import {VOTE_MALFORMED, VOTE_REPORT} from "../../../contracts/types/JobState.sol";
 import {Tally} from "../../../contracts/types/Tally.sol";
 
-/// @title What is proved of verdicts
-/// @notice For every tally and every opened vote. Each `assert` is a theorem of scripts/verify/formal.ts.
+/// @title Proofs about verdicts
+/// @notice They hold for every tally and every revealed vote. scripts/verify/formal.ts proves each `assert`.
 contract VerdictProof {
     function onlyAnOpposedComputedAnswerIsAFault(
         Tally memory tally,

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {IERC1271} from "@openzeppelin/contracts/interfaces/IERC1271.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 
-/// @title An account with code
+/// @title A contract account
 /// @notice A provider that is a contract: its owner signs for it (ERC-1271) and calls through it. It can be told to misbehave.
 contract ContractAccount is IERC1271 {
     /// @notice How the account answers when it is asked about a signature.
@@ -28,11 +28,11 @@ contract ContractAccount is IERC1271 {
     /// @notice Calls `target` as this account.
     function execute(address target, bytes calldata data) public returns (bytes memory) {
         if (msg.sender != owner) revert NotOwner(msg.sender);
-        // An account calls whatever its owner says.
+        // The owner can make any call.
         // solhint-disable-next-line avoid-low-level-calls
         (bool success, bytes memory answer) = target.call(data);
         if (!success) {
-            // solhint-disable-next-line no-inline-assembly -- hands the error of the target on
+            // solhint-disable-next-line no-inline-assembly -- rethrows the target's error
             assembly ("memory-safe") {
                 revert(add(answer, 0x20), mload(answer))
             }
@@ -40,12 +40,12 @@ contract ContractAccount is IERC1271 {
         return answer;
     }
 
-    /// @notice Calls each of `targets` as this account: all or none.
+    /// @notice Calls each of `targets` as this account, atomically.
     function executeAll(address[] calldata targets, bytes[] calldata data) external {
         for (uint256 i = 0; i < targets.length; ++i) execute(targets[i], data[i]);
     }
 
-    /// @notice From now on the account answers in this manner.
+    /// @notice Sets how the account answers signature checks.
     function behave(Manner manner_) external {
         manner = manner_;
     }

@@ -13,7 +13,7 @@ contract FickleCallback is IJobCallback {
         Reverts,
         BurnsGas,
         ReturnsBomb,
-        Reenters // withdraws one unit of its money
+        Reenters // withdraws one base unit of its balance
     }
 
     ILedger public immutable market;
@@ -28,7 +28,7 @@ contract FickleCallback is IJobCallback {
         (market, token) = (market_, token_);
     }
 
-    /// @notice From now on the callback answers in this manner.
+    /// @notice Sets how the callback behaves.
     function behave(Manner manner_) external {
         manner = manner_;
     }

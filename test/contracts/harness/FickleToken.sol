@@ -5,22 +5,22 @@ import {ERC20} from "@openzeppelin/contracts/token/ERC20/ERC20.sol";
 
 /// @title A token that can be told to misbehave, for tests that deploy artifacts
 contract FickleToken is ERC20 {
-    /// @notice Taken from whoever receives, at each transfer.
+    /// @notice The fee that each transfer charges its recipient.
     uint256 public fee;
 
     constructor() ERC20("Fickle", "F") {}
 
-    /// @notice Makes `amount` base units out of nothing for `to`.
+    /// @notice Mints `amount` base units for `to`.
     function mint(address to, uint256 amount) external {
         _mint(to, amount);
     }
 
-    /// @notice From now on every transfer costs its receiver `fee_`.
+    /// @notice Sets the transfer fee.
     function setFee(uint256 fee_) external {
         fee = fee_;
     }
 
-    /// @notice A rebase downwards.
+    /// @notice Simulates a negative rebase.
     function shrink(address account, uint256 amount) external {
         _burn(account, amount);
     }

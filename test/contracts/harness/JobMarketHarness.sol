@@ -14,11 +14,11 @@ import {
 import {JobState, JobWord, JobWords, Phase, Promotion} from "../../../contracts/types/JobState.sol";
 import {JobMarket} from "../../../contracts/JobMarket.sol";
 
-/// @title The market with a door for vectors
-/// @notice Shows what the market computes inside, and puts a job into any state, so that test/vectors can be replayed. Nothing of the
-/// market is overridden.
+/// @title The job market, with its internals exposed
+/// @notice Exposes internal functions, and puts a job into any state, so that tests can replay test/vectors. It
+/// overrides nothing.
 contract JobMarketHarness is JobMarket {
-    /// @notice A promotion with the place of its spare.
+    /// @notice A promotion, with its spare's panel index.
     struct PlacedPromotion {
         uint8 spare;
         uint8 seat;
@@ -27,7 +27,7 @@ contract JobMarketHarness is JobMarket {
 
     constructor() JobMarket(1, 7 days) {}
 
-    /// @notice Stores a job as if its history had happened: escrow and bonds of places that have not declined are set aside.
+    /// @notice Stores an open job in this state, with its escrow, and the bonds of providers that haven't declined.
     function plant(
         bytes32 jobId,
         Terms calldata terms,
@@ -52,7 +52,7 @@ contract JobMarketHarness is JobMarket {
         for (uint256 place; place < hashes.length; ++place) _openedHashes[jobId][place] = hashes[place];
     }
 
-    /// @notice Stores a job that accepted `resultHash` as the result of its function.
+    /// @notice Stores a settled job whose accepted outcome is Ok, with `resultHash`.
     function plantResult(bytes32 jobId, bytes32 resultHash) external {
         _states[jobId] = JobWords.settled({
             phase_: Phase.Accepted,
@@ -64,12 +64,12 @@ contract JobMarketHarness is JobMarket {
         });
     }
 
-    /// @notice Records a verdict; the bond of a fault appears from nowhere.
+    /// @notice Records a verdict. For a fault, it quarantines `bond` without seizing it.
     function record(address provider, Verdict verdict, uint40 openedAt, address token, uint96 bond) external {
         _record(provider, verdict, bytes32(0), openedAt, token, bond);
     }
 
-    /// @notice Whether an offer is signed by its provider or an agent within its limits, and why not.
+    /// @notice Checks that an offer is signed by its provider, or by an agent within its limits.
     function judgeSignature(
         Request calldata request,
         bytes32 jobId,
@@ -78,7 +78,7 @@ contract JobMarketHarness is JobMarket {
         return _judgeSignature(_domainSeparatorV4(), request, jobId, offer);
     }
 
-    /// @notice Whether a commitment is signed by its provider or an agent in force.
+    /// @notice Whether the provider or a currently authorized agent signed a commitment.
     function isCommitmentSigned(
         bytes32 jobId,
         bytes32 termsHash,
@@ -90,12 +90,12 @@ contract JobMarketHarness is JobMarket {
         return _isCommitmentSigned(_domainSeparatorV4(), jobId, termsHash, provider, token, commitment, signature);
     }
 
-    /// @notice What the members of a set sign.
+    /// @notice The digest that the members of a commitment set sign.
     function setDigest(bytes32 jobId, bytes32 termsHash, bytes32[] calldata set) external view returns (bytes32) {
         return _setDigest(jobId, termsHash, set);
     }
 
-    /// @notice Whether a set is signed by a member or an agent in force.
+    /// @notice Whether the provider signed a set, or an agent whose authorization ends after `openedAt`.
     function isSetSigned(
         bytes32 digest,
         address provider,
@@ -106,7 +106,7 @@ contract JobMarketHarness is JobMarket {
         return _isSetSigned(digest, provider, token, openedAt, signature);
     }
 
-    /// @notice The commitment that an opening belongs to.
+    /// @notice The commitment to a vote.
     function commitmentDigest(
         bytes32 jobId,
         address provider,
@@ -115,12 +115,12 @@ contract JobMarketHarness is JobMarket {
         return _commitmentDigest(jobId, provider, opening.outcome, opening.resultHash, opening.salt);
     }
 
-    /// @notice The word that `open` stores for terms.
+    /// @notice The hash of a job's terms.
     function hashTerms(Terms calldata terms) external pure returns (bytes32) {
         return keccak256(abi.encode(terms));
     }
 
-    /// @notice The word that these commitments leave.
+    /// @notice The hash chain of these commitments.
     function chainOf(bytes32 jobId, PlacedCommitment[] calldata commitments) external pure returns (bytes32 chain) {
         chain = jobId;
         for (uint256 i; i < commitments.length; ++i) {
@@ -128,7 +128,7 @@ contract JobMarketHarness is JobMarket {
         }
     }
 
-    /// @dev An open job's facts as they are stored.
+    /// @dev Packs an open job's state.
     function _pack(JobState calldata state) private pure returns (JobWord) {
         return
             JobWord.wrap(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title Callbacks of the mocks
+/// @title Callbacks for the mocks
 /// @notice A Solidity test is one transaction, so storage that it has used is nearly free in a callback. On chain, the
 /// callback pays in full. This fails one that is sure to run out of gas there.
 /// @dev It uses lower bounds. For the exact gas, turn on `isolate` in Hardhat or Foundry.
@@ -47,7 +47,7 @@ library MockCallbacks {
         (success, reason, used) = _measure(target, gasLimit, data);
         (bool hasStopped, bytes memory diff) = VM.call(abi.encodeWithSignature("stopAndReturnStateDiff()"));
 
-        // A node has no cheatcodes, and there each callback has its own transaction anyway.
+        // A real chain has no cheatcodes, but there each callback has its own transaction anyway.
         bool isRecorded = isRecording && hasStopped && diff.length != 0;
         if (success && isRecorded && !_fits(abi.decode(diff, (AccountAccess[])), gasLimit, used)) return (false, "");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// The markets of a test come in one file.
+// Both mock markets ship in this file.
 // solhint-disable one-contract-per-file
 
 import {IJobCallback} from "../../../contracts/interfaces/IJobCallback.sol";
@@ -12,9 +12,9 @@ import {QuestionStatus, Quote} from "../../../contracts/types/Question.sol";
 import {MockCallbacks} from "./MockCallbacks.sol";
 
 /// @title A job market for tests
-/// @notice Says of jobs what a test wants it to say, without providers, money or time. It has the views that contracts act on, as
-/// {IJobMarket} describes them: give a contract `IJobMarket(address(mock))`.
-/// @dev Never deploy it where money is: everybody may settle everything.
+/// @notice Reports whatever results a test sets, without providers, funds or waiting. It has the views of {IJobMarket}
+/// that contracts act on. Pass your contract `IJobMarket(address(mock))`.
+/// @dev Never use it with real funds: anyone can settle any job with any result.
 contract MockJobMarket {
     struct Job {
         JobStatus status;
@@ -25,14 +25,14 @@ contract MockJobMarket {
 
     mapping(bytes32 jobId => Job job) private _jobs;
 
-    /// @notice The callback failed, which a real market only notes.
+    /// @notice The callback failed, which the real market only records.
     /// @param jobId the job
     /// @param reason what the callback reverted with
     error CallbackReverted(bytes32 jobId, bytes reason);
 
-    /// @notice Opens a job, for contracts that look at open ones.
-    /// @param request of the job
-    /// @param terms of the job
+    /// @notice Opens a job, for contracts that inspect open jobs.
+    /// @param request the job's request
+    /// @param terms the job's terms
     /// @return jobId as {jobIdOf} gives it
     function openAs(Request calldata request, Terms calldata terms) external returns (bytes32 jobId) {
         jobId = jobIdOf(request);
@@ -40,25 +40,25 @@ contract MockJobMarket {
     }
 
     /// @notice Settles a job with a result.
-    /// @param jobId any id
-    /// @param resultKey any key, to show the result with
+    /// @param jobId any ID
+    /// @param resultKey any key, which {verifyResult} then requires
     /// @param result what the program returned
     function settleOk(bytes32 jobId, bytes32 resultKey, bytes calldata result) external {
         _jobs[jobId] = Job(JobStatus.Accepted, OUTCOME_OK, keccak256(bytes.concat(resultKey, result)), 0);
     }
 
     /// @notice Settles a job without a result.
-    /// @param jobId any id
+    /// @param jobId any ID
     /// @param status Inconclusive, or Accepted when the providers agreed on a failure or a report
     /// @param outcome `OUTCOME_FAILED` or `OUTCOME_REPORT` when accepted, else zero
     function settleWithout(bytes32 jobId, JobStatus status, uint8 outcome) external {
         _jobs[jobId] = Job(status, outcome, 0, 0);
     }
 
-    /// @notice Tells a contract of a settlement, as the market does at its end.
+    /// @notice Calls a contract's `onJobSettled`, as the market does at the end of a settlement.
     /// @param jobId a settled job
-    /// @param callback that the request names
-    /// @param callbackGas that the request names: the contract gets exactly this
+    /// @param callback the contract to call
+    /// @param callbackGas the call's gas limit, as set in the request
     function callBack(bytes32 jobId, IJobCallback callback, uint32 callbackGas) external {
         Job memory job = _jobs[jobId];
         bytes memory data = abi.encodeCall(
@@ -93,16 +93,17 @@ contract MockJobMarket {
         return (job.status, 0, 0);
     }
 
-    /// @notice See {IJobMarket-jobIdOf}. The ids are others than those of a real market.
+    /// @notice See {IJobMarket-jobIdOf}. The IDs differ from a real market's.
     function jobIdOf(Request calldata request) public pure returns (bytes32) {
         return keccak256(abi.encode(request));
     }
 }
 
-/// @title A market of questions for tests
-/// @notice Has the answers that a test wants it to have, without a provider, a proof or money. It has the views that contracts act on, as
-/// {IQueryMarket} describes them, and refuses what the real one refuses: give a contract `IQueryMarket(address(mock))`.
-/// @dev Never deploy it where money is: everybody may answer everything.
+/// @title A query market for tests
+/// @notice Reports whatever answers a test sets, without a provider, proof or funds. It has the views of {IQueryMarket}
+/// that contracts act on, and rejects a wrong quote, nullifier or key like the real market. Pass your contract
+/// `IQueryMarket(address(mock))`.
+/// @dev Never use it with real funds: anyone can answer any question.
 contract MockQueryMarket {
     struct Answered {
         bytes32 quoteHash;
@@ -115,15 +116,15 @@ contract MockQueryMarket {
     mapping(bytes32 dataset => mapping(uint256 root => bool isRevoked)) private _revoked;
 
     /// @notice Answers a question.
-    /// @param quote that asked it: who asked whom, what, about which records
+    /// @param quote the question's quote
     /// @param nullifier any number
-    /// @param k key of the answer, any number
+    /// @param k the answer's decryption key, which can be any number
     /// @param holds whether the statement is true
     function answerWith(Quote calldata quote, uint256 nullifier, uint256 k, bool holds) external {
         _answers[quote.provider][quote.query] = Answered(keccak256(abi.encode(quote)), nullifier, k, holds);
     }
 
-    /// @notice Revokes records, which are published and askable before.
+    /// @notice Revokes a Merkle root. Until then, every root counts as published, and accepts questions.
     /// @param dataset any dataset
     /// @param root any root
     function revokeRoot(bytes32 dataset, uint256 root) external {

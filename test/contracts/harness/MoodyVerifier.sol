@@ -3,8 +3,8 @@ pragma solidity 0.8.37;
 
 import {IAnswerVerifier} from "../../../contracts/interfaces/IAnswerVerifier.sol";
 
-/// @title A verifier that says what it is told to
-/// @notice Its moods are in storage, so its code hash stays the same.
+/// @title A mock verifier that accepts, rejects or misbehaves on demand
+/// @notice Its behavior is in storage, so its code hash never changes.
 contract MoodyVerifier is IAnswerVerifier {
     /// @notice How the verifier answers.
     enum Mood {
@@ -23,7 +23,7 @@ contract MoodyVerifier is IAnswerVerifier {
 
     error Moody();
 
-    /// @notice From now on the verifier answers in this mood.
+    /// @notice Sets how the verifier answers.
     function set(Mood mood_) external {
         mood = mood_;
     }

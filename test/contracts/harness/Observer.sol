@@ -2,9 +2,10 @@
 pragma solidity 0.8.37;
 
 /// @title Many views in one call
-/// @notice Takes a list of static calls and returns what each of them answered, so that a test reads a whole state at once.
-/// @dev Input: an address whose code, if it has any, begins the list after its first byte; then the rest of the list. An item of the list is target (20
-/// bytes), length of its calldata (2 bytes), calldata. Output, item by item: success (1 byte), length (2 bytes), returned data.
+/// @notice Makes a list of static calls and returns their results, so that a test can read a whole state at once.
+/// @dev The calldata is a 20-byte address followed by list items. If that address has code, all but its first byte is
+/// prepended to the list. An item is the target (20 bytes), the calldata's length (2 bytes) and the calldata. For each
+/// item, it returns success (1 byte), the return data's length (2 bytes) and the return data.
 contract Observer {
     // solhint-disable-next-line no-complex-fallback, payable-fallback -- no selector to encode, nothing to pay
     fallback() external {

@@ -5,7 +5,7 @@ import {IJobCallback} from "../../../contracts/interfaces/IJobCallback.sol";
 import {JobMarket} from "../../../contracts/JobMarket.sol";
 import {JobStatus} from "../../../contracts/types/Job.sol";
 
-/// @notice Is told of settlements, behaves or not, and remembers what should never happen.
+/// @notice A callback that misbehaves on demand, and counts invariant violations that it sees.
 contract CallbackWitness is IJobCallback {
     enum Mood {
         Fine,
@@ -18,10 +18,10 @@ contract CallbackWitness is IJobCallback {
     JobMarket private immutable _market;
     Mood public mood;
     bytes[2] private _payloads; // calls that a re-entering callback makes
-    mapping(bytes32 jobId => uint256) public told; // times that were not undone by a failure
-    uint256 public lies; // times that the market said something else than the callback was told
-    uint256 public intrusions; // times that a call from within was accepted
-    uint256 public given; // gas of the last call
+    mapping(bytes32 jobId => uint256) public told; // successful calls
+    uint256 public lies; // calls whose arguments differed from `resultOf`
+    uint256 public intrusions; // reentrant calls that succeeded
+    uint256 public given; // gas available in the latest call
 
     error Moody();
 

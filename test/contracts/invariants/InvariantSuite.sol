@@ -3,9 +3,9 @@ pragma solidity 0.8.37;
 
 import {Vm} from "../support/Vm.sol";
 
-/// @notice What the suites of invariants share: how a handler is deployed and how the runner is told to call nothing else.
+/// @notice Base for invariant suites: deploys a handler, and makes it the fuzzer's only target.
 abstract contract InvariantSuite {
-    /// @dev As the runner asks for it.
+    /// @dev The return type that the fuzzer expects from `targetSelectors`.
     struct FuzzSelector {
         address addr;
         bytes4[] selectors;
@@ -15,7 +15,7 @@ abstract contract InvariantSuite {
 
     error NotUndone();
 
-    /// @dev From the artifact: so a suite does not compile its handler into itself.
+    /// @dev Deploys from the artifact, so that the suite doesn't embed the handler's bytecode.
     function deploy(string memory artifact) internal returns (address deployed) {
         bytes memory code = vm.getCode(artifact);
         assembly {
@@ -37,7 +37,7 @@ abstract contract InvariantSuite {
         targets[0] = FuzzSelector({addr: handler, selectors: selectors});
     }
 
-    /// @dev Back to a snapshot, which stays.
+    /// @dev Reverts to a snapshot, which stays usable.
     function _undo(uint256 id) internal {
         if (!vm.revertToState(id)) revert NotUndone();
     }

@@ -15,12 +15,12 @@ import {CallbackWitness} from "./CallbackWitness.sol";
 import {Course, History, JobModel, Member} from "./JobModel.sol";
 import {JobWorld} from "./JobWorld.sol";
 
-/// @notice Plays jobs at random. No action reverts: before each call the books say whether the page allows it, the call is made
-/// whatever they say, and a market that disagrees is noted.
+/// @notice Makes random calls to the job market, and never reverts. The model predicts whether each call should
+/// succeed. The call is made either way, and a different outcome is recorded as a {Breach}.
 abstract contract JobActions is JobWorld {
     using JobModel for History;
 
-    /// @dev What an opening needs beside its request.
+    /// @dev A prepared call to `open`.
     struct Draft {
         Request request;
         bytes32 id;
@@ -29,8 +29,8 @@ abstract contract JobActions is JobWorld {
         Terms terms;
         SignedOffer[] offers;
         bool allowed;
-        bool beyondLimits; // of the agent, as the market tells them
-        bool probationSeated; // as the market tells it
+        bool beyondLimits; // an agent exceeded its limits, according to the market's views
+        bool probationSeated; // a seat or spare is on probation, according to the market's views
     }
 
     // Opening
@@ -63,7 +63,7 @@ abstract contract JobActions is JobWorld {
         _look(job);
     }
 
-    /// @dev A request that was opened, whatever became of it, with new offers: no.
+    /// @dev Tries to reopen an earlier request with new offers, which must fail.
     function _openAgain(uint256 seed) private {
         if (spent.length == 0) return;
         Draft memory draft;
@@ -108,7 +108,7 @@ abstract contract JobActions is JobWorld {
         }
         if ((seed >> 176) % 64 == 0) request.callback = stranger; // without code
         if ((seed >> 176) % 64 == 1) request.callbackGas = 1_000_001;
-        request.expiry = type(uint40).max; // so that a spent request could be opened again at any time, if it were for the clock
+        request.expiry = type(uint40).max; // so that expiry is never what stops a replay
         draft.request = request;
         draft.id = requestDigest(request);
         draft.caller = request.requester;
@@ -119,7 +119,7 @@ abstract contract JobActions is JobWorld {
         draft.allowed = draft.allowed && free[request.token][request.requester] >= JobModel.escrowOf(draft.terms);
     }
 
-    /// @dev Offers of different providers for a number of places between the least and the most.
+    /// @dev Builds offers from distinct providers, for a random panel size.
     function _fillPlaces(Draft memory draft, uint256 seed) private view {
         Request memory request = draft.request;
         seed = uint256(keccak256(abi.encode(seed)));
@@ -141,10 +141,10 @@ abstract contract JobActions is JobWorld {
         fillTerms(draft, spares);
     }
 
-    /// @dev Different providers. Half of the time somebody on probation has the last place, which may be a shadow's: so probations come to
-    /// their end.
+    /// @dev Picks distinct providers. Half of the time, one on probation gets the last place, which may be a shadow's,
+    /// so that probations can end.
     function _panel(uint256 seed, uint256 count) private view returns (uint256[] memory panel) {
-        uint256 step = seed % 2 == 0 ? 1 : 4; // both have no divisor in common with the number of providers
+        uint256 step = seed % 2 == 0 ? 1 : 4; // both are coprime to the number of providers
         uint256 first = (seed >> 8) % PROVIDERS;
         (bool found, uint256 marked) = _someMarked(seed >> 16);
         if (found && (seed >> 24) % 2 == 0) first = (marked + count * PROVIDERS - (count - 1) * step) % PROVIDERS;
@@ -182,14 +182,14 @@ abstract contract JobActions is JobWorld {
         draft.terms.spares = spares;
     }
 
-    /// @dev By the provider, or by the agent within its limits or beyond. Contracts accept every signature that is nobody's.
+    /// @dev Signs as the provider or its agent, who may exceed its limits. The contract providers accept any signature.
     function _sign(Draft memory draft, SignedOffer memory offer, uint256 who, bool byAgent) private view {
         if (!byAgent) {
             if (who < KEYED) offer.signature = signature(keyOf(who), offerDigest(draft.id, offer));
             return;
         }
         offer.signature = signature(AGENT, offerDigest(draft.id, offer));
-        if (who >= KEYED) return; // the contract's own word counts beside the agent's
+        if (who >= KEYED) return; // ERC-1271 accepts it even if the agent's limits don't
         Limits memory mine = limits[offer.provider][draft.request.token];
         address token_ = draft.request.token;
         uint256 bond = draft.request.bond;
@@ -215,7 +215,7 @@ abstract contract JobActions is JobWorld {
         _look(job);
     }
 
-    /// @dev Places of a random set, in order.
+    /// @dev Commits a random subset of the places, in panel order.
     function commitSome(uint256 seed) public {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
@@ -247,7 +247,7 @@ abstract contract JobActions is JobWorld {
         job.landed.push(PlacedCommitment({place: uint8(place), commitment: commitment}));
     }
 
-    /// @dev Carries the commitments of two places, signed by provider, agent or nobody.
+    /// @dev Submits two places' commitments, each signed by the provider, its agent or neither.
     function carryCommitments(uint256 seed) public {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
@@ -256,7 +256,7 @@ abstract contract JobActions is JobWorld {
         CarriedCommitment[] memory items = new CarriedCommitment[](2);
         bool[2] memory good;
         (JobStatus status_, , ) = market.statusOf(job.id, history.terms);
-        // Both are judged by what the call finds: the first must not shut out the second.
+        // Both are checked as of the start of the call, so the first must not lock out the second.
         for (uint256 i; i < 2; ++i) {
             (items[i], good[i]) = _carried(job, history, uint256(keccak256(abi.encode(seed, i))));
         }
@@ -321,7 +321,7 @@ abstract contract JobActions is JobWorld {
         if (done) {
             Terms memory terms = history.terms;
             job.places[place].declinedAt = uint40(clock);
-            // Where sets may come, the bond stays until the settlement.
+            // With set votes, the bond stays locked until settlement.
             uint256 bond = terms.flags & 2 == 0 ? terms.bond : 0;
             free[terms.token][terms.places[place].provider] += bond;
             locked[terms.token][terms.places[place].provider] -= bond;
@@ -355,7 +355,7 @@ abstract contract JobActions is JobWorld {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
         if (!found) return openJob(seed);
-        if ((seed >> 32) % 2 == 0) seed &= type(uint32).max; // half of the time: all of them, as they should be
+        if ((seed >> 32) % 2 == 0) seed &= type(uint32).max; // half of the time, reveal every vote correctly
         _reveal(job, seed >> 8);
         _look(job);
     }
@@ -404,7 +404,7 @@ abstract contract JobActions is JobWorld {
         _prime(job.id, job.terms, spent[job.request]);
         address caller = accounts[(seed >> 8) % accounts.length];
         uint256 before = allowed ? _wealth(history.terms.token) : 0;
-        // Now and then with little gas: then it settles as it should, or not at all.
+        // Sometimes supply little gas. The call must then settle correctly or revert.
         bool isPoor = (seed >> 16) % 4 == 0;
         uint256 gas_ = isPoor ? 100_000 + ((seed >> 24) % 1_500_000) : gasleft();
         bool done = _callWith(caller, abi.encodeCall(market.settle, (job.id, history.terms)), gas_);
@@ -415,7 +415,7 @@ abstract contract JobActions is JobWorld {
 
     // Sets
 
-    /// @dev A set, and what the books say about it.
+    /// @dev A prepared call to `revealSet`, with the model's view of it.
     struct SetDraft {
         Member[] members;
         bytes32[] commitments; // by place
@@ -423,10 +423,10 @@ abstract contract JobActions is JobWorld {
         Opening[] openings;
         SetSignature[] signatures;
         bool allowed;
-        bool isStale; // the list of what had landed
+        bool isStale; // whether the list of on-chain commitments is out of date
     }
 
-    /// @dev A set of votes. Who committed on chain mostly stands by it.
+    /// @dev Submits a random commitment set.
     function voteBySet(uint256 seed) public {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
@@ -436,7 +436,7 @@ abstract contract JobActions is JobWorld {
         SetDraft memory draft = _draftSet(job, history, seed >> 16);
         draft.allowed = draft.allowed && history.maySet(draft.members, clock);
         PlacedCommitment[] memory landed = job.landed;
-        // A list that is stale or wrong stops nothing: what is on chain already is opened by another call.
+        // A stale or wrong list doesn't block the set. Votes committed on chain then need a later reveal.
         draft.isStale = (seed >> 144) % 8 == 0;
         if (draft.isStale) landed = new PlacedCommitment[](landed.length + 1);
         _prime(job.id, job.terms, spent[job.request]);
@@ -473,7 +473,7 @@ abstract contract JobActions is JobWorld {
         }
         job.setFrom = history.setFrom;
         _store(job, history.places);
-        // Those of the set come behind what had landed, in the order of places.
+        // The set's commitments follow those on chain, in panel order.
         for (uint256 place; place < history.places.length; ++place) {
             if (!draft.members[place].isIn || history.places[place].declinedAt != 0) continue;
             job.landed.push(PlacedCommitment({place: uint8(place), commitment: draft.commitments[place]}));
@@ -481,7 +481,7 @@ abstract contract JobActions is JobWorld {
         if (history.isComplete()) _settle(job, history, caller, before);
     }
 
-    /// @dev Contracts sign sets through their agent only.
+    /// @dev Authorizes the agent for contract providers, because sets don't support ERC-1271.
     function _authorizeMembers(History memory history) private {
         address token_ = history.terms.token;
         for (uint256 i; i < history.places.length; ++i) {
@@ -525,7 +525,7 @@ abstract contract JobActions is JobWorld {
         _signSet(job.id, history, draft, seed);
     }
 
-    /// @dev Every seat and some shadows; seldom a seat is missing or a spare takes part.
+    /// @dev Picks every seat and some shadows. Rarely, it omits a seat or includes a spare.
     function _isMember(
         History memory history,
         uint256 place,
@@ -539,7 +539,8 @@ abstract contract JobActions is JobWorld {
         if (history.isSeat(place) != isIn && !history.isShadow(place)) draft.allowed = false;
     }
 
-    /// @dev Who committed on chain mostly stands by it. The salt is that of the place, so equal votes are equal commitments.
+    /// @dev A provider that committed on chain usually repeats that vote. The salt depends on the place, so the same
+    /// vote gives the same commitment.
     function _castVote(
         bytes32 id,
         History memory history,
@@ -579,7 +580,7 @@ abstract contract JobActions is JobWorld {
 
     // Callbacks
 
-    /// @dev From now on callbacks behave, or fail in some way, or call back.
+    /// @dev Sets whether the callback succeeds, fails or reenters.
     function setMood(uint256 seed) public {
         seed = _begin(seed);
         mood = CallbackWitness.Mood((seed >> 8) % 2 == 0 ? 0 : (seed >> 16) % 5);
@@ -605,7 +606,7 @@ abstract contract JobActions is JobWorld {
         if (!_hasGas(request.callbackGas)) ++breaches[Breach.CallbackStarved];
     }
 
-    /// @dev A panel that does what it should, up to its votes: commits, and opens where everybody has committed.
+    /// @dev Runs a job whose panel mostly follows the protocol, with random votes.
     function playJob(uint256 seed) public {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
@@ -617,13 +618,13 @@ abstract contract JobActions is JobWorld {
         for (uint256 place; place < job.places.length; ++place) {
             uint256 part = uint256(keccak256(abi.encode(seed, place)));
             if (part >> 250 == 0) continue; // late
-            if (_history(job).mayCommit(place, clock)) _commit(job, place, part & ~uint256(0xff)); // by itself
+            if (_history(job).mayCommit(place, clock)) _commit(job, place, part & ~uint256(0xff)); // as the provider itself
         }
         if (_history(job).statusAt(clock) == JobStatus.Revealing) _reveal(job, 0);
         _look(job);
     }
 
-    /// @dev A call that brings something that is not the terms of the job.
+    /// @dev Makes a call with terms that aren't the job's.
     function bringOtherTerms(uint256 seed) public {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
@@ -654,7 +655,7 @@ abstract contract JobActions is JobWorld {
         seed = _begin(seed);
         (address account, uint256 t) = _accountAndToken(seed);
         address token_ = address(tokens[t]);
-        // Seldom all, sometimes more than there is.
+        // Rarely the whole balance, and sometimes more than that.
         uint256 amount = (seed >> 24) % 16 == 0 ? free[token_][account] : (seed >> 32) % (units[t] / 4);
         if ((seed >> 28) % 16 == 0) amount = free[token_][account] + 1;
         address to = (seed >> 20) % 16 == 0 ? address(market) : stranger;
@@ -674,7 +675,7 @@ abstract contract JobActions is JobWorld {
         _deposit(t, (seed >> 28) % 16 == 0 ? address(market) : account, amount);
     }
 
-    /// @dev Tokens that reach the market without a deposit.
+    /// @dev Sends tokens to the market without a deposit.
     function feed(uint256 seed) public {
         seed = _begin(seed);
         uint256 amount = seed % 1000;
@@ -685,7 +686,7 @@ abstract contract JobActions is JobWorld {
     function claim(uint256 seed) public {
         seed = _begin(seed);
         uint256 who = seed % PROVIDERS;
-        // Mostly somebody who has an entry.
+        // Prefer a provider that has been on probation.
         for (uint256 i; i < PROVIDERS && probations[providers[who]].number == 0; ++i) who = (who + 1) % PROVIDERS;
         address account = providers[who];
         address token_ = address(tokens[(seed >> 8) % 2]);
@@ -709,7 +710,7 @@ abstract contract JobActions is JobWorld {
             minWindow: uint32((seed >> 112) % 1000),
             validUntil: (seed >> 128) % 4 == 0 ? 0 : uint40(clock + ((seed >> 136) % 2000))
         });
-        // Half of the time none, else a part of what is free now.
+        // Half of the time there is no reserve. Otherwise it's part of the available balance.
         uint256 reserve = (seed >> 176) % 2 == 0 ? 0 : free[token_][account] / (1 + ((seed >> 184) % 8));
         _call(account, abi.encodeCall(market.setReserve, (agent, token_, uint88(reserve))));
         reserves[account][token_] = uint88(reserve);
@@ -721,7 +722,7 @@ abstract contract JobActions is JobWorld {
             account,
             abi.encodeCall(market.authorize, (agent, token_, mine.maxBond, mine.minWindow, mine.validUntil))
         );
-        // One in force ends now at the earliest; one that has ended keeps its end.
+        // An active authorization ends now at the earliest, and an expired one keeps its end time.
         uint40 before = limits[account][token_].validUntil;
         if (mine.validUntil <= clock) mine.validUntil = before < clock ? before : uint40(clock);
         limits[account][token_] = mine;
@@ -729,7 +730,7 @@ abstract contract JobActions is JobWorld {
 
     // Time
 
-    /// @dev To a moment that matters to a job, one second before or after it, or just on.
+    /// @dev Advances time to within a second of one of a job's deadlines, or by a random amount.
     function passTime(uint256 seed) public {
         seed = _begin(seed);
         uint256 target = clock + ((seed >> 64) % 60);
@@ -752,7 +753,7 @@ abstract contract JobActions is JobWorld {
         _lookAround();
     }
 
-    /// @dev Goes to an edge of a job, a second before or after it, and does there what the edge is about.
+    /// @dev Advances time to within a second of one of a job's deadlines, and makes the call that it limits.
     function actAtAnEdge(uint256 seed) public {
         seed = _begin(seed);
         (bool found, Live storage job) = _pick(seed);
@@ -787,7 +788,7 @@ abstract contract JobActions is JobWorld {
         return (false, live[0]);
     }
 
-    /// @dev Mostly the provider of the place, else its agent or a stranger.
+    /// @dev Picks the caller: usually the provider, and otherwise its agent or a stranger.
     function _callerFor(History memory history, uint256 place, uint256 seed) private view returns (address) {
         if (place >= history.places.length || seed % 16 == 1) return stranger;
         return seed % 8 == 2 ? agent : history.terms.places[place].provider;
@@ -802,7 +803,8 @@ abstract contract JobActions is JobWorld {
         return (accounts[seed % accounts.length], (seed >> 16) % 2);
     }
 
-    /// @dev Mostly one answer a job, so that majorities come about; one provider is often wrong, so that it comes to its second fault.
+    /// @dev Usually picks the same result within a job, so that majorities form. One provider is often wrong, so that
+    /// it has repeated faults.
     function _vote(bytes32 id, address account, uint256 seed) private view returns (uint8 outcome, bytes32 resultHash) {
         uint256 kind = seed % 32;
         if (kind == 0) return (2, ANSWER);

@@ -15,8 +15,8 @@ import {QuarantineState, Standing} from "../../../contracts/types/Standing.sol";
 import {JobActions} from "./JobActions.sol";
 import {Course, History, JobModel, Probation} from "./JobModel.sol";
 
-/// @notice Compares the market with the books, and shows from any state what must always be possible. What these functions change is
-/// never kept: the runner forgets what an invariant does.
+/// @notice Compares the market with the model, and checks liveness from the current state. The fuzzer discards any
+/// state that these functions change.
 abstract contract JobClaims is JobActions {
     using JobModel for History;
 
@@ -74,7 +74,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev From the jobs that are open, not from the books of accounts.
+    /// @dev Computes the locked balances from the open jobs.
     function checkLocked() external view {
         uint256[2][PROVIDERS] memory bonds;
         for (uint256 i; i < LIVE; ++i) {
@@ -158,7 +158,7 @@ abstract contract JobClaims is JobActions {
         return JobModel.isReport(vote) ? 2 : 3;
     }
 
-    /// @dev From what the market says alone.
+    /// @dev Uses only the market's views, not the model.
     function checkFates() external view {
         for (uint256 i; i < LIVE; ++i) {
             if (live[i].id == 0) continue;
@@ -166,7 +166,7 @@ abstract contract JobClaims is JobActions {
             Terms memory terms = abi.decode(live[i].terms, (Terms));
             uint256 all = (1 << terms.places.length) - 1;
             uint256 spares = ((1 << terms.spares) - 1) << terms.seats;
-            // A member of a set may have declined before it came: it has no vote.
+            // A set member may have declined earlier, and then has no vote.
             if (!state.bySet) _is("committed and declined", state.committed & state.declined, 0);
             _is("opened and declined", state.opened & state.declined, 0);
             _is("opened without commitment", state.opened & ~state.committed, 0);
@@ -176,7 +176,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev From what the market says alone.
+    /// @dev Uses only the market's views, not the model.
     function checkOneCommitmentASeat() external view {
         for (uint256 i; i < LIVE; ++i) {
             if (live[i].id == 0) continue;
@@ -195,7 +195,7 @@ abstract contract JobClaims is JobActions {
     function checkPromotions() external view {
         for (uint256 i; i < LIVE; ++i) {
             for (uint256 place; place < live[i].places.length; ++place) {
-                // A set undoes promotions, and leaves their words.
+                // A set can undo a promotion, but leaves its record in storage.
                 if (live[i].places[place].promotedAt == 0 && live[i].setFrom != 0) continue;
                 Promotion memory found = market.promotionOf(live[i].id, uint8(place));
                 _is("promoted at", found.promotedAt, live[i].places[place].promotedAt);
@@ -219,12 +219,12 @@ abstract contract JobClaims is JobActions {
         _is("chain of a settled job", uint256(market.commitmentChainOf(last.id, last.termsHash)), 0);
     }
 
-    /// @dev The job that was settled last.
+    /// @dev Checks the most recently settled job.
     function checkLastResult() external view {
         if (settledJobs.length != 0) _checkResult(settledJobs[settledJobs.length - 1]);
     }
 
-    /// @dev Each job that was settled, in turn.
+    /// @dev Checks one settled job. The job rotates.
     function checkOldResult() external view {
         if (settledJobs.length != 0) _checkResult(settledJobs[actions % settledJobs.length]);
     }
@@ -240,7 +240,7 @@ abstract contract JobClaims is JobActions {
         _is("quorum", state.quorum, job.quorum);
     }
 
-    /// @dev From what the market says alone.
+    /// @dev Uses only the market's views, not the model.
     function checkQuorums() external view {
         if (settledJobs.length == 0) return;
         JobState memory state = market.jobState(settledJobs[actions % settledJobs.length].id);
@@ -251,7 +251,7 @@ abstract contract JobClaims is JobActions {
         _is("more votes than seats", state.agreeing > state.seats ? 1 : 0, 0);
     }
 
-    /// @dev The job that was settled last, and each other one in turn.
+    /// @dev Checks the most recently settled job, and one other in rotation.
     function checkCallbacks() external view {
         uint256 count = settledJobs.length;
         if (count == 0) return;
@@ -270,7 +270,7 @@ abstract contract JobClaims is JobActions {
         _is("a call for the same job from within its callback was accepted", witness.intrusions(), 0);
     }
 
-    /// @dev Open jobs have told nobody.
+    /// @dev Checks that no open job has called back.
     function checkSilence() external view {
         for (uint256 i; i < LIVE; ++i) {
             if (live[i].id != 0) _is("told too early", witness.told(live[i].id), 0);
@@ -321,7 +321,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev From what the market says alone: no probation without a fault, none that outlives its time.
+    /// @dev Uses only the market's views: every probation has a fault, and none outlasts its timeout.
     function checkCauses() external view {
         for (uint256 i; i < PROVIDERS; ++i) {
             Standing memory found = market.standingOf(providers[i]);
@@ -334,9 +334,9 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    // What must always be possible
+    // Liveness
 
-    /// @dev After every deadline a stranger settles every job.
+    /// @dev Advances past every deadline, and settles every job as a stranger.
     function finishAll() public {
         goTo(clock + 100 days);
         for (uint256 i; i < LIVE; ++i) {
@@ -350,7 +350,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev Then no bond is locked and nothing is escrowed.
+    /// @dev Settles every job, and checks that no bond or escrow remains.
     function finishAllAndCount() external {
         finishAll();
         for (uint256 t; t < 2; ++t) {
@@ -372,7 +372,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev An owner, each in turn, takes out whatever is free.
+    /// @dev Withdraws one account's whole available balance. The account rotates.
     function emptyAccount() external {
         address account = accounts[actions % accounts.length];
         for (uint256 t; t < 2; ++t) {
@@ -384,7 +384,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev Entries whose probation has ended are moved by a stranger, to where they belong.
+    /// @dev Claims the quarantine of every ended probation as a stranger, and checks that its provider is credited.
     function claimAll() public {
         for (uint256 i; i < PROVIDERS; ++i) {
             uint32 last = market.standingOf(providers[i]).probation;
@@ -406,7 +406,8 @@ abstract contract JobClaims is JobActions {
         _is("burnt", market.burnt(token_) - burntBefore, 0);
     }
 
-    /// @dev 180 days later nobody is on probation, nothing is held back, and who was on probation, each in turn, has a seat.
+    /// @dev Advances 180 days, and checks that all probations have ended, and that a former probationer can take a
+    /// seat.
     function waitAndReturn() external {
         address[] memory marked = _marked();
         if (marked.length == 0) return;
@@ -423,7 +424,7 @@ abstract contract JobClaims is JobActions {
         }
     }
 
-    /// @dev Three alignments as a shadow end the probation of whoever was judged last; then it has a seat.
+    /// @dev Checks that three Aligned verdicts as a shadow end a probation, and that the provider can then take a seat.
     function alignAndReturn() external {
         if (!justFaulted) return;
         address[] memory marked = _marked();
@@ -431,7 +432,7 @@ abstract contract JobClaims is JobActions {
             if (probations[marked[i]].lastFaultAt != clock) continue;
             for (uint256 round; round < 3; ++round) {
                 _is("on probation", market.onProbation(marked[i]) ? 1 : 0, 1);
-                goTo(clock + 1); // a job counts when it is opened after the beginning
+                goTo(clock + 1); // only jobs opened after the probation began count
                 _align(marked[i]);
             }
             _is("on probation", market.onProbation(marked[i]) ? 1 : 0, 0);
@@ -453,12 +454,12 @@ abstract contract JobClaims is JobActions {
         _openWith(account, 0);
     }
 
-    /// @dev A whole job in which the provider is a shadow and answers as the seats do.
+    /// @dev Runs a job in which the provider is a shadow, and votes with the seats.
     function _align(address account) private {
         Draft memory draft = _openWith(account, 2);
         PlacedCommitment[] memory landed = new PlacedCommitment[](3);
         Opening[] memory openings = new Opening[](3);
-        // The shadow first: revealing begins with the last seat.
+        // The shadow commits first.
         for (uint256 i; i < 3; ++i) {
             uint8 place = uint8((i + 2) % 3);
             address member = draft.terms.places[place].provider;
@@ -475,7 +476,8 @@ abstract contract JobClaims is JobActions {
         (found, , ) = market.statusOf(draft.id, draft.terms);
     }
 
-    /// @dev Opens a job without bonds and of two seats and a shadow, with the provider at a place and fresh accounts at the others.
+    /// @dev Opens a job with no bond, two seats and a shadow. The provider takes place `index`, and new accounts the
+    /// others.
     function _openWith(address account, uint256 index) private returns (Draft memory draft) {
         Request memory request = requestFor(2, 2, 0, 1);
         (request.token, request.bond, request.carrierFee, request.priceCeiling) = (address(tokens[0]), 0, 0, 1);

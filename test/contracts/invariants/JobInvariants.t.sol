@@ -5,10 +5,10 @@ import {InvariantSuite} from "./InvariantSuite.sol";
 import {JobClaims} from "./JobClaims.sol";
 import {JobWorld} from "./JobWorld.sol";
 
-/// @notice What the runner calls: plays jobs, keeps books, and never reverts.
+/// @notice The fuzzer's target. It makes random calls, updates the model, and never reverts.
 contract JobHandler is JobClaims {}
 
-/// @notice What holds after any history. The numbers are those of README.md one folder up, which says each in words.
+/// @notice The invariants, which must hold after any call sequence. ../README.md describes each by its number.
 contract JobInvariantsTest is InvariantSuite {
     JobHandler private handler;
 
@@ -17,7 +17,7 @@ contract JobInvariantsTest is InvariantSuite {
         handler.setUp();
     }
 
-    /// @notice The calls that the runner makes; what is here twice comes twice as often.
+    /// @notice The functions that the fuzzer calls. Repeating one increases its weight.
     function targetSelectors() external view returns (FuzzSelector[] memory) {
         bytes4[34] memory selectors = [
             handler.playJob.selector,
@@ -64,7 +64,7 @@ contract JobInvariantsTest is InvariantSuite {
         return only(address(handler));
     }
 
-    /// @notice All of them after each call, for the long run: one history serves every claim.
+    /// @notice Checks every invariant, so that the long run needs only one campaign.
     function invariant_All() public {
         invariant_1_MoneyIsConserved();
         invariant_2_HeldIsOwned();
@@ -119,7 +119,7 @@ contract JobInvariantsTest is InvariantSuite {
         invariant_51_ProbationsFollowThePage();
         invariant_52_ProbationsHaveTheirFaults();
         invariant_53_QuarantineIsThatOfThePage();
-        // What must always be possible changes the state, so each begins with what the handler left.
+        // The liveness invariants change state, so each starts from the same snapshot.
         uint256 id = vm.snapshotState();
         invariant_54_StrangersSettleEverything();
         _undo(id);

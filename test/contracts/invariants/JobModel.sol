@@ -3,30 +3,30 @@ pragma solidity 0.8.37;
 
 import {JobStatus, Terms, Verdict} from "../../../contracts/types/Job.sol";
 
-/// @notice What happened at a place of a job. Times are zero where a thing has not happened.
+/// @notice One place's history. A time is zero if the event hasn't happened.
 struct Course {
     uint40 committedAt;
     uint40 declinedAt;
     uint40 promotedAt; // of a spare
     uint8 seat; // that the spare took
-    bool isOpen; // the commitment was opened
-    bool isVoid; // a member of a set that declined or committed to something else: it can open nothing
-    uint8 outcome; // behind the commitment
-    bytes32 resultHash; // likewise
+    bool isOpen; // the vote was revealed
+    bool isVoid; // a set member that declined or made a conflicting commitment, so it can't reveal
+    uint8 outcome; // the committed outcome
+    bytes32 resultHash; // the committed result hash
 }
 
-/// @notice Everything that decides what becomes of a job.
+/// @notice Everything that determines a job's status and settlement.
 struct History {
     Terms terms;
     uint256 openedAt;
-    uint256 setFrom; // when revealing began by a set, zero without one
+    uint256 setFrom; // the start of the reveal phase after a set, or zero without one
     Course[] places;
 }
 
-/// @notice What a set says about a place.
+/// @notice A place's entry in a commitment set.
 struct Member {
     bool isIn;
-    bool differs; // from what the place committed to on chain
+    bool differs; // it conflicts with the place's on-chain commitment
     uint8 outcome;
     bytes32 resultHash;
 }
@@ -36,7 +36,7 @@ struct Ending {
     bool accepted;
     uint8 outcome; // accepted
     bytes32 resultHash; // accepted
-    uint256 agreeing; // equal weighted votes for an answer of more than half of the seats
+    uint256 agreeing; // the size of the majority, or zero
     Verdict[] verdicts;
     uint256[] paid; // compensation by place
     bool[] quarantined; // by place
@@ -44,17 +44,17 @@ struct Ending {
     uint256 refund;
 }
 
-/// @notice What the standing of a provider consists of, without counters.
+/// @notice A provider's probation state.
 struct Probation {
     uint32 number;
-    uint40 since; // zero when alignments ended the last one
+    uint40 since; // zero if Aligned verdicts ended the latest probation
     uint40 lastFaultAt;
     uint8 alignedInRow;
 }
 
-/// @title The life of a job as docs/protocol/lifecycle.md tells it
-/// @notice Written from the page, by place and with plain loops, as a witness of the contract: no bitmaps, no packed words, no
-/// candidate counting. The vectors of test/vectors hold it against `core`.
+/// @title A reference model of docs/protocol/lifecycle.md
+/// @notice Implements the spec independently of the contract, with plain loops instead of bitmaps, packed words or
+/// Boyer-Moore counting. An integration test compares it with `core` on test/vectors.
 library JobModel {
     uint256 private constant BPS = 10_000;
     uint256 private constant PROBATION = 180 days;
@@ -73,7 +73,7 @@ library JobModel {
         return !isSeat(job, place) && !isShadow(job, place) && job.places[place].promotedAt == 0;
     }
 
-    /// @notice The place that sits on a seat: its own, or the spare last promoted to it.
+    /// @notice Returns a seat's current occupant: the original place, or the latest spare promoted to it.
     function occupantOf(History memory job, uint256 seat) internal pure returns (uint256 occupant) {
         occupant = seat;
         uint256 latest;
@@ -137,7 +137,8 @@ library JobModel {
         return lastDeadline + job.terms.commitWindow / 2; // R3
     }
 
-    /// @notice Until when revealing waits for shadows: the end of the first quarter, or when the last one decided.
+    /// @notice How long the reveal phase waits for shadows: until the end of the first quarter, or the last one's
+    /// decision.
     function shadowTime(History memory job) internal pure returns (uint256 time) {
         for (uint256 place; place < job.places.length; ++place) {
             if (!isShadow(job, place)) continue;
@@ -163,7 +164,7 @@ library JobModel {
         return time < revealEnd(job) ? JobStatus.Revealing : JobStatus.Settleable;
     }
 
-    // Who may do what, A3 to A6
+    // Permissions, A3 to A6
 
     function mayCommit(History memory job, uint256 place, uint256 time) internal pure returns (bool) {
         if (place >= job.places.length) return false;
@@ -207,21 +208,21 @@ library JobModel {
         for (uint256 place; place < job.places.length; ++place) {
             Course memory course = job.places[place];
             if (course.isOpen) return false;
-            // Who is left out has its time.
+            // An omitted shadow gets the first quarter to commit.
             bool isUndecided = isShadow(job, place) && course.committedAt == 0 && course.declinedAt == 0;
             if (isUndecided && !set[place].isIn && time < firstQuarter(job)) return false;
         }
         return statusAt(job, time) != JobStatus.Settleable && time < job.openedAt + job.terms.commitWindow;
     }
 
-    /// @notice A set comes to what was committed on chain. Changes the history.
+    /// @notice Applies a commitment set to the history.
     function placeSet(History memory job, Member[] memory set, uint256 time) internal pure {
         uint256 start = revealAt(job);
         job.setFrom = time < start ? time : start;
         for (uint256 place; place < job.places.length; ++place) {
             Course memory course = job.places[place];
             if (!set[place].isIn) {
-                // One that was promoted and has not committed is a spare again.
+                // A promoted spare that hasn't committed returns to standby.
                 if (course.committedAt == 0) (course.promotedAt, course.seat) = (0, 0);
                 continue;
             }
@@ -232,7 +233,7 @@ library JobModel {
         }
     }
 
-    /// @notice Whether every commitment is open that can be, and there is one. Who signed a set and declined is not waited for.
+    /// @notice Whether there is a reveal, and every place that committed and didn't decline has revealed.
     function isComplete(History memory job) internal pure returns (bool any) {
         for (uint256 place; place < job.places.length; ++place) {
             if (job.places[place].committedAt == 0 || job.places[place].declinedAt != 0) continue;
@@ -255,7 +256,7 @@ library JobModel {
         return a.outcome == b.outcome && a.resultHash == b.resultHash;
     }
 
-    /// @notice Weighted seats that opened the same vote.
+    /// @notice Counts the seats and promoted spares that revealed this vote.
     function support(History memory job, Course memory vote) internal pure returns (uint256 votes) {
         for (uint256 seat; seat < job.terms.seats; ++seat) {
             Course memory other = job.places[occupantOf(job, seat)];
@@ -355,7 +356,7 @@ library JobModel {
 
     /// @notice The standing after a verdict.
     /// @return after_ the standing
-    /// @return burns whether as much as the bond burns of what is in quarantine in its token
+    /// @return burns whether earlier quarantine in the job's token is burned, up to the bond
     function afterVerdict(
         Probation memory before,
         Verdict verdict,

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {JobStatus, Terms, Verdict} from "../../../contracts/types/Job.sol";
 import {Ending, History, JobModel, Probation} from "./JobModel.sol";
 
-/// @notice The door through which test/integration/contracts holds the model of the invariants against `core`. No test of its own.
+/// @notice Exposes {JobModel}, so that test/integration/contracts can compare it with `core`. It has no tests itself.
 contract JobModelDoor {
     using JobModel for History;
 

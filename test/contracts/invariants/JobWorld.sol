@@ -8,14 +8,14 @@ import {TestToken} from "../tokens/TestToken.sol";
 import {CallbackWitness} from "./CallbackWitness.sol";
 import {Course, Ending, History, JobModel, Probation} from "./JobModel.sol";
 
-/// @notice The parties of {JobActions}, and the books that are kept of what should have happened to their money, standing and jobs.
-/// Nothing in these books is read from the market: they follow docs/protocol/lifecycle.md.
+/// @notice The accounts of {JobActions}, and the model's expected balances, track records and jobs. The model follows
+/// the spec, docs/protocol/lifecycle.md, and never copies from the market.
 abstract contract JobWorld is MarketTest {
     using JobModel for History;
 
-    /// @notice What a call of the actions can show to be wrong at once. Everything else is seen by comparing books with the market.
+    /// @notice A violation that an action detects immediately. Others are found by comparing the model with the market.
     enum Breach {
-        Open, // an opening was accepted or refused against A2
+        Open, // `open` succeeded or reverted contrary to A2
         Commit, // A3
         CarriedCommit, // A4
         Decline, // A5
@@ -47,20 +47,20 @@ abstract contract JobWorld is MarketTest {
         CallbackStarved
     }
 
-    /// @notice A job that is open, as the books have it.
+    /// @notice An open job in the model.
     struct Live {
         bytes32 id;
         uint256 openedAt;
         uint256 setFrom;
-        uint256 request; // index among those that were spent
+        uint256 request; // index into `spent`
         bytes terms; // encoded
         Course[] places;
         PlacedCommitment[] landed;
-        uint256 passedAt; // R, once it was seen to have passed
+        uint256 passedAt; // the start of the reveal phase, once it has passed
         uint256 seen; // highest status
     }
 
-    /// @notice What is known for good about a job that is settled.
+    /// @notice A settled job in the model.
     struct Settled {
         bytes32 id;
         uint8 status;
@@ -70,7 +70,7 @@ abstract contract JobWorld is MarketTest {
         uint8 quorum;
         bytes32 resultHash;
         bytes32 termsHash;
-        uint256 request; // index among those that were spent
+        uint256 request; // index into `spent`
         bool isPending; // its callback failed
     }
 
@@ -84,7 +84,7 @@ abstract contract JobWorld is MarketTest {
     uint256 internal constant KEYED = 2; // the first providers have keys, the others are contracts
     uint256 internal constant LIVE = 3;
     uint256 internal constant AGENT = 0xA6E7;
-    uint256 internal constant ENOUGH = 300_000; // gas for the witness
+    uint256 internal constant ENOUGH = 300_000; // gas for the callback
 
     address[] internal providers;
     address[] internal requesters;
@@ -107,7 +107,7 @@ abstract contract JobWorld is MarketTest {
     mapping(address token => mapping(address account => uint256)) internal free;
     mapping(address token => mapping(address account => uint256)) internal locked;
     mapping(address provider => mapping(address token => mapping(uint32 number => uint256))) internal quarantine;
-    /// @dev What the agent's signatures leave untouched.
+    /// @dev The available balance that the agent can't lock.
     mapping(address provider => mapping(address token => uint256)) internal reserves;
     mapping(address provider => Probation) internal probations;
     mapping(address provider => mapping(Verdict => uint256)) internal verdicts;
@@ -119,7 +119,7 @@ abstract contract JobWorld is MarketTest {
     uint256 public actions;
     uint256 private _calls;
 
-    /// @dev Everybody is funded in both tokens; one counts in thousands, the other fills the words of the ledger.
+    /// @dev Funds every account in two tokens: one with small amounts, and one that nears the ledger's 96-bit limit.
     function setUp() public override {
         if (address(market) != address(0)) return;
         vm.warp(START);
@@ -154,15 +154,15 @@ abstract contract JobWorld is MarketTest {
 
     // Calls
 
-    /// @dev Begins an action. The runner likes small and special numbers; hashed, every bit of them decides something.
+    /// @dev Starts an action. It hashes the seed, because the fuzzer favors small and special numbers.
     function _begin(uint256 seed) internal returns (uint256) {
         ++actions;
         justFaulted = false;
         return uint256(keccak256(abi.encode(seed)));
     }
 
-    /// @dev A call of the market by `caller`. Whether it went through is all that matters. One of the others, in turn, is watched: only
-    /// an opening may take from the free balance of somebody who does not call, since its panel has signed.
+    /// @dev Calls the market as `caller`, and returns whether it succeeded. It also checks that another account's
+    /// available balance doesn't fall, except through `open`, which locks bonds that were signed for.
     function _call(address caller, bytes memory data) internal returns (bool done) {
         return _callWith(caller, data, gasleft());
     }
@@ -179,7 +179,7 @@ abstract contract JobWorld is MarketTest {
             ++breaches[Breach.StrangersMoney];
     }
 
-    /// @dev Notes a call that the market accepted or refused against the page.
+    /// @dev Records a breach if a call's outcome differs from the model's.
     function _expect(Breach breach, bool found, bool expected) internal {
         if (found != expected) ++breaches[breach];
     }
@@ -188,7 +188,7 @@ abstract contract JobWorld is MarketTest {
         return caller == account || (caller == agent && clock < limits[account][token_].validUntil);
     }
 
-    /// @dev Whether a signature over a set counts: what was in force when the job was opened cannot be taken back.
+    /// @dev Whether a set's signer counts. Revoking an agent after the job opened doesn't void its signature.
     function _mayHaveSigned(
         address signer,
         address account,
@@ -202,7 +202,7 @@ abstract contract JobWorld is MarketTest {
         return JobModel.lasts(probations[account], clock);
     }
 
-    // Books of jobs
+    // The model's jobs
 
     function _history(Live storage job) internal view returns (History memory history) {
         history.terms = abi.decode(job.terms, (Terms));
@@ -214,7 +214,7 @@ abstract contract JobWorld is MarketTest {
         for (uint256 i; i < places.length; ++i) job.places[i] = places[i];
     }
 
-    /// @dev What a settlement does, row by row, in the books; then what it did to the money, measured at the market.
+    /// @dev Applies a settlement to the model, and checks its effect on the market's balances.
     function _settle(Live storage job, History memory history, address caller, uint256 before) internal {
         Terms memory terms = history.terms;
         Ending memory ending = history.endingOf();
@@ -238,7 +238,7 @@ abstract contract JobWorld is MarketTest {
         free[terms.token][terms.requester] += ending.refund;
         uint256 escrowed = JobModel.escrowOf(terms);
         escrow[terms.token] -= escrowed;
-        // Whatever the verdicts: all accounts together gain the escrow and lose the penalties, so no penalty went to anybody.
+        // In total, accounts gain the escrow and lose the penalties, so nobody receives a penalty.
         if (_wealth(terms.token) + penalties != before + escrowed) ++breaches[Breach.PenaltyEnriched];
         bool isPending = terms.callback != address(0) && !_succeeds(terms.callbackGas);
         if (terms.callback != address(0) && !isPending && !_hasGas(terms.callbackGas))
@@ -260,18 +260,18 @@ abstract contract JobWorld is MarketTest {
         delete live[_slotOf(job)];
     }
 
-    /// @dev Whether an account has more at the market than in the books of before.
+    /// @dev Whether an account has more in the market than the model had before the settlement.
     function _gained(address token_, address account) private view returns (bool) {
         (uint96 free_, uint96 locked_) = market.accountOf(token_, account);
         return uint256(free_) + locked_ > free[token_][account] + locked[token_][account];
     }
 
-    /// @dev Whether the witness, in its mood, lets a callback with this gas succeed.
+    /// @dev Whether the callback will succeed with this gas, as it's currently set.
     function _succeeds(uint256 gas_) internal view returns (bool) {
         return gas_ >= ENOUGH && (mood == CallbackWitness.Mood.Fine || mood == CallbackWitness.Mood.Reenters);
     }
 
-    /// @dev What a callback tries if it re-enters: to settle its own job again, and to be told once more.
+    /// @dev Sets the callback's reentrant calls: settling its job again, and retrying itself.
     function _prime(bytes32 id, bytes memory terms, Request memory request) internal {
         if (mood != CallbackWitness.Mood.Reenters) return;
         bytes memory first;
@@ -279,7 +279,7 @@ abstract contract JobWorld is MarketTest {
         witness.set(mood, first, abi.encodeCall(market.retryCallback, (request)));
     }
 
-    /// @dev Whether the last callback got what it was promised, up to what entering it costs.
+    /// @dev Whether the latest callback got its gas limit, less the cost of entering it.
     function _hasGas(uint256 promised) internal view returns (bool) {
         uint256 given = witness.given();
         return given <= promised && given + 1000 >= promised;
@@ -301,7 +301,7 @@ abstract contract JobWorld is MarketTest {
         justFaulted = true;
     }
 
-    /// @dev Free and locked money of everybody, at the market.
+    /// @dev The sum of all available and locked balances in the market.
     function _wealth(address token_) internal view returns (uint256 sum) {
         for (uint256 i; i < accounts.length; ++i) {
             (uint96 free_, uint96 locked_) = market.accountOf(token_, accounts[i]);
@@ -309,7 +309,7 @@ abstract contract JobWorld is MarketTest {
         }
     }
 
-    /// @dev Notes what a job shows of itself after an action.
+    /// @dev Records a job's status and reveal time after an action.
     function _look(Live storage job) internal {
         if (job.id == 0) return;
         (JobStatus found, uint40 start, ) = market.statusOf(job.id, abi.decode(job.terms, (Terms)));
@@ -319,7 +319,7 @@ abstract contract JobWorld is MarketTest {
         if (clock >= start) job.passedAt = start;
     }
 
-    /// @dev Looks at every job, and at what was burnt.
+    /// @dev Records every open job's status, and the total burned.
     function _lookAround() internal {
         for (uint256 i; i < LIVE; ++i) _look(live[i]);
         for (uint256 t; t < 2; ++t) {

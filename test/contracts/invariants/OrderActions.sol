@@ -8,10 +8,10 @@ import {FailureReason, OrderStatus} from "../../../contracts/types/Order.sol";
 import {MoodyConsumer} from "../support/OrderActors.sol";
 import {OrdersTest} from "../support/OrdersTest.sol";
 
-/// @notice Plays orders at random, and keeps books by docs/protocol/orders.md. Each call is made whether or not the
-/// page allows it.
+/// @notice Makes random calls to `JobOrders`, and keeps a model that follows the spec, docs/protocol/orders.md. Each
+/// call is made whether or not the spec allows it.
 abstract contract OrderActions is OrdersTest {
-    /// @dev What the page makes of an order.
+    /// @dev An order's state in the model.
     struct Entry {
         bytes order; // an encoded `Placed`
         bytes32 id;
@@ -32,7 +32,7 @@ abstract contract OrderActions is OrdersTest {
     mapping(address account => uint256 amount) internal expected;
     /// @dev Donations that no job has used up.
     uint256 internal surplus;
-    /// @dev Calls that went against the page.
+    /// @dev Calls that succeeded or reverted contrary to the spec.
     uint256 internal wrongCalls;
     bool private isConsumerFailing;
 
@@ -64,7 +64,7 @@ abstract contract OrderActions is OrdersTest {
     function openOne(uint8 slot, uint256 seed) public {
         (Entry storage entry, Placed memory order) = pick(slot);
         if (entry.id == 0) return;
-        // Rank 4 is none.
+        // Rank 4 stands for an unranked keeper.
         (address caller, uint256 rank) = (seed % 4 == 0 ? stranger : keeper, (seed / 4) % 5);
         Case memory job = caseOf(requestOf(order, caller));
         bytes memory data = encodeOpen(order, rank == 4 ? address(0) : rankOf(order, rank), job);
@@ -199,7 +199,7 @@ abstract contract OrderActions is OrdersTest {
         (entry.status, entry.callHash, entry.isPending) = (ending, keccak256(call_), isConsumerFailing);
     }
 
-    /// @dev Makes a call. Returns whether the books should follow it.
+    /// @dev Makes a call. Returns whether the model should apply it.
     function attempt(address caller, bytes memory data, bool isAllowed) private returns (bool) {
         vm.prank(caller);
         (bool success, ) = address(orders).call(data);
@@ -207,7 +207,8 @@ abstract contract OrderActions is OrdersTest {
         return success && isAllowed;
     }
 
-    /// @dev All that the providers and the settler have. No bond is lost here: seats agree, or all stay silent.
+    /// @dev The total balance of the providers and the settler. No bond is lost here, because the seats all agree, or
+    /// none votes.
     function earnings() private view returns (uint256 sum) {
         sum = freeOf(carrier);
         for (uint256 i; i < 4; ++i) sum += freeOf(provider(i)) + lockedOf(provider(i));

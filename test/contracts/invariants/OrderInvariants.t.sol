@@ -5,7 +5,7 @@ import {OrderStatus} from "../../../contracts/types/Order.sol";
 import {InvariantSuite} from "./InvariantSuite.sol";
 import {OrderActions} from "./OrderActions.sol";
 
-/// @notice Compares `JobOrders` with the books.
+/// @notice Compares `JobOrders` with the model.
 contract OrderHandler is OrderActions {
     function checkMoney() external view {
         uint256 sum = surplus + balanceOf(consumer) + balanceOf(keeper) + balanceOf(stranger);
@@ -58,7 +58,7 @@ contract OrderHandler is OrderActions {
     }
 }
 
-/// @notice What holds after any history of orders. README.md one folder up says each in words.
+/// @notice The invariants, which must hold after any call sequence. ../README.md describes each by its number.
 contract OrderInvariantsTest is InvariantSuite {
     OrderHandler private handler;
 
@@ -67,7 +67,7 @@ contract OrderInvariantsTest is InvariantSuite {
         handler.setUp();
     }
 
-    /// @notice The calls that the runner makes; what is here twice comes twice as often.
+    /// @notice The functions that the fuzzer calls. Repeating one increases its weight.
     function targetSelectors() external view returns (FuzzSelector[] memory) {
         bytes4[13] memory selectors = [
             handler.advance.selector,
@@ -93,7 +93,7 @@ contract OrderInvariantsTest is InvariantSuite {
         return only(address(handler));
     }
 
-    /// @notice All of them after each call, for the long run.
+    /// @notice Checks every invariant, so that the long run needs only one campaign.
     function invariant_All() public {
         invariant_96_MoneyOfOrdersIsConserved();
         invariant_97_OrderBalancesFollowThePage();

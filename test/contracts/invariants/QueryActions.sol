@@ -7,12 +7,13 @@ import {QueryMarketTest} from "../support/QueryMarketTest.sol";
 import {Wallet} from "../support/Wallets.sol";
 import {TestToken} from "../tokens/TestToken.sol";
 
-/// @notice Plays questions at random and keeps books of what should have become of them, after docs/protocol/queries.md. No action reverts:
-/// before each call the books say whether the page allows it, the call is made whatever they say, and a market that disagrees is noted.
+/// @notice Makes random calls to the query market, and never reverts. A model that follows the spec,
+/// docs/protocol/queries.md, predicts whether each call should succeed. The call is made either way, and a different
+/// outcome is recorded as a {Breach}.
 abstract contract QueryActions is QueryMarketTest {
-    /// @notice What a call of the actions can show to be wrong at once. Everything else is seen by comparing books with the market.
+    /// @notice A violation that an action detects immediately. Others are found by comparing the model with the market.
     enum Breach {
-        Ask, // a question was taken or refused against the page
+        Ask, // `ask` succeeded or reverted contrary to the spec
         Answer,
         Batch,
         Expire,
@@ -81,7 +82,7 @@ abstract contract QueryActions is QueryMarketTest {
     mapping(address provider => uint256) internal answered;
     mapping(address provider => uint256) internal expired;
     mapping(address provider => mapping(address token => Limits)) internal limits;
-    /// @dev What the agent's signatures leave untouched.
+    /// @dev The available balance that the agent can't lock.
     mapping(address provider => mapping(address token => uint256)) internal reserves;
     mapping(address token => uint256) internal burnt;
     mapping(Breach => uint256) public breaches;
@@ -118,7 +119,8 @@ abstract contract QueryActions is QueryMarketTest {
         return uint256(keccak256(abi.encode(seed)));
     }
 
-    /// @dev A call of the market. One of the others, in turn, is watched: only `ask` takes from somebody who does not call.
+    /// @dev Calls the market. It also checks that another account's available balance doesn't fall, except through
+    /// `ask`.
     function _call(address caller, bytes memory data) internal returns (bool done) {
         uint256 turn = ++_calls;
         address other = accounts[turn % accounts.length];
@@ -155,7 +157,7 @@ abstract contract QueryActions is QueryMarketTest {
         _ask(quote, signed, caller, allowed);
     }
 
-    /// @dev The same question again, however it stands, with another price.
+    /// @dev Asks an earlier query again at another price, whatever its status.
     function _askAgain(uint256 seed) private {
         Quote memory quote = questions[seed % QUESTIONS].quote;
         quote.price += 1;
@@ -239,7 +241,7 @@ abstract contract QueryActions is QueryMarketTest {
         for (uint256 i; i < datasets.length; ++i) if (datasets[i].id == id) return datasets[i];
     }
 
-    /// @notice As the page says it: published, not revoked, current or in its grace, the last second included.
+    /// @notice Whether a root is published, not revoked, and current or in its grace period, including the last second.
     function isAskable(bytes32 dataset_, uint256 root) public view returns (bool) {
         Root memory mine = roots[dataset_][root];
         if (mine.publishedAt == 0 || mine.revoked) return false;
@@ -248,7 +250,7 @@ abstract contract QueryActions is QueryMarketTest {
 
     // Answering
 
-    /// @dev Whether the page takes this answer, if the verifier says yes.
+    /// @dev Whether the spec accepts this answer, given a valid proof.
     function _mayAnswer(Question memory question, uint256 cipher, uint256 nullifier) private view returns (bool) {
         if (question.status != QuestionStatus.Pending || clock > question.deadline) return false;
         return cipher < P && nullifier < P && !used[question.quote.provider][nullifier];
@@ -272,13 +274,13 @@ abstract contract QueryActions is QueryMarketTest {
         pending.pop();
     }
 
-    /// @dev Mostly a pending one.
+    /// @dev Picks a question, usually a pending one.
     function _pick(uint256 seed) private view returns (uint256) {
         if (pending.length == 0 || seed % 8 == 0) return (seed >> 8) % questions.length;
         return pending[(seed >> 8) % pending.length];
     }
 
-    /// @dev Few nullifiers, so that many are used already; seldom what is no element of the field.
+    /// @dev Picks from few nullifiers, so that they often repeat. Rarely, a signal isn't a field element.
     function _signals(uint256 seed) private pure returns (uint256 cipher, uint256 nullifier) {
         cipher = seed % 32 == 1 ? P + ((seed >> 16) % 5) : uint256(keccak256(abi.encode(seed))) % P;
         nullifier = seed % 32 == 2 ? P + ((seed >> 16) % 5) : 1 + ((seed >> 8) % 96);
@@ -301,7 +303,7 @@ abstract contract QueryActions is QueryMarketTest {
         if (done) _wasAnswered(index, cipher, nullifier);
     }
 
-    /// @dev Some of any, the same one twice at times. Without a yes nothing of it happens.
+    /// @dev Answers a random batch, which may have duplicates. If the verifier rejects it, nothing changes.
     function answerMany(uint256 seed) external {
         seed = _begin(seed);
         if (questions.length == 0) return;
@@ -321,7 +323,7 @@ abstract contract QueryActions is QueryMarketTest {
         address judge;
         for (uint256 i; i < answers.length; ++i) {
             Answer memory item = answers[i];
-            // Items that are not fit are skipped, and those for another verifier than the first fit one has.
+            // Invalid items are skipped, and so are those whose verifier differs from the first valid item's.
             if (!_mayAnswer(questions[indices[i]], item.cipher, item.nullifier)) continue;
             if (judge != address(0) && item.quote.verifier != judge) continue;
             judge = item.quote.verifier;
@@ -364,7 +366,7 @@ abstract contract QueryActions is QueryMarketTest {
         _drop(index);
     }
 
-    /// @dev A quote that differs in one field from the one that was asked.
+    /// @dev Makes a call with a quote that differs in one field from the one that was asked.
     function bringOtherQuote(uint256 seed) external {
         seed = _begin(seed);
         if (questions.length == 0) return;
@@ -444,7 +446,7 @@ abstract contract QueryActions is QueryMarketTest {
 
     function revokeOne(uint256 seed) external {
         seed = _begin(seed);
-        if (seed % 4 != 0) return; // else soon none is left
+        if (seed % 4 != 0) return; // or no root would be left to ask about
         Dataset storage set = datasets[(seed >> 8) % datasets.length];
         uint256 root = ROOT + ((seed >> 16) % ROOTS);
         Root storage mine = roots[set.id][root];
@@ -500,7 +502,7 @@ abstract contract QueryActions is QueryMarketTest {
             minWindow: uint32((seed >> 112) % 900),
             validUntil: (seed >> 128) % 4 == 0 ? 0 : uint40(clock + ((seed >> 136) % 3000))
         });
-        // Half of the time none, else a part of what is free now.
+        // Half of the time there is no reserve. Otherwise it's part of the available balance.
         uint256 reserve = (seed >> 176) % 2 == 0 ? 0 : free[address(tokens[t])][account] / (1 + ((seed >> 184) % 8));
         _call(account, abi.encodeCall(market.setReserve, (agent, address(tokens[t]), uint88(reserve))));
         reserves[account][address(tokens[t])] = uint88(reserve);
@@ -508,13 +510,13 @@ abstract contract QueryActions is QueryMarketTest {
             account,
             abi.encodeCall(market.authorize, (agent, address(tokens[t]), mine.maxBond, mine.minWindow, mine.validUntil))
         );
-        // One in force ends now at the earliest; one that has ended keeps its end.
+        // An active authorization ends now at the earliest, and an expired one keeps its end time.
         uint40 before = limits[account][address(tokens[t])].validUntil;
         if (mine.validUntil <= clock) mine.validUntil = before < clock ? before : uint40(clock);
         limits[account][address(tokens[t])] = mine;
     }
 
-    /// @dev Just on, or to the deadline of a question or the end of a grace, one second before or after.
+    /// @dev Advances time by a random amount, or to within a second of a deadline or the end of a grace period.
     function passTime(uint256 seed) external {
         seed = _begin(seed);
         uint256 target = clock + ((seed >> 64) % 400);

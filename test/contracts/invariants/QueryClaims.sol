@@ -5,8 +5,8 @@ import {QuestionStatus, Quote} from "../../../contracts/types/Question.sol";
 import {IQueryMarket} from "../../../contracts/interfaces/IQueryMarket.sol";
 import {QueryActions} from "./QueryActions.sol";
 
-/// @notice Compares the market with the books, and shows from any state what must always be possible. What these functions change is
-/// never kept: the runner forgets what an invariant does.
+/// @notice Compares the market with the model, and checks liveness from the current state. The fuzzer discards any
+/// state that these functions change.
 abstract contract QueryClaims is QueryActions {
     error Broken(string claim, uint256 found, uint256 expected);
 
@@ -104,7 +104,7 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    /// @dev Questions that nobody asked, one provider and some queries in turn.
+    /// @dev Checks some queries that were never asked. The provider and queries rotate.
     function checkUnasked() external view {
         address account = providers[actions % PARTIES];
         for (uint256 i; i < 8; ++i) {
@@ -130,7 +130,7 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    /// @dev Some nullifiers of a provider in turn.
+    /// @dev Checks some of a provider's nullifiers, in rotation.
     function checkUnusedNullifiers() external view {
         address account = providers[actions % PARTIES];
         for (uint256 i; i < 8; ++i) {
@@ -173,7 +173,7 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    /// @dev From what the market says alone.
+    /// @dev Uses only the market's views, not the model.
     function checkCurrentRoots() external view {
         for (uint256 i; i < datasets.length; ++i) {
             (, , , uint256 root) = market.datasetOf(datasets[i].id);
@@ -186,9 +186,9 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    // What must always be possible
+    // Liveness
 
-    /// @dev A pending question in time is answered, whatever became of its root.
+    /// @dev Answers a pending question before its deadline, even if its root is superseded or revoked.
     function answerPending() external {
         for (uint256 i; i < pending.length; ++i) {
             Question memory mine = questions[pending[i]];
@@ -200,7 +200,8 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    /// @dev After every deadline a stranger expires every question; then no bond is locked and no price held.
+    /// @dev Advances past every deadline, expires every question as a stranger, and checks that no bond or escrow
+    /// remains.
     function expireAll() external {
         goTo(clock + 8 days);
         for (uint256 i; i < pending.length; ++i) {
@@ -218,7 +219,7 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    /// @dev An owner, each in turn, takes out whatever is free.
+    /// @dev Withdraws one account's whole available balance. The account rotates.
     function emptyAccount() external {
         address account = accounts[actions % accounts.length];
         for (uint256 t; t < 2; ++t) {
@@ -230,7 +231,7 @@ abstract contract QueryClaims is QueryActions {
         }
     }
 
-    /// @dev Without an answer there is nothing to open, for no key; nor is there an answer to a quote that did not ask.
+    /// @dev Checks that no key decrypts an unanswered question, and that another quote can't read an answer.
     function openAnswers() external view {
         for (uint256 i; i < questions.length; ++i) {
             Question memory mine = questions[i];

@@ -5,10 +5,10 @@ import {InvariantSuite} from "./InvariantSuite.sol";
 import {QueryClaims} from "./QueryClaims.sol";
 import {QueryActions} from "./QueryActions.sol";
 
-/// @notice What the runner calls: plays questions, keeps books, and never reverts.
+/// @notice The fuzzer's target. It makes random calls, updates the model, and never reverts.
 contract QueryHandler is QueryClaims {}
 
-/// @notice What holds after any history. The numbers are those of README.md one folder up, which says each in words.
+/// @notice The invariants, which must hold after any call sequence. ../README.md describes each by its number.
 contract QueryInvariantsTest is InvariantSuite {
     QueryHandler private handler;
 
@@ -17,7 +17,7 @@ contract QueryInvariantsTest is InvariantSuite {
         handler.setUp();
     }
 
-    /// @notice The calls that the runner makes; what is here twice comes twice as often.
+    /// @notice The functions that the fuzzer calls. Repeating one increases its weight.
     function targetSelectors() external view returns (FuzzSelector[] memory) {
         bytes4[16] memory selectors = [
             handler.askOne.selector,
@@ -46,7 +46,7 @@ contract QueryInvariantsTest is InvariantSuite {
         return only(address(handler));
     }
 
-    /// @notice All of them after each call, for the long run: one history serves every claim.
+    /// @notice Checks every invariant, so that the long run needs only one campaign.
     function invariant_All() public {
         invariant_60_MoneyOfQuestionsIsConserved();
         invariant_61_HeldOfQuestionsMovesByDeposits();
@@ -81,7 +81,7 @@ contract QueryInvariantsTest is InvariantSuite {
         invariant_90_DatasetsAreThoseOfThePage();
         invariant_91_RootsAreThoseOfThePage();
         invariant_92_CurrentRootsAreGood();
-        // What must always be possible changes the state, so each begins with what the handler left.
+        // The liveness invariants change state, so each starts from the same snapshot.
         uint256 id = vm.snapshotState();
         invariant_93_AskedStaysAnswerable();
         _undo(id);

@@ -15,13 +15,13 @@ import {
     Request
 } from "../../../contracts/types/Job.sol";
 
-/// @notice What attackers of the job market do, and how their failure shows.
+/// @notice Base for attack tests on the job market: an attacker's calls, and assertions that they failed.
 abstract contract AttackTest is MarketTest {
     uint256 internal constant AGENT = 0xA9E7;
     address internal agent = vm.addr(AGENT);
     address internal attacker = address(0xBAD);
 
-    /// @dev All that an account has in the market.
+    /// @dev An account's available plus locked balance.
     function wealth(address account) internal view returns (uint256) {
         return uint256(freeOf(account)) + lockedOf(account);
     }
@@ -41,7 +41,7 @@ abstract contract AttackTest is MarketTest {
 
     // Opening
 
-    /// @dev Both the view and the call name the one bad offer.
+    /// @dev Asserts that `checkOffers` and `open` both report exactly this bad offer.
     function namesBadOffer(Case memory job, uint8 place, OfferFault cause) internal {
         BadOffer[] memory bad = market.checkOffers(job.request, job.request.spares, job.offers);
         same(bad.length, 1, "one bad offer is found");
@@ -56,9 +56,9 @@ abstract contract AttackTest is MarketTest {
         job.offers[place].signature = signature(key, offerDigest(job.id, job.offers[place]));
     }
 
-    // Signatures that name less than they should: what a market would take that does not look at the rest.
+    // Signatures for another domain, or in another encoding
 
-    /// @dev Typed data under another domain.
+    /// @dev Returns an EIP-712 digest for any chain and contract.
     function digestUnder(uint256 chain, address verifying, bytes32 structHash) internal pure returns (bytes32) {
         bytes32 domain = keccak256(
             abi.encode(
@@ -79,14 +79,14 @@ abstract contract AttackTest is MarketTest {
         return keccak256(abi.encode(typeHash, jobId, panels[jobId], account, commitment));
     }
 
-    /// @dev The other signature of the same key over the same digest.
+    /// @dev Returns the malleated signature, with a high `s`.
     function highS(uint256 key, bytes32 digest) internal pure returns (bytes memory) {
         (uint8 v, bytes32 r, bytes32 s) = vm.sign(key, digest);
         uint256 order = 0xFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141;
         return abi.encodePacked(r, order - uint256(s), v == 27 ? uint8(28) : uint8(27));
     }
 
-    /// @dev The same signature in 64 bytes, EIP-2098.
+    /// @dev Returns the 64-byte signature of EIP-2098.
     function compact(uint256 key, bytes32 digest) internal pure returns (bytes memory) {
         (uint8 v, bytes32 r, bytes32 s) = vm.sign(key, digest);
         return abi.encodePacked(r, uint256(s) | (uint256(v - 27) << 255));
@@ -116,7 +116,7 @@ abstract contract AttackTest is MarketTest {
         vm.expectRevert(abi.encodeWithSelector(IJobMarket.WrongStatus.selector, job.id, found, required));
     }
 
-    /// @dev One signed commitment, carried by anybody.
+    /// @dev Submits one signed commitment as the attacker.
     function carry(Case memory job, uint8 place, bytes32 commitment, bytes memory signed) internal {
         CarriedCommitment[] memory items = new CarriedCommitment[](1);
         items[0] = CarriedCommitment({place: place, commitment: commitment, signature: signed});
@@ -131,7 +131,7 @@ abstract contract AttackTest is MarketTest {
         check(!hasCommitted(job, place), "no commitment stands");
     }
 
-    /// @dev One opening by anybody.
+    /// @dev Submits one reveal as the attacker.
     function openVote(Case memory job, Opening memory vote) internal {
         Opening[] memory openings = new Opening[](1);
         openings[0] = vote;
@@ -146,7 +146,7 @@ abstract contract AttackTest is MarketTest {
         check(!hasOpened(job, vote.place), "nothing is opened");
     }
 
-    /// @dev All places commit to computed answers, and all are opened.
+    /// @dev Commits each place to its Ok result in `cast`, and reveals them all.
     function play(Case memory job, bytes32[] memory cast) internal {
         for (uint8 place; place < cast.length; ++place) commit(job, place, 1, cast[place]);
         revealAll(job);
@@ -162,7 +162,7 @@ abstract contract AttackTest is MarketTest {
         (list_[0], list_[1], list_[2]) = (a, b, c);
     }
 
-    /// @dev Seats 0 and 1 agree, the shadow at place 2 votes before them.
+    /// @dev The shadow at place 2 commits first, then seats 0 and 1 agree, and all reveal.
     function playWithShadow(Case memory job, bytes32 shadow) internal {
         commit(job, 2, 1, shadow);
         commit(job, 0, 1, ANSWER);
@@ -170,12 +170,12 @@ abstract contract AttackTest is MarketTest {
         revealAll(job);
     }
 
-    /// @dev A fault of provider 2, as a shadow.
+    /// @dev Gives provider 2 a fault, as a shadow.
     function fault() internal {
         playWithShadow(opened(2, 2, 0, 1), OTHER);
     }
 
-    /// @dev A fault of provider 2 as a shadow, in a job of puppets 10 and 11 with a bond of their choice.
+    /// @dev Gives provider 2 a fault as a shadow, against the Sybil providers 10 and 11, with this bond.
     function faultAmongPuppets(uint96 bond) internal {
         Request memory request = requestFor(2, 2, 0, 1);
         (request.bond, request.carrierFee) = (bond, 0);
@@ -187,7 +187,7 @@ abstract contract AttackTest is MarketTest {
         playWithShadow(job, OTHER);
     }
 
-    /// @dev A commitment that is put on the list for revealing, beside the helpers of the base.
+    /// @dev Adds a commitment to `placed`, if it was submitted without the {commit} helper.
     function note(Case memory job, uint8 place, bytes32 commitment) internal {
         placed[job.id].push(PlacedCommitment({place: place, commitment: commitment}));
     }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// Test doubles of one interface.
+// Test doubles for IJobCallback.
 // solhint-disable one-contract-per-file
 
 import {JobMarket} from "../../../contracts/JobMarket.sol";
 import {JobStatus, Request} from "../../../contracts/types/Job.sol";
 import {IJobCallback} from "../../../contracts/interfaces/IJobCallback.sol";
 
-/// @notice Remembers what it was told, and does as it is set.
+/// @notice A callback that records its arguments, and misbehaves on demand.
 contract MoodyCallback is IJobCallback {
     enum Mood {
         Fine,
@@ -25,7 +25,7 @@ contract MoodyCallback is IJobCallback {
     uint8 public outcome;
     bytes27 public resultHash;
     uint256 public gasGiven;
-    /// @dev What a call back into the market came to.
+    /// @dev The revert data of the reentrant call.
     bytes public refusal;
     JobMarket private _market;
     Request private _request;
@@ -51,7 +51,7 @@ contract MoodyCallback is IJobCallback {
         ++calls;
         (jobId, status, outcome, resultHash, gasGiven) = (jobId_, status_, outcome_, resultHash_, left);
         if (mood == Mood.Reenters) {
-            // Once: a market that lets it in would let it in until the gas is gone.
+            // Reenter only once, or a vulnerable market would recurse until it runs out of gas.
             mood = Mood.Fine;
             try _market.retryCallback(_request) {} catch (bytes memory reason) {
                 refusal = reason;
@@ -60,11 +60,11 @@ contract MoodyCallback is IJobCallback {
     }
 }
 
-/// @notice Makes one call that it was prepared for, when a settlement is told to it or when tokens arrive.
+/// @notice Makes one prepared call, from a settlement callback or a token's hook.
 contract ReenteringAccount is IJobCallback {
     address private _target;
     bytes private _payload;
-    /// @dev Whether the call was made, whether it succeeded, and what came back.
+    /// @dev Whether the call was made and succeeded, and its return data.
     bool public called;
     bool public succeeded;
     bytes public answer;
@@ -77,7 +77,7 @@ contract ReenteringAccount is IJobCallback {
         _act();
     }
 
-    /// @notice The hook of a token.
+    /// @notice Called by a token when this contract receives a transfer.
     function tokensReceived(uint256) external {
         _act();
     }
@@ -85,7 +85,7 @@ contract ReenteringAccount is IJobCallback {
     function _act() private {
         if (called || _target == address(0)) return;
         called = true;
-        // What it comes to is the test's to judge.
+        // The test checks the outcome.
         // solhint-disable-next-line avoid-low-level-calls
         (succeeded, answer) = _target.call(_payload);
     }

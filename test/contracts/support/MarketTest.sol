@@ -16,10 +16,10 @@ import {
 import {TestToken} from "../tokens/TestToken.sol";
 import {Vm} from "./Vm.sol";
 
-/// @notice A market with a token, funded parties, and builders for jobs. Typed data is hashed here on its own, from the text of
-/// docs/protocol, as a witness of the contract's.
+/// @notice Base for job market tests: a market, a token, funded accounts and job builders. It computes EIP-712 digests
+/// from docs/protocol, independently of the contract.
 abstract contract MarketTest {
-    /// @dev A job and what its panel keeps to itself.
+    /// @dev Everything needed to open a job and vote in it.
     struct Case {
         Request request;
         bytes32 id;
@@ -43,12 +43,12 @@ abstract contract MarketTest {
     address internal requester = vm.addr(0xB0B);
     address internal carrier = address(0xCA);
     uint256 internal nonce;
-    /// @dev The clock: `block.timestamp` may be cached by the optimizer of a test, this is not.
+    /// @dev The current time. Read this instead of `block.timestamp`, which the optimizer may cache across `vm.warp`.
     uint256 internal clock = START;
 
-    /// @dev Commitments of each job in the order they landed, and the votes behind them.
+    /// @dev Each job's commitments, in their on-chain order.
     mapping(bytes32 jobId => PlacedCommitment[]) internal placed;
-    /// @dev Hash of the terms of each job that was opened: the panel that signatures of commitments and sets name.
+    /// @dev The terms' hash of each opened job, which signed commitments and sets include.
     mapping(bytes32 jobId => bytes32 termsHash) internal panels;
     mapping(bytes32 jobId => mapping(uint8 place => Opening)) internal votes;
 
@@ -60,7 +60,7 @@ abstract contract MarketTest {
         for (uint256 i; i < 16; ++i) fund(provider(i), FUNDS);
     }
 
-    /// @dev From the artifact: so a test does not compile the market into itself.
+    /// @dev Deploys from the artifact, so that the test runs the production bytecode, or a mutant of it.
     function deploy(uint32 minWindow, uint32 maxWindow) internal returns (JobMarket deployed) {
         bytes memory code = bytes.concat(vm.getCode("JobMarket.sol:JobMarket"), abi.encode(minWindow, maxWindow));
         assembly {
@@ -90,7 +90,7 @@ abstract contract MarketTest {
         market.deposit(address(token), account, amount);
     }
 
-    /// @dev Deposits as much as the market can still hold; another account has one unit more that it may take.
+    /// @dev Fills the market to its 96-bit limit from `account`, and gives `next` one more unit to try to deposit.
     function fillWith(address account, address next) internal returns (uint96 rest) {
         rest = type(uint96).max - market.held(address(token));
         fund(account, rest);
@@ -136,7 +136,7 @@ abstract contract MarketTest {
         return requestDigest(abi.encode(request));
     }
 
-    /// @dev Of the words of a request, whatever they hold.
+    /// @dev Hashes a request's raw words, even with dirty high bits.
     function requestDigest(bytes memory words) internal view returns (bytes32) {
         bytes32 typeHash = keccak256(
             bytes.concat(
@@ -216,7 +216,7 @@ abstract contract MarketTest {
             );
     }
 
-    /// @dev What the members of a set sign.
+    /// @dev The digest that the members of a commitment set sign.
     function setDigest(bytes32 jobId, bytes32[] memory commitments) internal view returns (bytes32) {
         return
             typedDigest(
@@ -231,14 +231,14 @@ abstract contract MarketTest {
             );
     }
 
-    /// @dev A signature over a set, packed as EIP-2098 says.
+    /// @dev Signs a set's digest, in the compact form of EIP-2098.
     function setSignature(uint256 key, bytes32 digest) internal pure returns (SetSignature memory packed) {
         (uint8 v, bytes32 r, bytes32 s) = vm.sign(key, digest);
         packed.r = r;
         packed.vs = bytes32(uint256(s) | (uint256(v - 27) << 255));
     }
 
-    /// @dev Signatures of all members of a set, in the order of places.
+    /// @dev Signs a set with every member's key, in panel order.
     function setSignatures(
         Case memory job,
         bytes32[] memory commitments
@@ -253,7 +253,7 @@ abstract contract MarketTest {
         }
     }
 
-    /// @dev The key of the provider of a place: those of {caseOf} are in the order of their numbers.
+    /// @dev Looks up the private key of the provider at `place`.
     function keyOfProvider(Case memory job, uint256 place) internal pure returns (uint256) {
         for (uint256 i; i < 16; ++i) if (provider(i) == job.terms.places[place].provider) return keyOf(i);
         revert("unknown provider");
@@ -283,7 +283,7 @@ abstract contract MarketTest {
         request.nonce = ++nonce;
     }
 
-    /// @dev Offers by providers 0, 1, … for every place of the request.
+    /// @dev Builds a job with offers from providers 0, 1, … for every place of the request.
     function caseOf(Request memory request) internal view returns (Case memory job) {
         job.request = request;
         job.id = requestDigest(request);
@@ -338,7 +338,7 @@ abstract contract MarketTest {
         open(job);
     }
 
-    /// @dev A job whose votes may come by a set.
+    /// @dev Opens a job with the `SET_VOTES` flag.
     function openedForSets(uint8 seats, uint8 quorum, uint8 spares, uint8 shadows) internal returns (Case memory job) {
         Request memory request = requestFor(seats, quorum, spares, shadows);
         request.flags = SET_VOTES;
@@ -346,7 +346,7 @@ abstract contract MarketTest {
         open(job);
     }
 
-    /// @dev A job of two seats whose settlement is told.
+    /// @dev Opens a two-seat job with a callback.
     function openedWithCallback(address callback, uint32 callbackGas) internal returns (Case memory job) {
         Request memory request = requestFor(2, 2, 0, 0);
         (request.callback, request.callbackGas) = (callback, callbackGas);
@@ -354,7 +354,7 @@ abstract contract MarketTest {
         open(job);
     }
 
-    // Moves
+    // Actions
 
     function voteFor(Case memory job, uint8 place, uint8 outcome, bytes32 hash) internal returns (bytes32 commitment) {
         Opening memory vote = Opening({
@@ -383,7 +383,7 @@ abstract contract MarketTest {
         market.promote(job.id, job.terms);
     }
 
-    /// @dev The set of equal votes of some places, and nothing on chain.
+    /// @dev Builds a commitment set in which these places vote for `hash`. It sends nothing.
     function setOf(
         Case memory job,
         uint8[] memory places,
@@ -393,12 +393,12 @@ abstract contract MarketTest {
         for (uint256 i; i < places.length; ++i) commitments[places[i]] = voteFor(job, places[i], 1, hash);
     }
 
-    /// @dev Brings a set of which nothing is open, as it is given.
+    /// @dev Submits a set with these signatures, and no reveals.
     function bringClosed(Case memory job, bytes32[] memory closed, SetSignature[] memory signatures) internal {
         market.revealSet(job.id, job.terms, placed[job.id], closed, new Opening[](0), signatures);
     }
 
-    /// @dev Brings a set with the openings of some of its members, the others closed.
+    /// @dev Submits a fully signed set, and reveals the places in `opened_`.
     function revealSet(Case memory job, bytes32[] memory commitments, uint8[] memory opened_) internal {
         bytes32[] memory closed = new bytes32[](commitments.length);
         for (uint256 place; place < closed.length; ++place) closed[place] = commitments[place];
@@ -411,7 +411,7 @@ abstract contract MarketTest {
         notePlaced(job, commitments, declined);
     }
 
-    /// @dev Puts the commitments of a set behind those that had landed.
+    /// @dev Appends a set's commitments to `placed`, except those of members that declined.
     function notePlaced(Case memory job, bytes32[] memory commitments, uint256 declined) internal {
         for (uint8 place; place < commitments.length; ++place) {
             if (commitments[place] == 0 || (declined >> place) & 1 != 0) continue;
@@ -419,7 +419,7 @@ abstract contract MarketTest {
         }
     }
 
-    /// @dev What opens the votes of some places.
+    /// @dev Returns the reveals for these places.
     function openingsOf(Case memory job, uint8[] memory places) internal view returns (Opening[] memory openings) {
         openings = new Opening[](places.length);
         for (uint256 i; i < places.length; ++i) openings[i] = votes[job.id][places[i]];
@@ -431,7 +431,7 @@ abstract contract MarketTest {
         market.reveal(job.id, job.terms, placed[job.id], openings);
     }
 
-    /// @dev Opens all that was committed, once a shadow that keeps silent has had its time.
+    /// @dev Waits for the reveal phase, and reveals every commitment.
     function revealAll(Case memory job) internal {
         if (status(job) == JobStatus.Committing) goTo(revealAt(job));
         PlacedCommitment[] memory landed = placed[job.id];

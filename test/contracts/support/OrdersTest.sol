@@ -18,7 +18,7 @@ interface VmMocks {
 /// @notice `JobOrders` with a program, a funded consumer and keepers, and builders for orders. Hashes are computed here
 /// from the text of docs/protocol, independently of the contract.
 abstract contract OrdersTest is MarketTest {
-    /// @dev An order as its event shows it.
+    /// @dev A placed order, with its ID and time.
     struct Placed {
         Order order;
         bytes32 id;
@@ -98,7 +98,7 @@ abstract contract OrdersTest is MarketTest {
         orders.deposit(address(token), account, amount);
     }
 
-    /// @dev Pays into the contract's market account behind its back.
+    /// @dev Deposits directly into the market account of `JobOrders`, which doesn't record it.
     function donate(uint96 amount) internal {
         token.mint(address(this), amount);
         token.approve(address(market), amount);
@@ -121,7 +121,7 @@ abstract contract OrdersTest is MarketTest {
 
     // Programs
 
-    /// @dev The manifest, the input and more files.
+    /// @dev Builds a program of `count` files, starting with the manifest and the input.
     function filesOf(uint256 count) internal pure returns (ProgramFile[] memory files) {
         files = new ProgramFile[](count);
         files[0].content = "a manifest";
@@ -195,7 +195,7 @@ abstract contract OrdersTest is MarketTest {
         return describe(orders.placeOrder(programId, INPUT, terms), terms);
     }
 
-    /// @dev Finds the order behind an ID.
+    /// @dev Rebuilds an order from its ID, by searching for its nonce.
     function describe(bytes32 orderId, OrderTerms memory terms) internal view returns (Placed memory placed_) {
         placed_ = Placed(Order(consumer, 0, programId, sha256(INPUT), terms), orderId, clock);
         while (keccak256(abi.encode(placed_.order)) != orderId) {
@@ -231,7 +231,7 @@ abstract contract OrdersTest is MarketTest {
         orders.announce(placed_.order, provider_, request);
     }
 
-    /// @dev A job that the first rank's keeper opened.
+    /// @dev Opens a job as the first rank's keeper.
     function start(Placed memory placed_) internal returns (Case memory job) {
         job = caseOf(requestOf(placed_, keeper));
         openAs(keeper, rankOf(placed_, 0), placed_, job);
@@ -242,7 +242,7 @@ abstract contract OrdersTest is MarketTest {
         for (uint8 seat; seat < job.terms.seats; ++seat) commit(job, seat, outcome, resultHash);
     }
 
-    /// @dev All seats vote alike, which settles the job.
+    /// @dev Has all seats cast the same vote, which settles the job.
     function finish(Case memory job, uint8 outcome) internal {
         commitAll(job, outcome, RESULT);
         revealAll(job);
@@ -305,7 +305,7 @@ abstract contract OrdersTest is MarketTest {
         same(moody.told(placed_.id), keccak256(data), "with the reason");
     }
 
-    /// @dev The three balances, which together are all that the contract has once no order is live.
+    /// @dev Asserts the three balances, and that they add up to the market account. No order may be live.
     function hasBalances(uint256 ofConsumer, uint256 ofKeeper, uint256 ofStranger) internal view {
         same(balanceOf(consumer), ofConsumer, "the consumer's balance");
         same(balanceOf(keeper), ofKeeper, "the keeper's balance");

@@ -8,8 +8,8 @@ import {TestToken} from "../tokens/TestToken.sol";
 import {ProofVectors} from "./ProofVectors.sol";
 import {Vm} from "./Vm.sol";
 
-/// @notice A query market with a token, a dataset and funded parties, and a verifier that says what it is told to. Typed data is hashed
-/// here on its own, from the text of docs/protocol, as a witness of the contract's.
+/// @notice Base for query market tests: a market, a token, a dataset, funded accounts and a mock verifier. It computes
+/// EIP-712 digests from docs/protocol, independently of the contract.
 abstract contract QueryMarketTest {
     Vm internal constant vm = Vm(0x7109709ECfa91a80626fF3989D68f67F5b1DD12D);
     uint256 internal constant P = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
@@ -35,7 +35,7 @@ abstract contract QueryMarketTest {
     address internal agent = vm.addr(AGENT_KEY);
     address internal publisher = address(0x9B);
     address internal stranger = address(0x57);
-    /// @dev The clock: `block.timestamp` may be cached by the optimizer of a test, this is not.
+    /// @dev The current time. Read this instead of `block.timestamp`, which the optimizer may cache across `vm.warp`.
     uint256 internal clock = START;
     uint256 internal queries;
 
@@ -53,7 +53,7 @@ abstract contract QueryMarketTest {
         market.publishRoot(dataset, ROOT);
     }
 
-    /// @dev From the artifact: so a test does not compile the market into itself.
+    /// @dev Deploys from the artifact, so that the test runs the production bytecode, or a mutant of it.
     function deploy(uint32 minWindow, uint32 maxWindow, address poseidon2) internal returns (IQueryMarket deployed) {
         bytes memory code = vm.getCode("QueryMarket.sol:QueryMarket");
         return IQueryMarket(create(bytes.concat(code, abi.encode(minWindow, maxWindow, poseidon2))));
@@ -148,7 +148,7 @@ abstract contract QueryMarketTest {
         return abi.encodePacked(r, s, v);
     }
 
-    // Moves
+    // Actions
 
     function askBy(uint256 key, Quote memory quote) internal returns (bytes32 id) {
         bytes memory signed = signature(key, quote);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @notice The cheat codes that these tests use.
+/// @notice The cheatcodes that these tests use.
 interface Vm {
     function prank(address sender) external;
     function warp(uint256 timestamp) external;

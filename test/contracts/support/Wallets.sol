@@ -3,17 +3,17 @@ pragma solidity 0.8.37;
 
 import {IERC1271} from "@openzeppelin/contracts/interfaces/IERC1271.sol";
 
-/// @notice An ERC-1271 account that answers in every good and bad way.
+/// @notice An ERC-1271 account that accepts, rejects or misbehaves on demand.
 contract Wallet is IERC1271 {
     enum Mood {
         Accept,
         AcceptLong, // the magic value in 64 bytes
         WrongMagic,
-        DirtyMagic, // the magic value with dirt behind it
+        DirtyMagic, // the magic value, with nonzero padding
         Short, // 4 bytes
         Revert,
         Burn, // all gas
-        Bomb // a megabyte of return data
+        Bomb // 128 KiB of return data
     }
 
     Mood public mood;
@@ -22,7 +22,7 @@ contract Wallet is IERC1271 {
         mood = mood_;
     }
 
-    /// @notice Does anything in the name of the account.
+    /// @notice Makes any call as this account.
     function run(address target, bytes calldata data) external {
         (bool success, ) = target.call(data);
         require(success, "call failed");
@@ -46,7 +46,7 @@ contract Wallet is IERC1271 {
     }
 }
 
-/// @notice An account whose signatures are good and dear: as those of a passkey where the chain has no precompile for its curve.
+/// @notice An account whose signatures are valid but expensive to check, like a passkey's without a precompile.
 contract DearWallet is IERC1271 {
     uint256 public cost = 300_000;
 
@@ -62,19 +62,19 @@ contract DearWallet is IERC1271 {
     }
 }
 
-/// @notice An account that takes its chance to call when it is asked about a signature, and accepts it.
-/// @dev Not an `IERC1271`: the caller's static call is what keeps it from changing anything, not a promise of its own.
+/// @notice An account that tries to reenter during a signature check, and then accepts the signature.
+/// @dev It doesn't implement `IERC1271`, whose function is a view. Only the market's static call stops it.
 contract ReentrantWallet {
     address private _target;
     bytes private _payload;
 
-    /// @notice What the account will call.
+    /// @notice Sets the reentrant call.
     function prepare(address target, bytes calldata data) external {
         (_target, _payload) = (target, data);
     }
 
     function isValidSignature(bytes32, bytes calldata) external returns (bytes4) {
-        // Whether the call got through does not matter to the answer.
+        // Accept the signature whether or not the call succeeds.
         (bool success, ) = _target.call(_payload);
         success;
         return IERC1271.isValidSignature.selector;

@@ -6,8 +6,8 @@ import {ILedger} from "../../../contracts/interfaces/ILedger.sol";
 
 /// @notice A token that misbehaves on demand.
 contract WeirdToken is ERC20 {
-    uint256 public fee; // taken from what arrives
-    uint256 public top; // taken from the sender, beside the amount
+    uint256 public fee; // charged to the recipient
+    uint256 public top; // charged to the sender, on top of the amount
     ILedger public target; // re-entered during transfers
     bytes public payload;
 
@@ -29,7 +29,7 @@ contract WeirdToken is ERC20 {
         (target, payload) = (target_, payload_);
     }
 
-    /// @notice A rebase downwards.
+    /// @notice Simulates a negative rebase.
     function shrink(address account, uint256 amount) external {
         _burn(account, amount);
     }
@@ -50,7 +50,7 @@ contract WeirdToken is ERC20 {
     }
 }
 
-/// @notice A token whose transfers answer with nothing, or with false.
+/// @notice A token whose transfers return nothing, or false.
 contract OldToken {
     mapping(address => uint256) public balanceOf;
     bool public lies;
@@ -86,7 +86,7 @@ contract OldToken {
     }
 }
 
-/// @notice A token whose issuer blocks accounts: they neither send nor receive.
+/// @notice A token with a blocklist of accounts that can't send or receive.
 contract BlocklistToken is ERC20 {
     mapping(address account => bool) public isBlocked;
 
@@ -127,7 +127,7 @@ contract HookToken is ERC20 {
     }
 }
 
-/// @notice Withdraws once more whenever tokens arrive.
+/// @notice Reenters `withdraw` whenever it receives tokens.
 contract HookReceiver {
     ILedger private immutable _market;
     address private immutable _token;
