@@ -22,7 +22,7 @@ contract OpenFuzzTest is MarketTest {
         uint32 callbackGas;
     }
 
-    function testFuzz_RequestsAreSoundOrRefused(
+    function testFuzz_InvalidRequestsAreRejected(
         Numbers memory n,
         bool hasCallback,
         bytes32 key,
@@ -67,7 +67,7 @@ contract OpenFuzzTest is MarketTest {
         same(market.jobIdOf(request), requestDigest(request), "digest");
     }
 
-    function testFuzz_EachFieldMovesTheJobId(Request memory request, uint256 field, uint8 change) public view {
+    function testFuzz_EveryFieldChangesTheJobId(Request memory request, uint256 field, uint8 change) public view {
         bytes32 before = market.jobIdOf(request);
         bytes memory words = abi.encode(request);
         uint256 bit = uint256(change) % 8; // the lowest bits fit into every field
@@ -80,7 +80,7 @@ contract OpenFuzzTest is MarketTest {
     }
 
     /// @dev One field of one offer of a good panel is made what the fuzzer wants.
-    function testFuzz_OffersAreJudgedByThePage(uint256 field, uint256 value, uint256 place) public {
+    function testFuzz_OffersAreValidatedPerSpec(uint256 field, uint256 value, uint256 place) public {
         Case memory job = caseOf(requestFor(2, 2, 1, 1));
         (field, place) = (field % 6, place % 4);
         SignedOffer memory offer = job.offers[place];
@@ -193,7 +193,7 @@ contract OpenFuzzTest is MarketTest {
         fillTerms(job);
         open(job);
         uint256 escrow = JobModel.escrowOf(job.terms);
-        same(escrow, escrowOf(job.terms), "the page");
+        same(escrow, escrowOf(job.terms), "the escrow per the spec");
         same(freeOf(requester), FUNDS - escrow, "escrow");
         for (uint256 i; i < 5; ++i) {
             same(freeOf(provider(i)), FUNDS - request.bond, "free");

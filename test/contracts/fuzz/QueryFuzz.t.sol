@@ -14,7 +14,7 @@ contract QueryFuzzTest is QueryMarketTest {
         for (uint256 i; i < 3; ++i) open_[i] = asked();
     }
 
-    function testFuzz_DigestsAreThoseOfThePage(Quote memory quote) public view {
+    function testFuzz_QuoteDigestsMatchSpec(Quote memory quote) public view {
         same(market.quoteDigest(quote), digestOf(quote), "digest");
     }
 
@@ -87,7 +87,7 @@ contract QueryFuzzTest is QueryMarketTest {
         }
     }
 
-    function testFuzz_DatasetsBelongToWhoRegisters(
+    function testFuzz_DatasetsBelongToTheirRegistrant(
         address owner,
         bytes32 definition,
         uint32 grace,
@@ -116,7 +116,7 @@ contract QueryFuzzTest is QueryMarketTest {
         same(publisher_, stranger, "publisher afterwards");
     }
 
-    function testFuzz_OnlyPublishersMoveRoots(uint256 caller, uint256 root, bool revokes) public {
+    function testFuzz_OnlyPublishersChangeRoots(uint256 caller, uint256 root, bool revokes) public {
         address account = [provider, publisher, stranger, asker][caller % 4];
         root =
             root % 4 == 0
@@ -166,7 +166,7 @@ contract QueryFuzzTest is QueryMarketTest {
         }
     }
 
-    function testFuzz_BatchesTakeWhatIsFit(uint256 seed) public {
+    function testFuzz_BatchesSkipInvalidItems(uint256 seed) public {
         Answer[] memory answers = new Answer[](3);
         bool[3] memory taken; // by question
         bool[4] memory used;
@@ -209,7 +209,7 @@ contract QueryFuzzTest is QueryMarketTest {
         }
     }
 
-    function testFuzz_PoseidonIsAsked(uint256 k, bool holds) public {
+    function testFuzz_DecryptionUsesPoseidon(uint256 k, bool holds) public {
         Quote memory quote = open_[2];
         k %= P;
         check(market.poseidon2() != address(0), "a contract");

@@ -87,7 +87,7 @@ contract VotesFuzzTest is MarketTest {
         }
     }
 
-    function testFuzz_CarriedCommitmentsNeedTheirSigner(
+    function testFuzz_RelayedCommitmentsNeedTheirSigner(
         uint256 key,
         uint256 place,
         bytes32 commitment,
@@ -157,7 +157,7 @@ contract VotesFuzzTest is MarketTest {
         same(start, history.revealAt(), "R");
     }
 
-    function testFuzz_OnlyTheCommittedOpens(uint256 field, uint256 change, uint256 place) public {
+    function testFuzz_OnlyTheCommittedVoteCanBeRevealed(uint256 field, uint256 change, uint256 place) public {
         Case memory found = done;
         place %= 2;
         Opening[] memory openings = new Opening[](1);
@@ -213,7 +213,7 @@ contract VotesFuzzTest is MarketTest {
     }
 
     /// @dev Any votes of three seats and a shadow: verdicts and money are those of rows M1 to M12.
-    function testFuzz_AnyVotesEndByThePage(uint256 seed, uint256 caller) public {
+    function testFuzz_AnyVotesSettlePerSpec(uint256 seed, uint256 caller) public {
         Case memory found = job;
         History memory history = untouched(found);
         uint8[4] memory places = [4, 0, 1, 2]; // the shadow first
@@ -336,7 +336,7 @@ contract VotesFuzzTest is MarketTest {
         }
     }
 
-    function testFuzz_CallbacksGetWhatTheyWerePromised(uint256 gas_, uint256 mood, bool again) public {
+    function testFuzz_CallbacksGetTheirGasLimit(uint256 gas_, uint256 mood, bool again) public {
         Case memory found = told;
         mood %= 4;
         callback.set(MoodyCallback.Mood(mood));

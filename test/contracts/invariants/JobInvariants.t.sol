@@ -2,11 +2,11 @@
 pragma solidity 0.8.37;
 
 import {InvariantSuite} from "./InvariantSuite.sol";
-import {JobClaims} from "./JobClaims.sol";
+import {JobChecks} from "./JobChecks.sol";
 import {JobWorld} from "./JobWorld.sol";
 
 /// @notice The fuzzer's target. It makes random calls, updates the model, and never reverts.
-contract JobHandler is JobClaims {}
+contract JobHandler is JobChecks {}
 
 /// @notice The invariants, which must hold after any call sequence. ../README.md describes each by its number.
 contract JobInvariantsTest is InvariantSuite {
@@ -66,101 +66,101 @@ contract JobInvariantsTest is InvariantSuite {
 
     /// @notice Checks every invariant, so that the long run needs only one campaign.
     function invariant_All() public {
-        invariant_1_MoneyIsConserved();
-        invariant_2_HeldIsOwned();
-        invariant_3_HeldMovesByDepositsAndWithdrawals();
-        invariant_4_FreeBalancesAreThoseOfThePage();
-        invariant_5_LockedMoneyHasItsJob();
-        invariant_6_BurntIsThatOfThePage();
-        invariant_7_BurntOnlyGrows();
+        invariant_1_FundsAreConserved();
+        invariant_2_TokenBalanceCoversHeld();
+        invariant_3_HeldIsDepositsMinusWithdrawals();
+        invariant_4_FreeBalancesMatchModel();
+        invariant_5_LockedEqualsOpenBonds();
+        invariant_6_BurnedTotalMatchesModel();
+        invariant_7_BurnedTotalNeverDecreases();
         invariant_8_PenaltiesEnrichNobody();
         invariant_9_OnlyTheOwnerSpends();
-        invariant_10_DepositsFollowThePage();
-        invariant_11_WithdrawalsFollowThePage();
-        invariant_12_OpeningsFollowThePage();
-        invariant_13_AJobOpensOnce();
+        invariant_10_DepositFollowsSpec();
+        invariant_11_WithdrawFollowsSpec();
+        invariant_12_OpenFollowsSpec();
+        invariant_13_JobOpensOnlyOnce();
         invariant_14_AgentsStayWithinLimits();
-        invariant_15_LimitsAreTheirProviders();
-        invariant_16_ProbationersSitAsShadows();
-        invariant_17_CommitmentsFollowThePage();
-        invariant_18_CarriedCommitmentsFollowThePage();
-        invariant_19_DeclinesFollowThePage();
-        invariant_20_PromotionsFollowThePage();
-        invariant_21_RevealingFollowsThePage();
-        invariant_22_SettlingFollowsThePage();
-        invariant_23_ClaimsFollowThePage();
-        invariant_24_OtherTermsAreRefused();
-        invariant_25_OtherCommitmentsAreRefused();
-        invariant_26_StatusIsThePrediction();
-        invariant_27_StatusNeverGoesBack();
-        invariant_28_RevealingNeverMoves();
-        invariant_29_NothingIsCommittedAfterReveal();
-        invariant_30_NothingIsPromotedAfterReveal();
-        invariant_31_FactsAreThoseOfThePage();
-        invariant_32_APlaceHasOneFate();
-        invariant_33_ASeatHasOneCommitment();
-        invariant_34_PromotionsAreThoseOfThePage();
-        invariant_35_CommitmentsAreChained();
-        invariant_36_ResultsAreThoseOfThePage();
-        invariant_37_SettledFactsNeverChange();
-        invariant_38_AnAcceptedResultHasItsQuorum();
-        invariant_39_SetsFollowThePage();
-        invariant_40_ASetLandsOnce();
-        invariant_41_SetsAreAskedFor();
+        invariant_15_AgentLimitsMatchModel();
+        invariant_16_ProbationAllowsOnlyShadows();
+        invariant_17_CommitFollowsSpec();
+        invariant_18_CommitBySigFollowsSpec();
+        invariant_19_DeclineFollowsSpec();
+        invariant_20_PromoteFollowsSpec();
+        invariant_21_RevealFollowsSpec();
+        invariant_22_SettleFollowsSpec();
+        invariant_23_ClaimQuarantineFollowsSpec();
+        invariant_24_WrongTermsAreRejected();
+        invariant_25_WrongCommitmentListIsRejected();
+        invariant_26_StatusMatchesModel();
+        invariant_27_StatusNeverRegresses();
+        invariant_28_RevealTimeIsFinalOncePassed();
+        invariant_29_NoCommitAfterRevealStarts();
+        invariant_30_NoPromotionAfterRevealStarts();
+        invariant_31_JobStateMatchesModel();
+        invariant_32_PlaceStatesAreConsistent();
+        invariant_33_SeatHasAtMostOneVote();
+        invariant_34_PromotionsMatchModel();
+        invariant_35_CommitmentChainMatchesModel();
+        invariant_36_ResultsMatchModel();
+        invariant_37_SettledJobsNeverChange();
+        invariant_38_AcceptedResultHasQuorum();
+        invariant_39_RevealSetFollowsSpec();
+        invariant_40_AtMostOneSetPerJob();
+        invariant_41_SetsRequireTheFlag();
         invariant_42_NoSetIsLate();
         invariant_43_EquivocatorsNeverGain();
-        invariant_44_CallbacksAreToldOnce();
-        invariant_45_CallbacksSeeTheTruth();
-        invariant_46_CallbacksComeAfterSettlement();
-        invariant_47_CallbacksMoveNoMoney();
+        invariant_44_CallbacksSucceedOnce();
+        invariant_45_CallbacksSeeFinalState();
+        invariant_46_NoCallbackBeforeSettlement();
+        invariant_47_RetryMovesNoFunds();
         invariant_48_CallbacksGetTheirGas();
-        invariant_49_RetriesFollowThePage();
-        invariant_50_CountersAreExact();
-        invariant_51_ProbationsFollowThePage();
-        invariant_52_ProbationsHaveTheirFaults();
-        invariant_53_QuarantineIsThatOfThePage();
+        invariant_49_RetryCallbackFollowsSpec();
+        invariant_50_VerdictCountersMatchModel();
+        invariant_51_ProbationsMatchModel();
+        invariant_52_ProbationsAreBounded();
+        invariant_53_QuarantineMatchesModel();
         // The liveness invariants change state, so each starts from the same snapshot.
         uint256 id = vm.snapshotState();
-        invariant_54_StrangersSettleEverything();
+        invariant_54_AnyoneCanSettleEveryJob();
         _undo(id);
-        invariant_55_ThenNothingIsLockedOrEscrowed();
+        invariant_55_SettlingFreesBondsAndEscrow();
         _undo(id);
         invariant_56_EndedProbationsPayOut();
         _undo(id);
-        invariant_57_EveryoneTakesOutWhatIsFree();
+        invariant_57_FreeBalancesCanBeWithdrawn();
         _undo(id);
         invariant_58_TimeEndsEveryProbation();
         _undo(id);
-        invariant_59_AlignmentsEndEveryProbation();
+        invariant_59_AlignedVerdictsEndEveryProbation();
         _undo(id);
     }
 
-    function invariant_1_MoneyIsConserved() public view {
+    function invariant_1_FundsAreConserved() public view {
         handler.checkConservation();
     }
 
-    function invariant_2_HeldIsOwned() public view {
+    function invariant_2_TokenBalanceCoversHeld() public view {
         handler.checkOwned();
     }
 
-    function invariant_3_HeldMovesByDepositsAndWithdrawals() public view {
+    function invariant_3_HeldIsDepositsMinusWithdrawals() public view {
         handler.checkHeld();
     }
 
-    function invariant_4_FreeBalancesAreThoseOfThePage() public view {
+    function invariant_4_FreeBalancesMatchModel() public view {
         handler.checkFree();
     }
 
-    function invariant_5_LockedMoneyHasItsJob() public view {
+    function invariant_5_LockedEqualsOpenBonds() public view {
         handler.checkLocked();
     }
 
-    function invariant_6_BurntIsThatOfThePage() public view {
+    function invariant_6_BurnedTotalMatchesModel() public view {
         handler.checkBurnt();
     }
 
-    function invariant_7_BurntOnlyGrows() public view {
-        handler.checkBreach(JobWorld.Breach.BurntFell, "BurntOnlyGrows");
+    function invariant_7_BurnedTotalNeverDecreases() public view {
+        handler.checkBreach(JobWorld.Breach.BurntFell, "BurnedTotalNeverDecreases");
     }
 
     function invariant_8_PenaltiesEnrichNobody() public view {
@@ -171,132 +171,132 @@ contract JobInvariantsTest is InvariantSuite {
         handler.checkBreach(JobWorld.Breach.StrangersMoney, "OnlyTheOwnerSpends");
     }
 
-    function invariant_10_DepositsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Deposit, "DepositsFollowThePage");
+    function invariant_10_DepositFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Deposit, "DepositFollowsSpec");
     }
 
-    function invariant_11_WithdrawalsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Withdraw, "WithdrawalsFollowThePage");
+    function invariant_11_WithdrawFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Withdraw, "WithdrawFollowsSpec");
     }
 
-    function invariant_12_OpeningsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Open, "OpeningsFollowThePage");
+    function invariant_12_OpenFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Open, "OpenFollowsSpec");
     }
 
-    function invariant_13_AJobOpensOnce() public view {
-        handler.checkBreach(JobWorld.Breach.SecondOpening, "AJobOpensOnce");
+    function invariant_13_JobOpensOnlyOnce() public view {
+        handler.checkBreach(JobWorld.Breach.SecondOpening, "JobOpensOnlyOnce");
     }
 
     function invariant_14_AgentsStayWithinLimits() public view {
         handler.checkBreach(JobWorld.Breach.AgentBeyondLimits, "AgentsStayWithinLimits");
     }
 
-    function invariant_15_LimitsAreTheirProviders() public view {
+    function invariant_15_AgentLimitsMatchModel() public view {
         handler.checkLimits();
     }
 
-    function invariant_16_ProbationersSitAsShadows() public view {
-        handler.checkBreach(JobWorld.Breach.ProbationSeated, "ProbationersSitAsShadows");
+    function invariant_16_ProbationAllowsOnlyShadows() public view {
+        handler.checkBreach(JobWorld.Breach.ProbationSeated, "ProbationAllowsOnlyShadows");
     }
 
-    function invariant_17_CommitmentsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Commit, "CommitmentsFollowThePage");
+    function invariant_17_CommitFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Commit, "CommitFollowsSpec");
     }
 
-    function invariant_18_CarriedCommitmentsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.CarriedCommit, "CarriedCommitmentsFollowThePage");
+    function invariant_18_CommitBySigFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.CarriedCommit, "CommitBySigFollowsSpec");
     }
 
-    function invariant_19_DeclinesFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Decline, "DeclinesFollowThePage");
+    function invariant_19_DeclineFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Decline, "DeclineFollowsSpec");
     }
 
-    function invariant_20_PromotionsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Promote, "PromotionsFollowThePage");
+    function invariant_20_PromoteFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Promote, "PromoteFollowsSpec");
     }
 
-    function invariant_21_RevealingFollowsThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Reveal, "RevealingFollowsThePage");
+    function invariant_21_RevealFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Reveal, "RevealFollowsSpec");
     }
 
-    function invariant_22_SettlingFollowsThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Settle, "SettlingFollowsThePage");
+    function invariant_22_SettleFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Settle, "SettleFollowsSpec");
     }
 
-    function invariant_23_ClaimsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.Claim, "ClaimsFollowThePage");
+    function invariant_23_ClaimQuarantineFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.Claim, "ClaimQuarantineFollowsSpec");
     }
 
-    function invariant_24_OtherTermsAreRefused() public view {
-        handler.checkBreach(JobWorld.Breach.OtherTerms, "OtherTermsAreRefused");
+    function invariant_24_WrongTermsAreRejected() public view {
+        handler.checkBreach(JobWorld.Breach.OtherTerms, "WrongTermsAreRejected");
     }
 
-    function invariant_25_OtherCommitmentsAreRefused() public view {
-        handler.checkBreach(JobWorld.Breach.OtherCommitments, "OtherCommitmentsAreRefused");
+    function invariant_25_WrongCommitmentListIsRejected() public view {
+        handler.checkBreach(JobWorld.Breach.OtherCommitments, "WrongCommitmentListIsRejected");
     }
 
-    function invariant_26_StatusIsThePrediction() public view {
+    function invariant_26_StatusMatchesModel() public view {
         handler.checkStatus();
     }
 
-    function invariant_27_StatusNeverGoesBack() public view {
-        handler.checkBreach(JobWorld.Breach.StatusWentBack, "StatusNeverGoesBack");
+    function invariant_27_StatusNeverRegresses() public view {
+        handler.checkBreach(JobWorld.Breach.StatusWentBack, "StatusNeverRegresses");
     }
 
-    function invariant_28_RevealingNeverMoves() public view {
-        handler.checkBreach(JobWorld.Breach.RevealMoved, "RevealingNeverMoves");
+    function invariant_28_RevealTimeIsFinalOncePassed() public view {
+        handler.checkBreach(JobWorld.Breach.RevealMoved, "RevealTimeIsFinalOncePassed");
     }
 
-    function invariant_29_NothingIsCommittedAfterReveal() public view {
-        handler.checkBreach(JobWorld.Breach.CommitAfterReveal, "NothingIsCommittedAfterReveal");
+    function invariant_29_NoCommitAfterRevealStarts() public view {
+        handler.checkBreach(JobWorld.Breach.CommitAfterReveal, "NoCommitAfterRevealStarts");
     }
 
-    function invariant_30_NothingIsPromotedAfterReveal() public view {
-        handler.checkBreach(JobWorld.Breach.PromotionAfterReveal, "NothingIsPromotedAfterReveal");
+    function invariant_30_NoPromotionAfterRevealStarts() public view {
+        handler.checkBreach(JobWorld.Breach.PromotionAfterReveal, "NoPromotionAfterRevealStarts");
     }
 
-    function invariant_31_FactsAreThoseOfThePage() public view {
+    function invariant_31_JobStateMatchesModel() public view {
         handler.checkFacts();
     }
 
-    function invariant_32_APlaceHasOneFate() public view {
+    function invariant_32_PlaceStatesAreConsistent() public view {
         handler.checkFates();
     }
 
-    function invariant_33_ASeatHasOneCommitment() public view {
+    function invariant_33_SeatHasAtMostOneVote() public view {
         handler.checkOneCommitmentASeat();
     }
 
-    function invariant_34_PromotionsAreThoseOfThePage() public view {
+    function invariant_34_PromotionsMatchModel() public view {
         handler.checkPromotions();
     }
 
-    function invariant_35_CommitmentsAreChained() public view {
+    function invariant_35_CommitmentChainMatchesModel() public view {
         handler.checkChains();
     }
 
-    function invariant_36_ResultsAreThoseOfThePage() public view {
+    function invariant_36_ResultsMatchModel() public view {
         handler.checkLastResult();
     }
 
-    function invariant_37_SettledFactsNeverChange() public view {
+    function invariant_37_SettledJobsNeverChange() public view {
         handler.checkOldResult();
     }
 
-    function invariant_38_AnAcceptedResultHasItsQuorum() public view {
+    function invariant_38_AcceptedResultHasQuorum() public view {
         handler.checkQuorums();
     }
 
-    function invariant_39_SetsFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.RevealSet, "SetsFollowThePage");
+    function invariant_39_RevealSetFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.RevealSet, "RevealSetFollowsSpec");
     }
 
-    function invariant_40_ASetLandsOnce() public view {
-        handler.checkBreach(JobWorld.Breach.SecondSet, "ASetLandsOnce");
+    function invariant_40_AtMostOneSetPerJob() public view {
+        handler.checkBreach(JobWorld.Breach.SecondSet, "AtMostOneSetPerJob");
     }
 
-    function invariant_41_SetsAreAskedFor() public view {
-        handler.checkBreach(JobWorld.Breach.SetUnasked, "SetsAreAskedFor");
+    function invariant_41_SetsRequireTheFlag() public view {
+        handler.checkBreach(JobWorld.Breach.SetUnasked, "SetsRequireTheFlag");
     }
 
     function invariant_42_NoSetIsLate() public view {
@@ -307,51 +307,51 @@ contract JobInvariantsTest is InvariantSuite {
         handler.checkBreach(JobWorld.Breach.EquivocatorGained, "EquivocatorsNeverGain");
     }
 
-    function invariant_44_CallbacksAreToldOnce() public view {
+    function invariant_44_CallbacksSucceedOnce() public view {
         handler.checkCallbacks();
     }
 
-    function invariant_45_CallbacksSeeTheTruth() public view {
+    function invariant_45_CallbacksSeeFinalState() public view {
         handler.checkWitness();
     }
 
-    function invariant_46_CallbacksComeAfterSettlement() public view {
+    function invariant_46_NoCallbackBeforeSettlement() public view {
         handler.checkSilence();
     }
 
-    function invariant_47_CallbacksMoveNoMoney() public view {
-        handler.checkBreach(JobWorld.Breach.CallbackMovedMoney, "CallbacksMoveNoMoney");
+    function invariant_47_RetryMovesNoFunds() public view {
+        handler.checkBreach(JobWorld.Breach.CallbackMovedMoney, "RetryMovesNoFunds");
     }
 
     function invariant_48_CallbacksGetTheirGas() public view {
         handler.checkBreach(JobWorld.Breach.CallbackStarved, "CallbacksGetTheirGas");
     }
 
-    function invariant_49_RetriesFollowThePage() public view {
-        handler.checkBreach(JobWorld.Breach.RetryCallback, "RetriesFollowThePage");
+    function invariant_49_RetryCallbackFollowsSpec() public view {
+        handler.checkBreach(JobWorld.Breach.RetryCallback, "RetryCallbackFollowsSpec");
     }
 
-    function invariant_50_CountersAreExact() public view {
+    function invariant_50_VerdictCountersMatchModel() public view {
         handler.checkCounters();
     }
 
-    function invariant_51_ProbationsFollowThePage() public view {
+    function invariant_51_ProbationsMatchModel() public view {
         handler.checkProbations();
     }
 
-    function invariant_52_ProbationsHaveTheirFaults() public view {
+    function invariant_52_ProbationsAreBounded() public view {
         handler.checkCauses();
     }
 
-    function invariant_53_QuarantineIsThatOfThePage() public view {
+    function invariant_53_QuarantineMatchesModel() public view {
         handler.checkQuarantine();
     }
 
-    function invariant_54_StrangersSettleEverything() public {
+    function invariant_54_AnyoneCanSettleEveryJob() public {
         handler.finishAll();
     }
 
-    function invariant_55_ThenNothingIsLockedOrEscrowed() public {
+    function invariant_55_SettlingFreesBondsAndEscrow() public {
         handler.finishAllAndCount();
     }
 
@@ -359,7 +359,7 @@ contract JobInvariantsTest is InvariantSuite {
         handler.claimAll();
     }
 
-    function invariant_57_EveryoneTakesOutWhatIsFree() public {
+    function invariant_57_FreeBalancesCanBeWithdrawn() public {
         handler.emptyAccount();
     }
 
@@ -367,7 +367,7 @@ contract JobInvariantsTest is InvariantSuite {
         handler.waitAndReturn();
     }
 
-    function invariant_59_AlignmentsEndEveryProbation() public {
+    function invariant_59_AlignedVerdictsEndEveryProbation() public {
         handler.alignAndReturn();
     }
 }

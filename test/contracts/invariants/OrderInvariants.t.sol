@@ -28,7 +28,7 @@ contract OrderHandler is OrderActions {
     }
 
     function checkCalls() external view {
-        same(wrongCalls, 0, "calls against the page");
+        same(wrongCalls, 0, "calls contrary to the spec");
     }
 
     function checkCallbacks() external view {
@@ -95,35 +95,35 @@ contract OrderInvariantsTest is InvariantSuite {
 
     /// @notice Checks every invariant, so that the long run needs only one campaign.
     function invariant_All() public {
-        invariant_96_MoneyOfOrdersIsConserved();
-        invariant_97_OrderBalancesFollowThePage();
-        invariant_98_OrderStatusesFollowThePage();
-        invariant_99_OrderCallsFollowThePage();
-        invariant_100_ConsumersAreToldOnce();
-        invariant_101_EveryOrderCanBeEnded();
+        invariant_96_OrderFundsAreConserved();
+        invariant_97_OrderBalancesMatchModel();
+        invariant_98_OrderStatusesMatchModel();
+        invariant_99_OrderCallsFollowSpec();
+        invariant_100_ConsumersAreCalledOnce();
+        invariant_101_AnyoneCanEndEveryOrder();
     }
 
-    function invariant_96_MoneyOfOrdersIsConserved() public view {
+    function invariant_96_OrderFundsAreConserved() public view {
         handler.checkMoney();
     }
 
-    function invariant_97_OrderBalancesFollowThePage() public view {
+    function invariant_97_OrderBalancesMatchModel() public view {
         handler.checkBalances();
     }
 
-    function invariant_98_OrderStatusesFollowThePage() public view {
+    function invariant_98_OrderStatusesMatchModel() public view {
         handler.checkStatuses();
     }
 
-    function invariant_99_OrderCallsFollowThePage() public view {
+    function invariant_99_OrderCallsFollowSpec() public view {
         handler.checkCalls();
     }
 
-    function invariant_100_ConsumersAreToldOnce() public view {
+    function invariant_100_ConsumersAreCalledOnce() public view {
         handler.checkCallbacks();
     }
 
-    function invariant_101_EveryOrderCanBeEnded() public {
+    function invariant_101_AnyoneCanEndEveryOrder() public {
         uint256 snapshot = vm.snapshotState();
         handler.endEverything();
         _undo(snapshot);

@@ -2,11 +2,11 @@
 pragma solidity 0.8.37;
 
 import {InvariantSuite} from "./InvariantSuite.sol";
-import {QueryClaims} from "./QueryClaims.sol";
+import {QueryChecks} from "./QueryChecks.sol";
 import {QueryActions} from "./QueryActions.sol";
 
 /// @notice The fuzzer's target. It makes random calls, updates the model, and never reverts.
-contract QueryHandler is QueryClaims {}
+contract QueryHandler is QueryChecks {}
 
 /// @notice The invariants, which must hold after any call sequence. ../README.md describes each by its number.
 contract QueryInvariantsTest is InvariantSuite {
@@ -48,82 +48,82 @@ contract QueryInvariantsTest is InvariantSuite {
 
     /// @notice Checks every invariant, so that the long run needs only one campaign.
     function invariant_All() public {
-        invariant_60_MoneyOfQuestionsIsConserved();
-        invariant_61_HeldOfQuestionsMovesByDeposits();
-        invariant_62_FreeBalancesFollowTheQuestions();
-        invariant_63_LockedMoneyHasItsQuestion();
-        invariant_64_BurntAreTheBondsOfTheUnanswered();
-        invariant_65_OnlyTheOwnerSpendsOnQuestions();
-        invariant_66_DepositsForQuestionsFollowThePage();
-        invariant_67_WithdrawalsFromQuestionsFollowThePage();
-        invariant_68_LimitsOfQuoteAgentsAreTheirProviders();
+        invariant_60_QueryFundsAreConserved();
+        invariant_61_QueryHeldIsDepositsMinusWithdrawals();
+        invariant_62_QueryFreeBalancesMatchModel();
+        invariant_63_LockedEqualsPendingBonds();
+        invariant_64_OnlyExpiredBondsAreBurned();
+        invariant_65_OnlyTheOwnerSpendsOnQueries();
+        invariant_66_QueryDepositFollowsSpec();
+        invariant_67_QueryWithdrawFollowsSpec();
+        invariant_68_QueryAgentLimitsMatchModel();
         invariant_69_QuoteAgentsStayWithinLimits();
-        invariant_70_AskingFollowsThePage();
-        invariant_71_AQueryIsAskedOnce();
+        invariant_70_AskFollowsSpec();
+        invariant_71_QueryIsAskedOnlyOnce();
         invariant_72_RevokedRootsAreNotAsked();
-        invariant_73_AnsweringFollowsThePage();
-        invariant_74_BatchesFollowThePage();
-        invariant_75_OnlyAYesPays();
+        invariant_73_AnswerFollowsSpec();
+        invariant_74_AnswerBatchFollowsSpec();
+        invariant_75_NoAnswerWithoutValidProof();
         invariant_76_NoAnswerIsLate();
-        invariant_77_ExpiringFollowsThePage();
-        invariant_78_NoStrangerExpiresEarly();
-        invariant_79_OtherQuotesAreRefused();
-        invariant_80_QuestionsAreThoseOfThePage();
-        invariant_81_UnaskedIsUnknown();
-        invariant_82_ANullifierIsUsedOnce();
-        invariant_83_NothingElseUsesNullifiers();
-        invariant_84_RecordsAreExact();
-        invariant_85_AnswersNeedAnswers();
-        invariant_86_RegisteringFollowsThePage();
-        invariant_87_PublishersAreSetByProviders();
-        invariant_88_PublishingFollowsThePage();
-        invariant_89_RevokingFollowsThePage();
-        invariant_90_DatasetsAreThoseOfThePage();
-        invariant_91_RootsAreThoseOfThePage();
-        invariant_92_CurrentRootsAreGood();
+        invariant_77_ExpireFollowsSpec();
+        invariant_78_OnlyTheProviderExpiresEarly();
+        invariant_79_WrongQuotesAreRejected();
+        invariant_80_QuestionsMatchModel();
+        invariant_81_UnaskedQueriesHaveNoState();
+        invariant_82_NullifierIsUsedOnlyOnce();
+        invariant_83_OnlyAnswersUseNullifiers();
+        invariant_84_ProviderCountersMatchModel();
+        invariant_85_ReadingNeedsAnswerAndQuote();
+        invariant_86_RegisterDatasetFollowsSpec();
+        invariant_87_OnlyTheProviderSetsThePublisher();
+        invariant_88_PublishRootFollowsSpec();
+        invariant_89_RevokeRootFollowsSpec();
+        invariant_90_DatasetsMatchModel();
+        invariant_91_RootsMatchModel();
+        invariant_92_CurrentRootsAcceptQuestions();
         // The liveness invariants change state, so each starts from the same snapshot.
         uint256 id = vm.snapshotState();
-        invariant_93_AskedStaysAnswerable();
+        invariant_93_PendingQuestionsStayAnswerable();
         _undo(id);
-        invariant_94_StrangersExpireEverything();
+        invariant_94_AnyoneCanExpireEveryQuestion();
         _undo(id);
-        invariant_95_AskersAndProvidersTakeOutWhatIsFree();
+        invariant_95_QueryFreeBalancesCanBeWithdrawn();
         _undo(id);
     }
 
-    function invariant_60_MoneyOfQuestionsIsConserved() public view {
+    function invariant_60_QueryFundsAreConserved() public view {
         handler.checkConservation();
     }
 
-    function invariant_61_HeldOfQuestionsMovesByDeposits() public view {
+    function invariant_61_QueryHeldIsDepositsMinusWithdrawals() public view {
         handler.checkHeld();
     }
 
-    function invariant_62_FreeBalancesFollowTheQuestions() public view {
+    function invariant_62_QueryFreeBalancesMatchModel() public view {
         handler.checkFree();
     }
 
-    function invariant_63_LockedMoneyHasItsQuestion() public view {
+    function invariant_63_LockedEqualsPendingBonds() public view {
         handler.checkLocked();
     }
 
-    function invariant_64_BurntAreTheBondsOfTheUnanswered() public view {
+    function invariant_64_OnlyExpiredBondsAreBurned() public view {
         handler.checkBurnt();
     }
 
-    function invariant_65_OnlyTheOwnerSpendsOnQuestions() public view {
-        handler.checkBreach(QueryActions.Breach.StrangersMoney, "OnlyTheOwnerSpendsOnQuestions");
+    function invariant_65_OnlyTheOwnerSpendsOnQueries() public view {
+        handler.checkBreach(QueryActions.Breach.StrangersMoney, "OnlyTheOwnerSpendsOnQueries");
     }
 
-    function invariant_66_DepositsForQuestionsFollowThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Deposit, "DepositsForQuestionsFollowThePage");
+    function invariant_66_QueryDepositFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Deposit, "QueryDepositFollowsSpec");
     }
 
-    function invariant_67_WithdrawalsFromQuestionsFollowThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Withdraw, "WithdrawalsFromQuestionsFollowThePage");
+    function invariant_67_QueryWithdrawFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Withdraw, "QueryWithdrawFollowsSpec");
     }
 
-    function invariant_68_LimitsOfQuoteAgentsAreTheirProviders() public view {
+    function invariant_68_QueryAgentLimitsMatchModel() public view {
         handler.checkLimits();
     }
 
@@ -131,107 +131,107 @@ contract QueryInvariantsTest is InvariantSuite {
         handler.checkBreach(QueryActions.Breach.AgentBeyondLimits, "QuoteAgentsStayWithinLimits");
     }
 
-    function invariant_70_AskingFollowsThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Ask, "AskingFollowsThePage");
+    function invariant_70_AskFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Ask, "AskFollowsSpec");
     }
 
-    function invariant_71_AQueryIsAskedOnce() public view {
-        handler.checkBreach(QueryActions.Breach.AskedTwice, "AQueryIsAskedOnce");
+    function invariant_71_QueryIsAskedOnlyOnce() public view {
+        handler.checkBreach(QueryActions.Breach.AskedTwice, "QueryIsAskedOnlyOnce");
     }
 
     function invariant_72_RevokedRootsAreNotAsked() public view {
         handler.checkBreach(QueryActions.Breach.RevokedAsked, "RevokedRootsAreNotAsked");
     }
 
-    function invariant_73_AnsweringFollowsThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Answer, "AnsweringFollowsThePage");
+    function invariant_73_AnswerFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Answer, "AnswerFollowsSpec");
     }
 
-    function invariant_74_BatchesFollowThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Batch, "BatchesFollowThePage");
+    function invariant_74_AnswerBatchFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Batch, "AnswerBatchFollowsSpec");
     }
 
-    function invariant_75_OnlyAYesPays() public view {
-        handler.checkBreach(QueryActions.Breach.PaidWithoutYes, "OnlyAYesPays");
+    function invariant_75_NoAnswerWithoutValidProof() public view {
+        handler.checkBreach(QueryActions.Breach.PaidWithoutYes, "NoAnswerWithoutValidProof");
     }
 
     function invariant_76_NoAnswerIsLate() public view {
         handler.checkBreach(QueryActions.Breach.LateAnswer, "NoAnswerIsLate");
     }
 
-    function invariant_77_ExpiringFollowsThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Expire, "ExpiringFollowsThePage");
+    function invariant_77_ExpireFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Expire, "ExpireFollowsSpec");
     }
 
-    function invariant_78_NoStrangerExpiresEarly() public view {
-        handler.checkBreach(QueryActions.Breach.EarlyExpiry, "NoStrangerExpiresEarly");
+    function invariant_78_OnlyTheProviderExpiresEarly() public view {
+        handler.checkBreach(QueryActions.Breach.EarlyExpiry, "OnlyTheProviderExpiresEarly");
     }
 
-    function invariant_79_OtherQuotesAreRefused() public view {
-        handler.checkBreach(QueryActions.Breach.OtherQuote, "OtherQuotesAreRefused");
+    function invariant_79_WrongQuotesAreRejected() public view {
+        handler.checkBreach(QueryActions.Breach.OtherQuote, "WrongQuotesAreRejected");
     }
 
-    function invariant_80_QuestionsAreThoseOfThePage() public view {
+    function invariant_80_QuestionsMatchModel() public view {
         handler.checkQuestions();
     }
 
-    function invariant_81_UnaskedIsUnknown() public view {
+    function invariant_81_UnaskedQueriesHaveNoState() public view {
         handler.checkUnasked();
     }
 
-    function invariant_82_ANullifierIsUsedOnce() public view {
+    function invariant_82_NullifierIsUsedOnlyOnce() public view {
         handler.checkNullifiers();
     }
 
-    function invariant_83_NothingElseUsesNullifiers() public view {
+    function invariant_83_OnlyAnswersUseNullifiers() public view {
         handler.checkUnusedNullifiers();
     }
 
-    function invariant_84_RecordsAreExact() public view {
+    function invariant_84_ProviderCountersMatchModel() public view {
         handler.checkRecords();
     }
 
-    function invariant_85_AnswersNeedAnswers() public view {
+    function invariant_85_ReadingNeedsAnswerAndQuote() public view {
         handler.openAnswers();
     }
 
-    function invariant_86_RegisteringFollowsThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Register, "RegisteringFollowsThePage");
+    function invariant_86_RegisterDatasetFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Register, "RegisterDatasetFollowsSpec");
     }
 
-    function invariant_87_PublishersAreSetByProviders() public view {
-        handler.checkBreach(QueryActions.Breach.SetPublisher, "PublishersAreSetByProviders");
+    function invariant_87_OnlyTheProviderSetsThePublisher() public view {
+        handler.checkBreach(QueryActions.Breach.SetPublisher, "OnlyTheProviderSetsThePublisher");
     }
 
-    function invariant_88_PublishingFollowsThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Publish, "PublishingFollowsThePage");
+    function invariant_88_PublishRootFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Publish, "PublishRootFollowsSpec");
     }
 
-    function invariant_89_RevokingFollowsThePage() public view {
-        handler.checkBreach(QueryActions.Breach.Revoke, "RevokingFollowsThePage");
+    function invariant_89_RevokeRootFollowsSpec() public view {
+        handler.checkBreach(QueryActions.Breach.Revoke, "RevokeRootFollowsSpec");
     }
 
-    function invariant_90_DatasetsAreThoseOfThePage() public view {
+    function invariant_90_DatasetsMatchModel() public view {
         handler.checkDatasets();
     }
 
-    function invariant_91_RootsAreThoseOfThePage() public view {
+    function invariant_91_RootsMatchModel() public view {
         handler.checkRoots();
     }
 
-    function invariant_92_CurrentRootsAreGood() public view {
+    function invariant_92_CurrentRootsAcceptQuestions() public view {
         handler.checkCurrentRoots();
     }
 
-    function invariant_93_AskedStaysAnswerable() public {
+    function invariant_93_PendingQuestionsStayAnswerable() public {
         handler.answerPending();
     }
 
-    function invariant_94_StrangersExpireEverything() public {
+    function invariant_94_AnyoneCanExpireEveryQuestion() public {
         handler.expireAll();
     }
 
-    function invariant_95_AskersAndProvidersTakeOutWhatIsFree() public {
+    function invariant_95_QueryFreeBalancesCanBeWithdrawn() public {
         handler.emptyAccount();
     }
 }

@@ -67,7 +67,7 @@ describe("the invariants' model agrees with core", () => {
 
   before(async () => {
     const { ethers } = await network.create({ override: { allowUnlimitedContractSize: true } });
-    model = (await ethers.deployContract("JobModelDoor")) as unknown as Contract;
+    model = (await ethers.deployContract("JobModelHarness")) as unknown as Contract;
   });
 
   for (const vector of read<HistoryCase>("histories")) {

@@ -17,7 +17,7 @@ import {Course, History, JobModel, Probation} from "./JobModel.sol";
 
 /// @notice Compares the market with the model, and checks liveness from the current state. The fuzzer discards any
 /// state that these functions change.
-abstract contract JobClaims is JobActions {
+abstract contract JobChecks is JobActions {
     using JobModel for History;
 
     error Broken(string claim, uint256 found, uint256 expected);

@@ -5,7 +5,7 @@ import {JobStatus, Terms, Verdict} from "../../../contracts/types/Job.sol";
 import {Ending, History, JobModel, Probation} from "./JobModel.sol";
 
 /// @notice Exposes {JobModel}, so that test/integration/contracts can compare it with `core`. It has no tests itself.
-contract JobModelDoor {
+contract JobModelHarness {
     using JobModel for History;
 
     function statusAt(

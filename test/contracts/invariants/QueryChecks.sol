@@ -7,7 +7,7 @@ import {QueryActions} from "./QueryActions.sol";
 
 /// @notice Compares the market with the model, and checks liveness from the current state. The fuzzer discards any
 /// state that these functions change.
-abstract contract QueryClaims is QueryActions {
+abstract contract QueryChecks is QueryActions {
     error Broken(string claim, uint256 found, uint256 expected);
 
     function _is(string memory claim, uint256 found, uint256 expected) internal pure {
