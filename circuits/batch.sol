@@ -1,8 +1,9 @@
-// Members that scripts/circuits/verifier.ts puts into the verifiers of snarkjs: they verify many proofs by one equation.
+// Batch verification, which scripts/circuits/verifier.ts inserts into the Groth16 verifiers that snarkjs generates.
 //
-// A proof holds when e(A, B) = e(alpha, beta) · e(vk, gamma) · e(C, delta), with vk = IC0 + Σ signal · IC. Raised to random powers and
-// multiplied, the equations of many proofs hold together; but for a chance of one in the field's order they do so only if each holds. The
-// last three pairings of all proofs are of the same points of G2, so they become three for all.
+// A proof is valid if e(A, B) = e(alpha, beta) · e(vk, gamma) · e(C, delta), where vk = IC0 + Σ signal · IC. This raises
+// each proof's equation to an unpredictable power, and checks their product. Except with negligible probability, the
+// product only holds if every equation does. The three pairings on the right use the same G2 points in every proof, so
+// n proofs need n + 3 pairings instead of 4n.
 
     /// @notice Verifies many proofs: whether each of them holds for its signals.
     /// @dev Their equations are raised to coefficients and multiplied. The coefficients follow from chain, key and every point and signal, so

@@ -3,7 +3,7 @@ pragma circom 2.2.3;
 
 include "assert-bits.circom";
 
-// Proves b <= a, by 0 <= a - b < 2^n. For smaller a the difference is p - (b - a) > p - 2^n, which has no n bits.
+// Proves b <= a, by range-checking a - b to n bits. If a < b, the difference wraps to above p - 2^n, and fails.
 //
 // n: 1..251.
 // a, b: n bits each, enforced by the caller (AssertBits).

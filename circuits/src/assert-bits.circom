@@ -3,11 +3,11 @@ pragma circom 2.2.3;
 
 include "circomlib/circuits/bitify.circom";
 
-// Proves 0 <= in < 2^n. Nothing is compared or packed before it has passed here: the comparisons of circomlib say
-// nothing true about a field element that is wider than they were built for.
+// Proves 0 <= in < 2^n. Every value passes this range check before it's compared or packed, because comparisons and
+// packing are unsound for field elements that are wider than expected.
 //
-// n: 1..252, so that 2^n stays below the modulus and a number has one row of bits.
-// in: any field element; the range is enforced here.
+// n: 1..252, so that 2^n is below the modulus, and the bit decomposition is unique.
+// in: any field element. Its range is enforced here.
 // Constraints: n.
 template AssertBits(n) {
     assert(n >= 1 && n <= 252);

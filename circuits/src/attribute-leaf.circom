@@ -3,11 +3,11 @@ pragma circom 2.2.3;
 
 include "circomlib/circuits/poseidon.circom";
 
-// Leaf of a record of one attribute: Poseidon5(subjectId, attribute, value, meta, nk). A scorecard's leaf is a Poseidon6
-// and a node of the tree a Poseidon8: the three are permutations of different width, so none passes for another.
+// Hashes a record with one attribute into its Merkle leaf: Poseidon5(subjectId, attribute, value, meta, nk). Scorecard
+// leaves use Poseidon6 and inner nodes Poseidon8, so none of the three can pass for another.
 //
-// subjectId: from SubjectId. meta: from RecordMeta, schema 0.
-// attribute, nk: any field element. value: 64 bits, enforced by Interval.
+// subjectId: from SubjectId. meta: from RecordMeta. value: 64 bits, enforced by Interval.
+// attribute (its ID), nk (the subject's nullifier key): any field elements.
 // Constraints: 321.
 template AttributeLeaf() {
     signal input subjectId;

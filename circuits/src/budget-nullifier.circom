@@ -4,11 +4,11 @@ pragma circom 2.2.3;
 include "assert-bits.circom";
 include "circomlib/circuits/poseidon.circom";
 
-// Nullifier of use number i of a record: Poseidon4(nk, topic, validFrom, i), with i < budget.
+// Proves i < budget, and outputs the nullifier for use i of a record: Poseidon4(nk, topic, validFrom, i). The market
+// accepts each nullifier once per provider, so a record can answer at most `budget` queries.
 //
-// nk, topic, validFrom: as the leaf has them; topic is the attribute, or the schema of a scorecard.
-// i: 16 bits, enforced here.
-// budget: 16 bits, enforced by RecordMeta; a budget of 0 leaves no i.
+// nk (the secret nullifier key), topic (the attribute or schema), validFrom: the same values as in the leaf.
+// i: 16 bits, enforced here. budget: 16 bits, enforced by RecordMeta. A budget of 0 has no valid i.
 // Constraints: 329.
 template BudgetNullifier() {
     signal input nk;
@@ -20,7 +20,7 @@ template BudgetNullifier() {
 
     component indexBits = AssertBits(16);
     indexBits.in <== i;
-    // budget - 1 - i lies between -2^16 and 2^16 - 1; a negative number is a field element near p, without 16 bits.
+    // If i >= budget, then budget - 1 - i wraps to a field element near p, which fails this range check.
     component left = AssertBits(16);
     left.in <== budget - 1 - i;
 

@@ -5,12 +5,12 @@ include "circomlib/circuits/babyjub.circom";
 include "circomlib/circuits/eddsaposeidon.circom";
 include "circomlib/circuits/poseidon.circom";
 
-// Proves that the holder of the key A signed exactly this question about exactly this record: EdDSA-Poseidon by A over
-// Poseidon3(tag, query, leaf), S * B8 = R8 + Poseidon5(R8, A, message) * 8 * A.
+// Proves that the subject consented to this query about this record, with an EdDSA-Poseidon signature (R8, S) by their
+// public key A over Poseidon3(tag, query, leaf): S * B8 = R8 + Poseidon5(R8, A, message) * 8 * A.
 //
-// tag: domain of the message, from circuits.json; no other message that the key signs may begin with it.
-// A, R8: points of Baby Jubjub, enforced here, because the additions of circomlib are only complete on the curve.
-// Keys of small order and S beyond the subgroup's order are refused by EdDSAPoseidonVerifier.
+// tag: the domain separator, from circuits.json. No other message that the key signs may start with it.
+// A, R8: Baby Jubjub points, enforced here, because circomlib's point addition is only complete on the curve.
+// EdDSAPoseidonVerifier rejects keys of small order, and an S that isn't below the subgroup's order.
 // query: from Query. leaf: from AttributeLeaf or ScorecardLeaf.
 // Constraints: 4,471.
 template Consent(tag) {

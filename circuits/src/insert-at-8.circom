@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma circom 2.2.3;
 
-// out is others with item inserted before position index.
+// Inserts item among seven others, so that out[index] is item, and the others keep their order.
 //
-// item, others: any field element.
-// index: 0..7, enforced here by its one-hot form.
+// item, others: any field elements.
+// index: 0..7, enforced here by its one-hot encoding.
 // Constraints: 30.
 template InsertAt8() {
     signal input item;
@@ -12,7 +12,7 @@ template InsertAt8() {
     signal input others[7];
     signal output out[8];
 
-    // hot[i] is 1 exactly where i is the index: all are 0 or 1, one of them is 1, and its place is the index.
+    // hot is the one-hot encoding of index: each entry is 0 or 1, they sum to 1, and the 1 is at position index.
     signal hot[8];
     var ones = 0;
     var position = 0;
@@ -25,7 +25,7 @@ template InsertAt8() {
     ones === 1;
     position === index;
 
-    // Left of the index out[i] is others[i], at it the item, right of it others[i - 1].
+    // out[i] is others[i] if i < index, item if i == index, and others[i - 1] if i > index.
     var left = 1;
     var right = 0;
     signal kept[7];

@@ -4,10 +4,10 @@ pragma circom 2.2.3;
 include "assert-bits.circom";
 include "is-at-least.circom";
 
-// out is 1 if lo <= value <= hi, inverted by negate: at least, at most, below, above, equal, unequal, between, outside.
+// Outputs whether lo <= value <= hi, inverted if negate is 1. That covers <, <=, ==, !=, >=, >, between and outside.
 //
-// value, lo, hi: 64 bits each, enforced here. lo > hi is provable and holds for no value: whoever reads an answer
-// refuses such a statement.
+// value, lo, hi: 64 bits each, enforced here. If lo > hi, the interval is empty but the proof is still valid, so
+// the answer's reader must reject such a statement.
 // negate: 0 or 1, enforced here.
 // out: 0 or 1.
 // Constraints: 325.

@@ -3,7 +3,7 @@ pragma circom 2.2.3;
 
 include "circomlib/circuits/bitify.circom";
 
-// out is 1 if b <= a, else 0: bit n of a - b + 2^n, a number between 1 and 2^(n + 1) - 1.
+// Outputs 1 if b <= a, and 0 otherwise. That is bit n of a - b + 2^n, which is between 1 and 2^(n + 1) - 1.
 //
 // n: 1..251.
 // a, b: n bits each, enforced by the caller (AssertBits).

@@ -5,17 +5,17 @@ include "assert-bits.circom";
 include "circomlib/circuits/poseidon.circom";
 include "is-at-least.circom";
 
-// out is 1 if the weights of the clauses that hold sum up to the cut-off or more; clause j holds when the sum over i of
-// coefficient[j][i] * value[i] is bound[j] or more. Signed numbers come shifted by half of their range: coefficients
-// and weights by 2^31, bounds by 2^99, the cut-off by 2^35.
-// id is Poseidon8 of all but the values: 7 coefficients an element (the fifth holds 4), 2 bounds an element, then the
-// weights with the cut-off.
+// Evaluates a scorecard program on eight values, and outputs its verdict and its ID:
+// 1. Clause j of four holds if the sum over i of coefficient[j][i] * value[i] is at least bound[j].
+// 2. out is 1 if the weights of the clauses that hold add up to at least cutoff, and 0 otherwise.
+// 3. id is the Poseidon8 hash of the program, packed as 7 coefficients per element (4 in the fifth), 2 bounds per
+//    element, and then the weights with the cutoff.
 //
 // value: 64 bits each, enforced by the caller.
-// coefficient, weight: 32 bits; bound: 100 bits; cutoff: 36 bits: enforced here, so that an id has one reading.
-// No sum leaves its range: |coefficient * value| < 2^95, so eight of them stay within 2^98 and the shifted sum within
-// 100 bits; four weights stay within 2^33 and their shifted sum within 36 bits.
-// out: 0 or 1.
+// coefficient, weight: 32 bits. bound: 100 bits. cutoff: 36 bits. All are enforced here, so the packing is unambiguous.
+// They are signed, and offset by half their range: 2^31, 2^99 and 2^35.
+// No sum overflows. |coefficient * value| < 2^95, so eight terms stay within 2^98, and their offset sum fits in 100
+// bits. Four weights stay within 2^33, and their offset sum fits in 36 bits.
 // Constraints: 2,467.
 template Program() {
     signal input value[8];

@@ -3,12 +3,12 @@ pragma circom 2.2.3;
 
 include "circomlib/circuits/poseidon.circom";
 
-// The question as the chain sees it: Poseidon6(context, subjectRef, person, topic, params, Poseidon1(k)), with
-// subjectRef = Poseidon2(subjectId, subjectNonce). Whoever lacks k or the nonce learns nothing from it.
-//
-// context, subjectNonce, person, k: any field element; what they mean is checked by those who recompute the query.
-// subjectId: from SubjectId. topic: the attribute, or the id of a program.
-// params: packed by the caller from parts of known width, with the circuit's form in it: two circuits share no query.
+// Computes the public query hash, which commits to what is asked, about whom, and to the answer's decryption key k:
+// Poseidon6(context, subjectRef, person, topic, params, Poseidon1(k)), with subjectRef = Poseidon2(subjectId,
+// subjectNonce). The secret k and subjectNonce blind it.
+// context, subjectNonce, person, k: any field elements. Whoever recomputes the hash checks their meaning.
+// subjectId: from SubjectId. topic: the attribute's or program's ID.
+// params: packed by the caller from range-checked fields. It includes the circuit's form, so circuits share no query.
 // Constraints: 807.
 template Query() {
     signal input context;

@@ -3,11 +3,11 @@ pragma circom 2.2.3;
 
 include "assert-bits.circom";
 
-// The terms of a record in one element: validFrom | validUntil << 40 | budget << 80. A scorecard adds schema << 96.
+// Packs a record's validity period and budget: validFrom | validUntil << 40 | budget << 80.
 //
-// validFrom, validUntil: unix seconds, 40 bits each, enforced here.
-// budget: how many answers the record may give, 16 bits, enforced here.
-// out: 96 bits, with one reading.
+// validFrom, validUntil: Unix seconds, 40 bits each, enforced here.
+// budget: how many queries the record may answer, 16 bits, enforced here.
+// out: 96 bits. The range checks make the packing unambiguous.
 // Constraints: 96.
 template RecordMeta() {
     signal input validFrom;

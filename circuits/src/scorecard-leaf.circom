@@ -5,12 +5,12 @@ include "assert-bits.circom";
 include "circomlib/circuits/comparators.circom";
 include "circomlib/circuits/poseidon.circom";
 
-// Leaf of a record of eight values: Poseidon6(subjectId, w0, w1, w2, meta + schema << 96, nk), with the values packed
-// three, three and two, 64 bits each, lowest first.
+// Hashes a record with eight values into its Merkle leaf: Poseidon6(subjectId, w0, w1, w2, meta | schema << 96, nk).
+// w0, w1 and w2 pack three, three and two values, lowest first.
 //
-// subjectId: from SubjectId. meta: 96 bits, from RecordMeta. nk: any field element.
-// value: 64 bits each, enforced here, so that a packed element has one reading.
-// schema: what the eight values stand for, 152 bits and not 0, enforced here.
+// subjectId: from SubjectId. meta: 96 bits, from RecordMeta. nk: the subject's nullifier key, any field element.
+// value: 64 bits each, enforced here, so that the packing is unambiguous.
+// schema: identifies what the eight values mean. 152 bits and nonzero, enforced here.
 // Constraints: 1,019.
 template ScorecardLeaf() {
     signal input subjectId;

@@ -3,10 +3,10 @@ pragma circom 2.2.3;
 
 include "circomlib/circuits/poseidon.circom";
 
-// The answer under the asker's one-time key: Poseidon2(k, query + answer). Whoever lacks the key can neither read it nor
-// make the other answer of it: that is another hash, not a number away.
+// Encrypts the answer with the asker's one-time key: Poseidon2(k, query + answer). With k, you compute both hashes and
+// compare. Without it, you can't read the answer, or flip it: the ciphertext isn't malleable.
 //
-// query + 1 may wrap to 0; it still differs from query, so true and false are hashes of different inputs.
+// query + 1 may wrap to 0, but still differs from query, so true and false always hash different inputs.
 //
 // answer: 0 or 1, enforced by the caller.
 // k: the key that query commits to. query: from Query.

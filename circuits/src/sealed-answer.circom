@@ -12,50 +12,50 @@ include "subject-id.circom";
 include "tree-root-8.circom";
 include "valid-at.circom";
 
-// Proves: cipher is the sealed answer to the statement (attribute, lo, hi, negate, asOf) that query commits to, about a
-// record under root which is valid at asOf, with the consent of the record's subject to this query about this record;
-// nullifier is one of the record's budget.
+// The sealed-answer circuit. A data provider proves that it correctly answered whether one attribute of a record is in
+// a range, without revealing the record, the range or the yes/no answer. It proves that:
+// 1. the record is a leaf of the Merkle tree with this `root`, and is valid at asOf;
+// 2. `query` commits to the statement (attribute, lo, hi, negate, asOf), the subject, the context and the key k;
+// 3. the record's subject signed this `query` about this record;
+// 4. `nullifier` belongs to one of the record's `budget` uses;
+// 5. `cipher` is the answer, encrypted with k: Poseidon2(k, query + answer), where answer is 1 or 0.
 //
-// depth: levels of the tree. tag: domain of consents. form: number of this circuit among those that share the form of
-// queries, 16 bits; it stands above all other parts of params.
+// The four outputs are the only public signals. Each input's comment gives its range and, in parentheses, the template
+// that enforces it. Inputs without a range can be any field element. See docs/protocol/circuits.md.
 //
-// The record: Ax, Ay (on the curve: Consent), person, attribute, nk (any field element), value (64 bits: Interval),
-// validFrom, validUntil, budget (40, 40, 16 bits: RecordMeta). Its place: siblings, index (0..7: TreeRoot8).
-// The question: lo, hi (64 bits: Interval), negate (0 or 1: Interval), asOf (40 bits: ValidAt), context, subjectNonce, k
-// (any field element; query binds them). The consent: R8x, R8y, S (Consent). The use: i (16 bits, below budget).
-//
-// cipher: Poseidon2(k, query + answer), with answer 1 or 0.
+// depth: the number of tree levels above the leaves. tag: the domain separator of consents.
+// form: this circuit's 16-bit number. It's packed into the query hash, so that a query is only valid in one circuit.
 // Constraints: 9,994 at depth 7.
 template SealedAnswer(depth, tag, form) {
     assert(form >= 0 && form < 65536);
-    signal input Ax;
+    signal input Ax; // the subject's public key, on the curve (Consent)
     signal input Ay;
-    signal input person;
-    signal input attribute;
-    signal input value;
-    signal input validFrom;
-    signal input validUntil;
-    signal input budget;
-    signal input nk;
-    signal input siblings[depth][7];
-    signal input index[depth];
-    signal input lo;
-    signal input hi;
-    signal input negate;
-    signal input asOf;
-    signal input context;
-    signal input subjectNonce;
-    signal input k;
-    signal input R8x;
+    signal input person; // hash of the subject's identity document, or 0
+    signal input attribute; // the attribute's ID
+    signal input value; // the attribute's value, 64 bits (Interval)
+    signal input validFrom; // Unix seconds, 40 bits (RecordMeta)
+    signal input validUntil; // Unix seconds, 40 bits (RecordMeta)
+    signal input budget; // how many queries the record may answer, 16 bits (RecordMeta)
+    signal input nk; // the subject's secret nullifier key, which keeps a record's nullifiers unlinkable
+    signal input siblings[depth][7]; // the record's Merkle proof
+    signal input index[depth]; // its position at each level, 0..7 (TreeRoot8)
+    signal input lo; // lower bound, 64 bits (Interval)
+    signal input hi; // upper bound, 64 bits (Interval)
+    signal input negate; // 1 to ask whether the value is outside the range, else 0 (Interval)
+    signal input asOf; // the date that the query is about, in Unix seconds, 40 bits (ValidAt)
+    signal input context; // hash of the chain, market, provider, asker, verifier and a nonce
+    signal input subjectNonce; // blinds the subject's ID in the query hash
+    signal input k; // the asker's one-time key for the answer
+    signal input R8x; // the subject's signature (R8, S), with R8 on the curve (Consent)
     signal input R8y;
     signal input S;
-    signal input i;
+    signal input i; // which use of the record this is, 16 bits and below budget (BudgetNullifier)
     signal output cipher;
     signal output nullifier;
     signal output root;
     signal output query;
 
-    // The record and its place.
+    // Hash the record, and compute the Merkle root.
     component subject = SubjectId();
     subject.Ax <== Ax;
     subject.Ay <== Ay;
@@ -76,7 +76,7 @@ template SealedAnswer(depth, tag, form) {
     tree.index <== index;
     root <== tree.root;
 
-    // The question.
+    // Evaluate the statement, and hash the query.
     component valid = ValidAt();
     valid.validFrom <== validFrom;
     valid.validUntil <== validUntil;
@@ -96,7 +96,7 @@ template SealedAnswer(depth, tag, form) {
     question.k <== k;
     query <== question.out;
 
-    // The subject's consent, and one use of the record.
+    // Verify the subject's consent, and compute the nullifier.
     component consent = Consent(tag);
     consent.Ax <== Ax;
     consent.Ay <== Ay;

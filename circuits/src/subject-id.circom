@@ -3,10 +3,10 @@ pragma circom 2.2.3;
 
 include "circomlib/circuits/poseidon.circom";
 
-// Who a record is about: Poseidon3(Ax, Ay, person).
+// Computes the ID of the person that a record is about (its subject): Poseidon3(Ax, Ay, person).
 //
-// Ax, Ay: the subject's key; that it is a point of the curve is enforced by Consent.
-// person: any field element; the hash of the papers that were checked at registration, or 0.
+// Ax, Ay: the subject's public key. Consent enforces that it's on the curve.
+// person: any field element. It's the hash of the identity document that was checked at registration, or 0.
 // Constraints: 261.
 template SubjectId() {
     signal input Ax;

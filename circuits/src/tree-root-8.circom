@@ -4,14 +4,14 @@ pragma circom 2.2.3;
 include "circomlib/circuits/poseidon.circom";
 include "insert-at-8.circom";
 
-// Root of the tree that holds leaf at the place whose digits in base 8, lowest first, are index[]; each node is the
-// Poseidon8 of its children. A wrong sibling or digit gives another root, and the caller makes the root public.
+// Computes the root of an 8-ary Merkle tree from a leaf and its Merkle proof. Each node is the Poseidon8 hash of its
+// children. A wrong sibling or index gives another root, so the caller must make the root public.
 //
-// depth: levels above the leaves, 1 or more.
-// leaf: from AttributeLeaf or ScorecardLeaf, never chosen freely.
-// siblings[level]: the other seven children in their order, any field element.
-// index[level]: place of the path's own child, 0..7, enforced by InsertAt8.
-// Constraints: 432 a level.
+// depth: the number of levels above the leaves, at least 1.
+// leaf: from AttributeLeaf or ScorecardLeaf, never a free input.
+// siblings[level]: the other seven children, in order, from the leaves up. Any field elements.
+// index[level]: the path's position among the children, 0..7, enforced by InsertAt8.
+// Constraints: 432 per level.
 template TreeRoot8(depth) {
     assert(depth >= 1);
     signal input leaf;

@@ -4,10 +4,10 @@ pragma circom 2.2.3;
 include "assert-at-least.circom";
 include "assert-bits.circom";
 
-// Proves that a record is valid at a date: validFrom <= asOf <= validUntil.
+// Proves that a record is valid on a date: validFrom <= asOf <= validUntil.
 //
 // validFrom, validUntil: 40 bits each, enforced by RecordMeta.
-// asOf: unix seconds, 40 bits, enforced here.
+// asOf: Unix seconds, 40 bits, enforced here.
 // Constraints: 120.
 template ValidAt() {
     signal input validFrom;
