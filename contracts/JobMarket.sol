@@ -70,21 +70,21 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
 
     /// @dev Stands in for a commitment that this call can't reveal, because it's unknown or conflicts with another. No
     /// reveal hashes to this value.
-    bytes32 private constant SEALED = bytes32(uint256(1));
+    bytes32 private constant UNREVEALABLE = bytes32(uint256(1));
     /// @dev The {JobRequests} contract, whose code runs on this contract's storage.
-    address private immutable _requests;
+    address private immutable _jobRequests;
 
     /// @param minWindow_ the shortest window that a request may set, in seconds. At least 5 minutes, except on the
     /// local chains 31337 and 1337
     /// @param maxWindow_ the longest window that a request may set, in seconds. At most 7 days
     constructor(uint32 minWindow_, uint32 maxWindow_) Windows(minWindow_, maxWindow_) {
-        _requests = address(new JobRequests(minWindow_, maxWindow_));
+        _jobRequests = address(new JobRequests(minWindow_, maxWindow_));
     }
 
     /// @inheritdoc IJobMarket
     function announce(Request calldata request) external {
         (request); // silences the warning about unused parameters: the delegatecall forwards the calldata
-        _runRequests();
+        _delegateToRequests();
     }
 
     /// @inheritdoc IJobMarket
@@ -94,7 +94,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         SignedOffer[] calldata offers
     ) external returns (bytes32 jobId) {
         (request, spares, offers, jobId); // unused here, as in `announce`
-        _runRequests();
+        _delegateToRequests();
     }
 
     /// @inheritdoc IJobMarket
@@ -103,8 +103,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         OpenJob memory job = _load(jobId, terms);
         _requireActsFor(jobId, terms, place);
         bool tooLate = _isTooLateForShadows(job, terms);
-        (bool good, CommitmentFault fault) = _judgeCommitment(job, terms, tooLate, place, commitment);
-        if (!good) revert CommitmentRefused(jobId, place, fault);
+        (bool isValid, CommitmentFault fault) = _validateCommitment(job, terms, tooLate, place, commitment);
+        if (!isValid) revert CommitmentRefused(jobId, place, fault);
 
         // Effect:
         _commit(job, place, commitment);
@@ -123,9 +123,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         for (uint256 i; i < commitments.length; ++i) {
             CarriedCommitment calldata item = commitments[i];
             (uint8 place, bytes32 commitment) = (item.place, item.commitment);
-            (bool good, CommitmentFault fault) = _judgeCommitment(job, terms, tooLate, place, commitment);
-            if (good) {
-                good = _isCommitmentSigned({
+            (bool isValid, CommitmentFault fault) = _validateCommitment(job, terms, tooLate, place, commitment);
+            if (isValid) {
+                isValid = _isCommitmentSigned({
                     domain: domain,
                     jobId: jobId,
                     termsHash: job.termsHash,
@@ -136,7 +136,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
                 });
                 fault = CommitmentFault.BadSignature; // only read if the signature is invalid
             }
-            if (good) _commit(job, place, commitment);
+            if (isValid) _commit(job, place, commitment);
             else emit CommitmentSkipped({jobId: jobId, place: place, cause: fault});
         }
         _store(job);
@@ -203,11 +203,11 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         // Check:
         OpenJob memory job = _load(jobId, terms);
         _requireStatus(job, terms, JobStatus.Revealing);
-        (bytes32[] memory byPlace, bytes32 chain) = _unfold(jobId, terms.count(), commitments);
+        (bytes32[] memory byPlace, bytes32 chain) = _replayChain(jobId, terms.count(), commitments);
         if (chain != job.chain) revert CommitmentsMismatch(jobId, chain, job.chain);
 
         // Effect:
-        _openAll(job, terms, byPlace, openings, false);
+        _revealAll(job, terms, byPlace, openings, false);
     }
 
     /// @inheritdoc IJobMarket
@@ -223,13 +223,13 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         OpenJob memory job = _load(jobId, terms);
         uint256 revealAt = _requireSetAllowed(job, terms);
         (bytes32[] memory set, uint256 members) = _requireSet(job, terms, closed, openings, signatures);
-        (bytes32[] memory byPlace, bytes32 chain) = _unfold(jobId, terms.count(), landed);
+        (bytes32[] memory byPlace, bytes32 chain) = _replayChain(jobId, terms.count(), landed);
 
         // Effect:
         // If `landed` is stale, the set still counts, but places that committed on chain need a later `reveal`.
-        if (chain != job.chain) byPlace = _hidden(job.state.committed(), terms.count());
+        if (chain != job.chain) byPlace = _markUnrevealable(job.state.committed(), terms.count());
         _placeSet(job, set, members, byPlace, revealAt);
-        _openAll(job, terms, byPlace, openings, true);
+        _revealAll(job, terms, byPlace, openings, true);
     }
 
     /// @inheritdoc IJobMarket
@@ -251,13 +251,13 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         SignedOffer[] calldata offers
     ) external view returns (BadOffer[] memory bad) {
         (request, spares, offers, bad); // unused here, as in `announce`
-        _asView(_runRequests)();
+        _asView(_delegateToRequests)();
     }
 
     /// @inheritdoc IJobMarket
     function retryCallback(Request calldata request) external {
         (request); // unused here, as in `announce`
-        _runRequests();
+        _delegateToRequests();
     }
 
     /// @inheritdoc IJobMarket
@@ -272,15 +272,15 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     /// @inheritdoc IJobMarket
     function jobIdOf(Request calldata request) external view returns (bytes32 jobId) {
         (request, jobId); // unused here, as in `announce`
-        _asView(_runRequests)();
+        _asView(_delegateToRequests)();
     }
 
     // Delegation to JobRequests
 
     /// @dev Forwards the calldata to {JobRequests} by `delegatecall`, and ends the external call with its return or
     /// revert data. Control never returns to the Solidity caller.
-    function _runRequests() private {
-        address code = _requests;
+    function _delegateToRequests() private {
+        address code = _jobRequests;
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             let free := mload(0x40)
@@ -315,13 +315,13 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     /// @dev Checks whether `place` can commit now. A provider that lost its seat to a spare needs no check of its own:
     /// it has declined or is late.
     /// @param tooLate the result of {_isTooLateForShadows}, which only applies if `place` is a shadow
-    function _judgeCommitment(
+    function _validateCommitment(
         OpenJob memory job,
         Terms calldata terms,
         bool tooLate,
         uint256 place,
         bytes32 commitment
-    ) private view returns (bool good, CommitmentFault fault) {
+    ) private view returns (bool isValid, CommitmentFault fault) {
         if (place >= terms.count()) return (false, CommitmentFault.NoSuchPlace);
         if (job.state.committed().has(place)) return (false, CommitmentFault.AlreadyCommitted);
         if (job.state.declined().has(place)) return (false, CommitmentFault.Declined);
@@ -346,7 +346,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     /// @dev Records a commitment in memory. The caller must store the job.
     function _commit(OpenJob memory job, uint8 place, bytes32 commitment) private {
         job.state = job.state.withCommitment(place).withCommitTime(block.timestamp);
-        job.chain = _fold(job.chain, place, commitment);
+        job.chain = _extendChain(job.chain, place, commitment);
         emit CommitmentPlaced({jobId: job.id, place: place, commitment: commitment});
     }
 
@@ -355,7 +355,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     }
 
     /// @dev Appends a commitment to a job's hash chain.
-    function _fold(bytes32 chain, uint256 place, bytes32 commitment) internal pure returns (bytes32 folded) {
+    function _extendChain(bytes32 chain, uint256 place, bytes32 commitment) internal pure returns (bytes32 folded) {
         // Equals `keccak256(abi.encode(chain, place, commitment))`, but allocates no memory.
         // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
@@ -390,7 +390,7 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     // Revealing
 
     /// @dev Indexes commitments by place, and recomputes their hash chain. The caller must compare it with the job's.
-    function _unfold(
+    function _replayChain(
         bytes32 jobId,
         uint256 places,
         PlacedCommitment[] calldata commitments
@@ -400,29 +400,29 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
         for (uint256 i; i < commitments.length; ++i) {
             PlacedCommitment calldata item = commitments[i];
             (uint8 place, bytes32 commitment) = (item.place, item.commitment);
-            chain = _fold(chain, place, commitment);
+            chain = _extendChain(chain, place, commitment);
             // An out-of-range place is never in the job's chain, so the caller's comparison will fail.
-            if (place < places) _note(byPlace, place, commitment);
+            if (place < places) _mergeCommitment(byPlace, place, commitment);
         }
     }
 
     /// @dev Adds a commitment to `byPlace`. A place can have two: one made on chain, and one in a set. Conflicting
     /// commitments void the vote, or else the provider could choose which one to reveal.
-    function _note(bytes32[] memory byPlace, uint256 place, bytes32 commitment) private pure {
+    function _mergeCommitment(bytes32[] memory byPlace, uint256 place, bytes32 commitment) private pure {
         bytes32 other = byPlace[place];
-        byPlace[place] = other == 0 || other == commitment ? commitment : SEALED;
+        byPlace[place] = other == 0 || other == commitment ? commitment : UNREVEALABLE;
     }
 
     /// @dev Records the valid reveals and skips the others. Settles the job once every place that committed, and didn't
     /// decline, has revealed.
     /// @param byPlace the job's commitments, by place
-    /// @param isProved true if the set's commitments were computed from `openings`, which then needn't be hashed again
-    function _openAll(
+    /// @param isFromSet true if the set's commitments were computed from `openings`, which then needn't be hashed again
+    function _revealAll(
         OpenJob memory job,
         Terms calldata terms,
         bytes32[] memory byPlace,
         Opening[] calldata openings,
-        bool isProved
+        bool isFromSet
     ) private {
         bytes32 jobId = job.id;
         uint256 before = job.state.opened();
@@ -437,8 +437,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             else if (byPlace[place] == 0) fault = OpeningFault.NotCommitted;
             else if (job.state.opened().has(place)) fault = OpeningFault.AlreadyOpened;
             else if (
-                isProved
-                    ? byPlace[place] == SEALED
+                isFromSet
+                    ? byPlace[place] == UNREVEALABLE
                     : byPlace[place] != _commitmentDigest(jobId, terms.providerOf(place), outcome, resultHash, salt)
             ) fault = OpeningFault.WrongOpening;
             else {
@@ -523,9 +523,9 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
     }
 
     /// @dev Marks every committed place as unrevealable in this call, which doesn't know the commitments.
-    function _hidden(uint256 committed, uint256 places) private pure returns (bytes32[] memory byPlace) {
+    function _markUnrevealable(uint256 committed, uint256 places) private pure returns (bytes32[] memory byPlace) {
         byPlace = new bytes32[](places);
-        for (uint256 place; committed >> place != 0; ++place) if (committed.has(place)) byPlace[place] = SEALED;
+        for (uint256 place; committed >> place != 0; ++place) if (committed.has(place)) byPlace[place] = UNREVEALABLE;
     }
 
     /// @dev Appends a set's commitments to the job's hash chain, and adds them to `byPlace`.
@@ -543,8 +543,8 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             if (voided.has(place)) set[place] = 0;
             bytes32 commitment = set[place];
             if (commitment == 0) continue;
-            job.chain = _fold(job.chain, place, commitment);
-            _note(byPlace, place, commitment);
+            job.chain = _extendChain(job.chain, place, commitment);
+            _mergeCommitment(byPlace, place, commitment);
         }
         job.state = job.state.withSet(members, revealAt);
         emit CommitmentSetPlaced({jobId: job.id, commitments: set, voided: uint16(voided)}); // a 16-bit bitmap
@@ -672,6 +672,6 @@ contract JobMarket is JobStore, Ledger, Jobs, Callbacks, Multicall {
             // `decline` has already released a decliner's bond.
             _release({token: token, owner: provider, bond: bond, pay: pay});
         }
-        _record(provider, verdict, job.id, state.openedAt(), token, bond);
+        _recordVerdict(provider, verdict, job.id, state.openedAt(), token, bond);
     }
 }

@@ -71,7 +71,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
     ) external returns (bytes32 orderId) {
         // Check:
         if (publishedAt[programId] == 0) revert UnknownProgram(programId);
-        _requireShort(input);
+        _requireSizeLimit(input);
         terms.validate(minWindow, maxWindow);
 
         // Effect:
@@ -159,7 +159,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         bytes32 orderId = _hash(order);
         OrderState storage state = _states[orderId];
         if (state.status != OrderStatus.JobOk) revert WrongOrderStatus(orderId, state.status);
-        _requireShort(result);
+        _requireSizeLimit(result);
         if (orderOf(jobId) != orderId || !_market.verifyResult(jobId, resultKey, result)) {
             revert ResultMismatch(orderId);
         }
@@ -258,7 +258,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         }
         if (block.timestamp < earliest) revert NotInTurn(orderId, earliest);
         if (block.timestamp > latest) revert TooLateToOpen(orderId, latest);
-        if (!_isOrdered(request, order.terms) || request.expiry > _deadline(_states[orderId], order.terms)) {
+        if (!_matchesTerms(request, order.terms) || request.expiry > _deadline(_states[orderId], order.terms)) {
             revert RequestMismatch(orderId);
         }
         // Anyone can read a public job's offers, but only this keeper can use them.
@@ -289,7 +289,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
 
     /// @dev Whether a request matches the order's terms. It may have fewer seats, but the market rejects fewer than the
     /// quorum.
-    function _isOrdered(Request memory request, OrderTerms memory terms) private view returns (bool) {
+    function _matchesTerms(Request memory request, OrderTerms memory terms) private view returns (bool) {
         bool areSetVotesSafe =
             (terms.spares == 0 || terms.bond >= terms.maxPrice) && terms.commitWindow >= MIN_SET_COMMIT_WINDOW;
         return
@@ -414,7 +414,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         return FailureReason(uint8(ending) - uint8(OrderStatus.Expired));
     }
 
-    function _requireShort(bytes calldata data) private pure {
+    function _requireSizeLimit(bytes calldata data) private pure {
         if (data.length > MAX_ORDER_BYTES) revert TooManyBytes(data.length, MAX_ORDER_BYTES);
     }
 

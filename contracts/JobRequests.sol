@@ -37,9 +37,9 @@ contract JobRequests is Callbacks {
     /// @notice See {IJobMarket-announce}.
     function announce(Request calldata request_) external {
         // Check:
-        (Request memory request, bytes32 jobId) = _read(_domainSeparatorV4(), request_);
+        (Request memory request, bytes32 jobId) = _decodeRequest(_domainSeparatorV4(), request_);
         _requireRequester(request);
-        _requireSound(request);
+        _requireValidRequest(request);
         emit IJobMarket.JobAnnounced({jobId: jobId, requester: msg.sender, request: request});
     }
 
@@ -52,10 +52,10 @@ contract JobRequests is Callbacks {
         // Check:
         bytes32 domain = _domainSeparatorV4();
         Request memory request;
-        (request, jobId) = _read(domain, request_);
+        (request, jobId) = _decodeRequest(domain, request_);
         _requireRequester(request);
         _requireOpenable(request, jobId, spares, offers.length);
-        (BadOffer[] memory bad, Panel panel) = _badOffers(domain, request, jobId, spares, offers);
+        (BadOffer[] memory bad, Panel panel) = _findBadOffers(domain, request, jobId, spares, offers);
         if (bad.length != 0) revert IJobMarket.BadOffers(bad);
 
         // Effect:
@@ -73,7 +73,7 @@ contract JobRequests is Callbacks {
     /// @notice See {IJobMarket-retryCallback}.
     function retryCallback(Request calldata request_) external {
         // Check:
-        (Request memory request, bytes32 jobId) = _read(_domainSeparatorV4(), request_);
+        (Request memory request, bytes32 jobId) = _decodeRequest(_domainSeparatorV4(), request_);
         JobWord state = _states[jobId];
         if (!state.isCallbackPending()) revert IJobMarket.NoCallbackPending(jobId);
 
@@ -94,15 +94,15 @@ contract JobRequests is Callbacks {
         SignedOffer[] calldata offers
     ) external view returns (BadOffer[] memory) {
         bytes32 domain = _domainSeparatorV4();
-        (Request memory request, bytes32 jobId) = _read(domain, request_);
+        (Request memory request, bytes32 jobId) = _decodeRequest(domain, request_);
         _requireOpenable(request, jobId, spares, offers.length);
-        (BadOffer[] memory bad, ) = _badOffers(domain, request, jobId, spares, offers);
+        (BadOffer[] memory bad, ) = _findBadOffers(domain, request, jobId, spares, offers);
         return bad;
     }
 
     /// @notice See {IJobMarket-jobIdOf}.
     function jobIdOf(Request calldata request) external view returns (bytes32 jobId) {
-        (, jobId) = _read(_domainSeparatorV4(), request);
+        (, jobId) = _decodeRequest(_domainSeparatorV4(), request);
     }
 
     function _requireRequester(Request memory request) private view {
@@ -110,7 +110,7 @@ contract JobRequests is Callbacks {
     }
 
     /// @dev The checks on a request that don't depend on time or storage.
-    function _requireSound(Request memory request) private view {
+    function _requireValidRequest(Request memory request) private view {
         (uint8 seats, uint8 quorum) = (request.seats, request.quorum);
         if (quorum < 2 || quorum > seats || 2 * uint256(quorum) <= seats) revert IJobMarket.BadQuorum(seats, quorum);
         uint256 places = uint256(seats) + request.spares + request.shadows;
@@ -129,7 +129,7 @@ contract JobRequests is Callbacks {
 
     /// @dev Reverts unless the request can be opened now with `places` offers, of which `spares` are spares.
     function _requireOpenable(Request memory request, bytes32 jobId, uint8 spares, uint256 places) private view {
-        _requireSound(request);
+        _requireValidRequest(request);
         if (block.timestamp >= request.expiry) revert IJobMarket.RequestExpired(jobId, request.expiry);
         if (_states[jobId].phase() != Phase.None) revert IJobMarket.JobAlreadyOpened(jobId);
         address callback = request.callback;
@@ -141,7 +141,7 @@ contract JobRequests is Callbacks {
     }
 
     /// @dev Returns each invalid offer with its first failed check, and the panel that all the offers form.
-    function _badOffers(
+    function _findBadOffers(
         bytes32 domain,
         Request memory request,
         bytes32 jobId,
@@ -152,8 +152,8 @@ contract JobRequests is Callbacks {
         panel = Panels.create(end); // at most 16 places
         uint256 found;
         for (uint256 i; i < end; ++i) {
-            (bool good, OfferFault fault) = _judgeOffer(domain, request, jobId, spares, offers[i], panel, i);
-            if (good) continue;
+            (bool isValid, OfferFault fault) = _validateOffer(domain, request, jobId, spares, offers[i], panel, i);
+            if (isValid) continue;
             if (found == 0) bad = new BadOffer[](end);
             bad[found++] = BadOffer({place: uint8(i), fault: fault}); // fits: at most 16 places
         }
@@ -167,7 +167,7 @@ contract JobRequests is Callbacks {
     }
 
     /// @dev Writes an offer into the panel at `place`, and validates it.
-    function _judgeOffer(
+    function _validateOffer(
         bytes32 domain,
         Request memory request,
         bytes32 jobId,
@@ -175,7 +175,7 @@ contract JobRequests is Callbacks {
         SignedOffer calldata offer,
         Panel panel,
         uint256 place
-    ) private view returns (bool good, OfferFault fault) {
+    ) private view returns (bool isValid, OfferFault fault) {
         (address provider, uint256 price) = (offer.provider, offer.price);
         panel.set(place, provider, price);
         if (provider == request.requester) return (false, OfferFault.ProviderIsRequester);
@@ -197,6 +197,6 @@ contract JobRequests is Callbacks {
         if (!isShadow && request.flags & ACCEPT_PROBATION == 0 && onProbation(provider)) {
             return (false, OfferFault.OnProbation);
         }
-        return _judgeSignature(domain, request, jobId, offer);
+        return _validateOfferSignature(domain, request, jobId, offer);
     }
 }

@@ -53,7 +53,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
     mapping(address provider => mapping(uint256 query => QuestionWord)) private _questions;
     /// @dev Maps each used nullifier to the quote that it answered, which lets {answerTo} authenticate that quote. It's
     /// keyed by provider, so that nobody can use up another provider's nullifiers.
-    mapping(address provider => mapping(uint256 nullifier => bytes32 id)) private _used;
+    mapping(address provider => mapping(uint256 nullifier => bytes32 id)) private _nullifiers;
     mapping(address provider => Record) private _records;
 
     /// @param minWindow_ the shortest window that a quote may set, in seconds. At least 5 minutes, except on the local
@@ -82,8 +82,8 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         if (query == 0 || query >= FIELD_MODULUS) revert QueryOutOfRange(query);
         QuestionStatus status = _questions[provider][query].status();
         if (status != QuestionStatus.None) revert AlreadyAsked(provider, query, status);
-        (bool good, SignerFault fault) = _judgeSigner(provider, token, bond, window, id, signature);
-        if (!good) revert QuoteNotSigned(id, provider, fault);
+        (bool isValid, SignerFault fault) = _validateSigner(provider, token, bond, window, id, signature);
+        if (!isValid) revert QuoteNotSigned(id, provider, fault);
 
         // Effect:
         _escrow(token, asker, quote.price);
@@ -97,14 +97,14 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
     function answer(Quote calldata quote, uint256 cipher, uint256 nullifier, uint256[8] calldata proof) external {
         // Check:
         bytes32 id = quoteDigest(quote);
-        (bool good, AnswerFault fault) = _judgeAnswer(id, quote, cipher, nullifier);
-        if (!good) _refuse(fault, id, quote, cipher, nullifier);
+        (bool isValid, AnswerFault fault) = _validateAnswer(id, quote, cipher, nullifier);
+        if (!isValid) _revertWithFault(fault, id, quote, cipher, nullifier);
 
         // Interaction: a static call. The proof's eight words are also the ABI encoding of the verifier's `a`, `b` and
         // `c`.
         uint256[4] memory signals = [cipher, nullifier, quote.root, quote.query];
         bytes memory data = abi.encodeWithSelector(IAnswerVerifier.verifyProof.selector, proof, signals);
-        _requireYes(quote.verifier, data);
+        _requireValidProof(quote.verifier, data);
 
         // Effect:
         _settle(id, quote, cipher, nullifier);
@@ -121,9 +121,11 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
             Quote calldata quote = answers[i].quote;
             (uint256 cipher, uint256 nullifier) = (answers[i].cipher, answers[i].nullifier);
             bytes32 id = quoteDigest(quote);
-            (bool good, AnswerFault fault) = _judgeAnswer(id, quote, cipher, nullifier);
-            if (good && count != 0 && quote.verifier != verifier) (good, fault) = (false, AnswerFault.OtherVerifier);
-            if (!good) {
+            (bool isValid, AnswerFault fault) = _validateAnswer(id, quote, cipher, nullifier);
+            if (isValid && count != 0 && quote.verifier != verifier) {
+                (isValid, fault) = (false, AnswerFault.OtherVerifier);
+            }
+            if (!isValid) {
                 emit AnswerSkipped({id: id, cause: fault});
                 continue;
             }
@@ -145,7 +147,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         }
 
         // Interaction: a static call.
-        _requireYes(verifier, abi.encodeCall(IAnswerVerifier.verifyProofs, (proofs, signals)));
+        _requireValidProof(verifier, abi.encodeCall(IAnswerVerifier.verifyProofs, (proofs, signals)));
     }
 
     /// @inheritdoc IQueryMarket
@@ -195,19 +197,21 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         (address provider, uint256 query) = (quote.provider, quote.query);
         uint256 cipher = _requireCipher(provider, query);
         bytes32 id = quoteDigest(quote);
-        if (_used[provider][nullifier] != id) revert QuoteMismatch(id);
+        if (_nullifiers[provider][nullifier] != id) revert QuoteMismatch(id);
         // Poseidon reduces its inputs, so `k + FIELD_MODULUS` would decrypt too. Accept only the canonical key.
         if (k >= FIELD_MODULUS) revert WrongKey(provider, query);
-        uint256 no = _poseidon(poseidon2, k, query);
-        if (cipher == no) return false;
+        uint256 falseCipher = _poseidon(poseidon2, k, query);
+        if (cipher == falseCipher) return false;
         // True is encrypted as `Poseidon(k, query + 1)`, or by legacy verifiers as `Poseidon(k, query) + 1`.
-        if (cipher == addmod(no, 1, FIELD_MODULUS) || cipher == _poseidon(poseidon2, k, query + 1)) return true;
+        if (cipher == addmod(falseCipher, 1, FIELD_MODULUS) || cipher == _poseidon(poseidon2, k, query + 1)) {
+            return true;
+        }
         revert WrongKey(provider, query);
     }
 
     /// @inheritdoc IQueryMarket
     function isUsed(address provider, uint256 nullifier) external view returns (bool) {
-        return _used[provider][nullifier] != 0;
+        return _nullifiers[provider][nullifier] != 0;
     }
 
     /// @inheritdoc IQueryMarket
@@ -226,7 +230,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
     function _settle(bytes32 id, Quote calldata quote, uint256 cipher, uint256 nullifier) private {
         (address provider, uint256 query) = (quote.provider, quote.query);
         _questions[provider][query] = QuestionWords.answered(cipher);
-        _used[provider][nullifier] = id;
+        _nullifiers[provider][nullifier] = id;
         Record storage record = _records[provider];
         unchecked {
             if (record.answered != type(uint32).max) ++record.answered;
@@ -244,12 +248,12 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
 
     /// @dev Checks everything about an answer except its proof. The root isn't checked again, so a pending question
     /// stays answerable after its root is superseded or revoked.
-    function _judgeAnswer(
+    function _validateAnswer(
         bytes32 id,
         Quote calldata quote,
         uint256 cipher,
         uint256 nullifier
-    ) private view returns (bool good, AnswerFault fault) {
+    ) private view returns (bool isValid, AnswerFault fault) {
         address provider = quote.provider;
         QuestionWord word = _questions[provider][quote.query];
         if (word.status() != QuestionStatus.Pending) return (false, AnswerFault.NotPending);
@@ -258,13 +262,13 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
         // The other two public signals are already range-checked: `query` by `ask`, and `root` by `publishRoot`.
         if (cipher >= FIELD_MODULUS) return (false, AnswerFault.CipherOutOfRange);
         if (nullifier >= FIELD_MODULUS) return (false, AnswerFault.NullifierOutOfRange);
-        if (_used[provider][nullifier] != 0) return (false, AnswerFault.NullifierUsed);
+        if (_nullifiers[provider][nullifier] != 0) return (false, AnswerFault.NullifierUsed);
         if (quote.verifier.codehash != quote.verifierCodeHash) return (false, AnswerFault.VerifierChanged);
         return (true, fault);
     }
 
     /// @dev Reverts with the custom error for `fault`.
-    function _refuse(
+    function _revertWithFault(
         AnswerFault fault,
         bytes32 id,
         Quote calldata quote,
@@ -295,7 +299,7 @@ contract QueryMarket is Ledger, Agents, Datasets, Windows, Multicall {
     }
 
     /// @dev Reverts unless the verifier accepts the proof by returning exactly one word, `true`.
-    function _requireYes(address verifier, bytes memory data) private view {
+    function _requireValidProof(address verifier, bytes memory data) private view {
         bool hasAnswered;
         uint256 word;
         // Copy only one word, into scratch space. Solidity's `staticcall` would copy a return bomb in full.

@@ -98,19 +98,19 @@ abstract contract Agents is Books, IAgents, EIP712 {
     /// delegation, so asking the code as well would protect nothing.
     /// @param bond the bond that the signature would lock, in base units of `token`
     /// @param window the time that the provider would have to commit or answer, in seconds
-    function _judgeSigner(
+    function _validateSigner(
         address provider,
         address token,
         uint256 bond,
         uint256 window,
         bytes32 digest,
         bytes calldata signature
-    ) internal view returns (bool good, SignerFault fault) {
+    ) internal view returns (bool isValid, SignerFault fault) {
         address signer = _recover(digest, signature);
         if (signer != address(0)) {
             if (signer == provider) return (true, fault);
-            (good, fault) = _judgeAgent(provider, signer, token, bond, window);
-            if (good) return (true, fault);
+            (isValid, fault) = _validateAgentLimits(provider, signer, token, bond, window);
+            if (isValid) return (true, fault);
         }
 
         // Interaction: a static call, to fall back on ERC-1271.
@@ -125,13 +125,13 @@ abstract contract Agents is Books, IAgents, EIP712 {
     }
 
     /// @dev Checks that an agent is authorized now, and that its limits and reserve allow this bond and window.
-    function _judgeAgent(
+    function _validateAgentLimits(
         address provider,
         address agent,
         address token,
         uint256 bond,
         uint256 window
-    ) private view returns (bool good, SignerFault fault) {
+    ) private view returns (bool isValid, SignerFault fault) {
         // Read all fields together, since they share a slot.
         Authorization storage limits = _authorizations[provider][agent][token];
         uint256 reserve = limits.reserve;

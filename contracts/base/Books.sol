@@ -23,20 +23,20 @@ abstract contract Books {
     }
 
     /// @dev Adds a deposit to the available balance and the total held. The caller must keep that total below 2^96.
-    function _enter(address token, address owner, uint256 amount) internal {
+    function _recordDeposit(address token, address owner, uint256 amount) internal {
         _totals[token] = _totals[token].addLower(amount);
         _accounts[token][owner] = _accounts[token][owner].addLower(amount);
     }
 
     /// @dev Subtracts a withdrawal from the available balance and the total held.
-    function _leave(address token, address owner, uint256 amount) internal {
-        _accounts[token][owner] = _take(token, owner, amount);
+    function _recordWithdrawal(address token, address owner, uint256 amount) internal {
+        _accounts[token][owner] = _subtractFree(token, owner, amount);
         _totals[token] = _totals[token].subLower(amount);
     }
 
     /// @dev Moves funds from the available balance into escrow.
     function _escrow(address token, address owner, uint256 amount) internal {
-        _accounts[token][owner] = _take(token, owner, amount);
+        _accounts[token][owner] = _subtractFree(token, owner, amount);
     }
 
     /// @dev Moves funds from escrow or quarantine into the available balance.
@@ -46,7 +46,7 @@ abstract contract Books {
 
     /// @dev Locks part of the available balance as a bond.
     function _lock(address token, address owner, uint256 amount) internal {
-        if (amount != 0) _accounts[token][owner] = _take(token, owner, amount).addUpper(amount);
+        if (amount != 0) _accounts[token][owner] = _subtractFree(token, owner, amount).addUpper(amount);
     }
 
     /// @dev Unlocks `bond`, and moves `pay` from escrow into the available balance.
@@ -69,7 +69,7 @@ abstract contract Books {
     }
 
     /// @dev Returns the account with `amount` less available, for the caller to store. Reverts if it has too little.
-    function _take(address token, address owner, uint256 amount) private view returns (Amounts account) {
+    function _subtractFree(address token, address owner, uint256 amount) private view returns (Amounts account) {
         account = _accounts[token][owner];
         uint256 free = account.lower();
         if (free < amount) revert ILedger.InsufficientFree(token, owner, uint96(free), amount); // fits in 96 bits

@@ -40,10 +40,10 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
     /// @inheritdoc ILedger
     function withdraw(address token, address to, uint96 amount) external nonReentrant {
         // Check:
-        _requireUseful(to);
+        _requireRecipient(to);
 
         // Effect:
-        _leave(token, msg.sender, amount);
+        _recordWithdrawal(token, msg.sender, amount);
         emit Withdrawn({token: token, account: msg.sender, to: to, amount: amount});
 
         // Interaction:
@@ -52,8 +52,8 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
 
         // Check: a fee charged on top of `amount` may come out of a surplus, but not out of other accounts' funds.
         uint256 balance = _balanceOf(token, address(this));
-        uint256 holds = _totals[token].lower();
-        if (balance < holds && balanceBefore > balance + amount) revert BalanceBelowHeld(token, balance, holds);
+        uint256 totalHeld = _totals[token].lower();
+        if (balance < totalHeld && balanceBefore > balance + amount) revert BalanceBelowHeld(token, balance, totalHeld);
     }
 
     /// @inheritdoc ILedger
@@ -74,7 +74,7 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
 
     function _deposit(address token, address account, uint96 amount) private {
         // Check:
-        _requireUseful(account);
+        _requireRecipient(account);
 
         // Interaction: transfer first, to measure what arrives. Deposits and withdrawals can't be reentered, and
         // nothing else changes `held`.
@@ -90,12 +90,12 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
         // A token that charges the sender on top would also charge the market for each withdrawal.
         uint256 payer = _balanceOf(token, msg.sender);
         if (payerBefore > payer + amount) revert UnexpectedTransfer(token, payerBefore - payer, amount);
-        uint256 holds = _totals[token].lower() + amount;
-        if (holds > type(uint96).max) revert HeldAboveMaximum(token, holds, type(uint96).max);
-        if (balance < holds) revert BalanceBelowHeld(token, balance, holds);
+        uint256 totalHeld = _totals[token].lower() + amount;
+        if (totalHeld > type(uint96).max) revert HeldAboveMaximum(token, totalHeld, type(uint96).max);
+        if (balance < totalHeld) revert BalanceBelowHeld(token, balance, totalHeld);
 
         // Effect:
-        _enter(token, account, amount);
+        _recordDeposit(token, account, amount);
         emit Deposited({token: token, account: account, payer: msg.sender, amount: amount});
     }
 
@@ -104,7 +104,7 @@ abstract contract Ledger is ILedger, Books, ReentrancyGuardTransient {
     }
 
     /// @dev Rejects the zero address and the market itself, where funds would be lost.
-    function _requireUseful(address account) private view {
+    function _requireRecipient(address account) private view {
         if (account == address(0) || account == address(this)) revert UselessAddress(account);
     }
 }

@@ -30,7 +30,7 @@ abstract contract SignedOffers is Agents {
     /// @dev Copies a request into memory, and returns it with its EIP-712 digest, the job ID.
     /// @param domain the market's EIP-712 domain separator. Callers compute it once, because {JobRequests} can't use
     /// the cached one under `delegatecall`
-    function _read(
+    function _decodeRequest(
         bytes32 domain,
         Request calldata source
     ) internal pure returns (Request memory request, bytes32 jobId) {
@@ -123,12 +123,12 @@ abstract contract SignedOffers is Agents {
 
     /// @dev Checks an offer's signature. It hashes raw calldata, so the caller must have read each signed field, which
     /// makes Solidity reject dirty high bits.
-    function _judgeSignature(
+    function _validateOfferSignature(
         bytes32 domain,
         Request memory request,
         bytes32 jobId,
         SignedOffer calldata offer
-    ) internal view returns (bool good, OfferFault fault) {
+    ) internal view returns (bool isValid, OfferFault fault) {
         address provider = offer.provider;
         bytes32 typeHash = OFFER_TYPEHASH;
         bytes32 structHash;
@@ -143,7 +143,7 @@ abstract contract SignedOffers is Agents {
         }
         bytes32 digest = MessageHashUtils.toTypedDataHash(domain, structHash);
         SignerFault found;
-        (good, found) = _judgeSigner(
+        (isValid, found) = _validateSigner(
             provider,
             request.token,
             request.bond,
@@ -151,7 +151,7 @@ abstract contract SignedOffers is Agents {
             digest,
             offer.signature
         );
-        if (!good) fault = _offerFault(found);
+        if (!isValid) fault = _offerFault(found);
     }
 
     /// @dev Converts a {SignerFault} to an {OfferFault}. Both enums list the three agent faults in the same order.

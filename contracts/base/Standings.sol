@@ -40,7 +40,7 @@ abstract contract Standings is Books, IStandings {
 
     /// @inheritdoc IStandings
     function onProbation(address provider) public view returns (bool) {
-        return _lasts(_standings[provider]);
+        return _isOnProbation(_standings[provider]);
     }
 
     /// @inheritdoc IStandings
@@ -57,7 +57,7 @@ abstract contract Standings is Books, IStandings {
 
     /// @dev Records a provider's verdict. For a fault, the caller must have seized `bond`, which is quarantined here.
     /// @param openedAt when the job was opened. A job only counts toward a probation that began before then
-    function _record(
+    function _recordVerdict(
         address provider,
         Verdict verdict,
         bytes32 jobId,
@@ -68,7 +68,7 @@ abstract contract Standings is Books, IStandings {
         Standing storage standing = _standings[provider];
         unchecked {
             // Read before a counter is written, so that the slot is loaded only once.
-            bool lasts = _lasts(standing);
+            bool wasOnProbation = _isOnProbation(standing);
             // The counters saturate at their maximum.
             if (verdict == Verdict.Aligned) {
                 if (standing.aligned != type(uint24).max) ++standing.aligned;
@@ -87,17 +87,17 @@ abstract contract Standings is Books, IStandings {
                 return; // T3, T4
             }
 
-            bool counts = lasts && openedAt > standing.probationSince;
+            bool jobCounts = wasOnProbation && openedAt > standing.probationSince;
             if (verdict == Verdict.Fault) {
-                if (!lasts || counts) {
+                if (!wasOnProbation || jobCounts) {
                     // T5 starts a probation, and T7 restarts it. Overflowing its number would take 2^32 settled jobs.
-                    if (!lasts) ++standing.probation;
+                    if (!wasOnProbation) ++standing.probation;
                     standing.probationSince = uint40(block.timestamp);
                     standing.alignedInRow = 0;
                 }
                 standing.lastFaultAt = uint40(block.timestamp); // T5, T6, T7
-                _quarantineBond(provider, jobId, token, bond, standing.probation, lasts, counts);
-            } else if (!counts) {
+                _quarantineBond(provider, jobId, token, bond, standing.probation, wasOnProbation, jobCounts);
+            } else if (!jobCounts) {
                 return;
             } else if (verdict == Verdict.Late) {
                 standing.alignedInRow = 0; // T2
@@ -116,13 +116,13 @@ abstract contract Standings is Books, IStandings {
         address token,
         uint256 bond,
         uint32 probation,
-        bool lasts,
-        bool counts
+        bool wasOnProbation,
+        bool jobCounts
     ) private {
-        if (!lasts) emit ProbationBegan({provider: provider, probation: probation, jobId: jobId});
+        if (!wasOnProbation) emit ProbationBegan({provider: provider, probation: probation, jobId: jobId});
         emit BondQuarantined(provider, token, probation, jobId, uint96(bond)); // part of `held`, fits
         uint256 entry = _quarantine[provider][token][probation];
-        uint256 burns = counts ? Math.min(entry, bond) : 0;
+        uint256 burns = jobCounts ? Math.min(entry, bond) : 0;
         _quarantine[provider][token][probation] = uint96(entry + bond - burns); // part of `held`, fits
         if (burns == 0) return;
         _burn(token, burns);
@@ -131,7 +131,7 @@ abstract contract Standings is Books, IStandings {
 
     /// @dev Whether a probation is ongoing. Aligned verdicts end it by clearing `probationSince`. Its timeout is never
     /// stored, only computed here.
-    function _lasts(Standing storage standing) private view returns (bool) {
+    function _isOnProbation(Standing storage standing) private view returns (bool) {
         return standing.probationSince != 0 && block.timestamp < standing.lastFaultAt + PROBATION_TIME;
     }
 }

@@ -34,7 +34,7 @@ abstract contract Balances is IJobOrders {
     /// @inheritdoc IJobOrders
     function deposit(address token, address account, uint96 amount) external {
         // Check:
-        _requireUseful(account);
+        _requireRecipient(account);
 
         // Interaction: before the effects, because the market also credits the deposit only after its transfer. It
         // reverts unless the full amount arrives.
@@ -51,10 +51,10 @@ abstract contract Balances is IJobOrders {
     /// @inheritdoc IJobOrders
     function withdraw(address token, address to, uint96 amount) external {
         // Check:
-        _requireUseful(to);
+        _requireRecipient(to);
 
         // Effect:
-        _leave(token, msg.sender, amount);
+        _debitOutflow(token, msg.sender, amount);
         emit Withdrawn({token: token, account: msg.sender, to: to, amount: amount});
 
         // Interaction:
@@ -81,7 +81,7 @@ abstract contract Balances is IJobOrders {
 
     /// @dev Takes a job's escrow from a keeper's balance.
     function _stake(address token, address keeper, uint256 amount) internal {
-        Account storage account = _leave(token, keeper, amount);
+        Account storage account = _debitOutflow(token, keeper, amount);
         account.hasStaked = true;
     }
 
@@ -104,14 +104,14 @@ abstract contract Balances is IJobOrders {
     }
 
     /// @dev Subtracts from a balance and from `_owed`, for funds that leave the market account.
-    function _leave(address token, address owner, uint256 amount) private returns (Account storage) {
+    function _debitOutflow(address token, address owner, uint256 amount) private returns (Account storage) {
         Account storage account = _debit(token, owner, amount);
         _owed[token] -= amount;
         return account;
     }
 
     /// @dev Rejects the zero address and this contract, where funds would be lost.
-    function _requireUseful(address account) private view {
+    function _requireRecipient(address account) private view {
         if (account == address(0) || account == address(this)) revert UselessAddress(account);
     }
 }

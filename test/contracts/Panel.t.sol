@@ -97,7 +97,7 @@ contract PanelTest is MarketTest {
         emit IJobMarket.CommitmentSkipped(job.id, place, cause);
     }
 
-    /// A4: a poisoned batch places what is good and names why the rest is not.
+    /// A4: a batch records its valid items, and reports why it skips the others.
     function test_PoisonedBatchCostsTheInnocentNothing() public {
         Case memory job = opened(3, 2, 1, 1);
         decline(job, 2);
@@ -171,7 +171,7 @@ contract PanelTest is MarketTest {
         same(market.commitmentChainOf(job.id, termsHash), chain, "unchanged");
     }
 
-    /// A4: a signature for one job is none for another.
+    /// A4: a signature for one job is invalid for another.
     function test_CarriedCommitmentIsBoundToItsJob() public {
         Case memory job = opened(2, 2, 0, 0);
         Case memory other = opened(2, 2, 0, 0);
@@ -383,9 +383,9 @@ contract PanelTest is MarketTest {
         if (lastDecline > r) r = lastDecline;
     }
 
-    /// R1 to R4, A6: any history gives the spec's R; R never falls behind the clock before it has come, never moves once it
-    /// has, and the status never goes back.
-    function testFuzz_StatusFollowsThePage(uint256 seed, uint8 seats, uint8 spares) public {
+    /// R1 to R4, A6: after any history, R is what the spec says. It never jumps into the past or moves once it has
+    /// passed, and the status never regresses.
+    function testFuzz_StatusFollowsSpec(uint256 seed, uint8 seats, uint8 spares) public {
         seats = uint8(bound(seats, 2, 4));
         spares = uint8(bound(spares, 0, 4));
         Case memory job = opened(seats, seats / 2 + 1, spares, 1);
@@ -399,7 +399,7 @@ contract PanelTest is MarketTest {
             seed = uint256(keccak256(abi.encode(seed)));
             act(job, model, seed);
             uint256 r = revealAt(job);
-            same(r, expectedR(job, model), "R as the page words it");
+            same(r, expectedR(job, model), "R per the spec");
             if (fixedR != 0) same(r, fixedR, "R does not move once it has come");
             else check(r >= model.last, "R does not jump into the past");
             if (clock >= r) fixedR = r;

@@ -20,7 +20,7 @@ import {IJobMarket} from "../../contracts/interfaces/IJobMarket.sol";
 import {IStandings} from "../../contracts/interfaces/IStandings.sol";
 import {IWindows} from "../../contracts/interfaces/IWindows.sol";
 
-/// @notice What is logged and counted, to the last field, and amounts at their edges. Branches: Records.tree.
+/// @notice Every field of events and counters, and boundary values of amounts. Branches: Records.tree.
 contract RecordsTest is MarketTest {
     function marketWith(uint32 minWindow, uint32 maxWindow) external {
         deploy(minWindow, maxWindow);
@@ -107,7 +107,7 @@ contract RecordsTest is MarketTest {
         reveal(job, list(1));
     }
 
-    /// What is opened is not skipped too: one event an opening.
+    /// Each reveal emits exactly one event.
     function test_OpeningIsLoggedOnce() public {
         Case memory job = opened(3, 2, 0, 0);
         for (uint8 place; place < 3; ++place) commit(job, place, 1, ANSWER);
@@ -122,7 +122,7 @@ contract RecordsTest is MarketTest {
         same(logs[1].topics[0], IJobMarket.JobSettled.selector, "without a callback nobody is called");
     }
 
-    /// A fault during a probation begins none.
+    /// A fault during a probation doesn't start a new one.
     function test_ProbationBeginsOnce() public {
         revealAll(shadowJob(OTHER));
         skip(1);
@@ -261,7 +261,7 @@ contract RecordsTest is MarketTest {
         open(job);
         // Two seats at the highest price, two standby fees rounded down, a shadow.
         uint256 escrow = 2 * (PRICE + 100) + 26 + 25 + (PRICE - 20) + FEE;
-        same(escrowOf(job.terms), escrow, "the sum of the page");
+        same(escrowOf(job.terms), escrow, "the escrow per the spec");
         same(freeOf(requester), FUNDS - escrow, "is taken");
         commit(job, 0, 1, ANSWER);
         commit(job, 1, 1, ANSWER);

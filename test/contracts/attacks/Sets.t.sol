@@ -391,6 +391,6 @@ contract SetsAttacks is AttackTest {
         check(this.brings(job, without(set, list(0, 1)), list(0, 1), signatures), "it settles");
         sameStatus(status(job), JobStatus.Accepted, "accepted");
         same(wealth(provider(0)), FUNDS + PRICE, "the other member is paid");
-        same(wealth(provider(1)), FUNDS + PRICE + 1, "and the blocked one, in the books");
+        same(wealth(provider(1)), FUNDS + PRICE + 1, "and the blocked one, in the ledger");
     }
 }

@@ -17,7 +17,7 @@ contract EnterProof is Books {
         require(totals < 2 ** 192);
         _accounts[token][owner] = Amounts.wrap(account);
         _totals[token] = Amounts.wrap(totals);
-        _enter(token, owner, amount);
+        _recordDeposit(token, owner, amount);
         assert(Amounts.unwrap(_accounts[token][owner]) == account + amount);
         assert(Amounts.unwrap(_totals[token]) == totals + amount);
     }

@@ -7,7 +7,7 @@ import {IWindows} from "../../../contracts/interfaces/IWindows.sol";
 import {QueryMarketTest} from "../support/QueryMarketTest.sol";
 import {MarketTest} from "../support/MarketTest.sol";
 
-/// @notice A market as both markets are: accounts, agents, windows, many calls in one.
+/// @notice The interface that both markets share.
 interface IAnyMarket is ILedger, IAgents, IWindows {
     function multicall(bytes[] calldata data) external returns (bytes[] memory results);
     function eip712Domain()
@@ -149,7 +149,7 @@ contract LedgerFuzzTest is MarketTest {
         same(any.reserveOf(owner, agent, address(token)), second, "nor does revoking change it");
     }
 
-    function testFuzz_ManyCallsAreOneAfterTheOther(uint96 first, uint96 second, bool which) public {
+    function testFuzz_MulticallRunsCallsInOrder(uint96 first, uint96 second, bool which) public {
         IAnyMarket any = markets[which ? 1 : 0];
         (first, second) = (first / 4, second / 4);
         bytes[] memory calls = new bytes[](3);
@@ -169,7 +169,7 @@ contract LedgerFuzzTest is MarketTest {
         any.multicall(calls);
     }
 
-    function testFuzz_TheDomainIsOfChainAndContract(uint64 chainId, bool which) public {
+    function testFuzz_DomainBindsChainAndContract(uint64 chainId, bool which) public {
         IAnyMarket any = markets[which ? 1 : 0];
         chainId = uint64(bound(chainId, 1, type(uint64).max));
         vm.chainId(chainId);

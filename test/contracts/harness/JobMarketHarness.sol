@@ -66,7 +66,7 @@ contract JobMarketHarness is JobMarket {
 
     /// @notice Records a verdict. For a fault, it quarantines `bond` without seizing it.
     function record(address provider, Verdict verdict, uint40 openedAt, address token, uint96 bond) external {
-        _record(provider, verdict, bytes32(0), openedAt, token, bond);
+        _recordVerdict(provider, verdict, bytes32(0), openedAt, token, bond);
     }
 
     /// @notice Checks that an offer is signed by its provider, or by an agent within its limits.
@@ -75,7 +75,7 @@ contract JobMarketHarness is JobMarket {
         bytes32 jobId,
         SignedOffer calldata offer
     ) external view returns (bool good, OfferFault fault) {
-        return _judgeSignature(_domainSeparatorV4(), request, jobId, offer);
+        return _validateOfferSignature(_domainSeparatorV4(), request, jobId, offer);
     }
 
     /// @notice Whether the provider or a currently authorized agent signed a commitment.
@@ -124,7 +124,7 @@ contract JobMarketHarness is JobMarket {
     function chainOf(bytes32 jobId, PlacedCommitment[] calldata commitments) external pure returns (bytes32 chain) {
         chain = jobId;
         for (uint256 i; i < commitments.length; ++i) {
-            chain = _fold(chain, commitments[i].place, commitments[i].commitment);
+            chain = _extendChain(chain, commitments[i].place, commitments[i].commitment);
         }
     }
 
