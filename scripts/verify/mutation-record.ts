@@ -51,3 +51,10 @@ export function findValidKills(
   }
   return kills;
 }
+
+/** The record's survivors that the page doesn't list. Only a run that explains every survivor writes the page. */
+export function findUnlistedSurvivors({ killers }: MutationRecord, page: string): readonly string[] {
+  const survivors = Object.keys(killers).filter((id) => killers[id] === null);
+  // Mutants with the same name are numbered in the record, but not on the page.
+  return survivors.filter((id) => !page.includes(`\`${id.replace(/ \(\d+\)$/, "")}\``));
+}

@@ -5,7 +5,13 @@ import { join } from "node:path";
 import { prettyJson } from "../lib/check.ts";
 import { root } from "../lib/workspace.ts";
 import { findMutants, type Mutant, plant } from "./mutants.ts";
-import { findChangedTests, findValidKills, hashCode, type MutationRecord } from "./mutation-record.ts";
+import {
+  findChangedTests,
+  findUnlistedSurvivors,
+  findValidKills,
+  hashCode,
+  type MutationRecord,
+} from "./mutation-record.ts";
 import { type Figures, runPart } from "./part.ts";
 import * as solidity from "./solidity.ts";
 
@@ -21,18 +27,24 @@ const MARKETS = [solidity.JOB_MARKET, solidity.QUERY_MARKET];
 const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
   "The statement is a no-op that names a parameter for the ABI.": ["JobMarket.announce: (request) → nothing"],
   "The extra memory is overwritten before it is read, or never read.": [
-    "JobMarket._runRequests: 0x00 → 0x1 in delegatecall(gas(), code, free, calldatasize(), 0x00, 0x00)",
-    "QueryMarket._requireYes: 0x20 → 0x21 in staticcall(gas(), verifier, add(data, 0x20), mload(data), 0x00, 0x20)",
+    "JobMarket._delegateToRequests: 0x00 → 0x1 in delegatecall(gas(), code, free, calldatasize(), 0x00, 0x00)",
+    "QueryMarket._requireValidProof: 0x20 → 0x21 in staticcall(gas(), verifier, add(data, 0x20), mload(data), 0x00, 0x20)",
     "Panels.termsHash: 0xe0 → 0xe1 in mcopy(add(free, 0x100), add(request, 0x1a0), 0xe0)",
     "Panels.create: 0x20 → 0x21 in add(0x20, shl(6, places))",
   ],
   "The variable already holds this value, the enum's default.": [
-    "JobMarket._openAll: fault = OpeningFault.NoSuchPlace → nothing",
+    "JobMarket._revealAll: fault = OpeningFault.NoSuchPlace → nothing",
   ],
-  "A report's result hash is 0, and a malformed opening's is never read.": [
-    "JobMarket._openAll: TallyLib.isComputed(class) → true",
+  "A report's result hash is 0, and a malformed reveal's is never read.": [
+    "JobMarket._revealAll: TallyLib.isComputed(class) → true",
   ],
-  "The cause is only read if there is a fault.": ["SignedOffers._judgeSignature: !good → true"],
+  "The cause is only read if there is a fault.": ["SignedOffers._validateOfferSignature: !isValid → true"],
+  "Without bad offers, it writes zero to the zero slot.": [
+    "JobRequests._findBadOffers: found → 1 in if found { mstore(bad, found) }",
+  ],
+  "The revert data is empty, so its offset doesn't matter.": [
+    "SignedOffers._decodeRequest: 0x00 → 0x1 in revert(0x00, 0x00)",
+  ],
   "That field is only set for answered questions.": [
     "QueryMarket.questionOf: status == QuestionStatus.Answered → true",
   ],
@@ -179,9 +191,9 @@ function renderPage(found: number, judged: readonly Judged[]): string {
 # Mutation testing
 
 A mutant is a contract with one injected bug, which a failing test kills.
-\`scripts/verify/mutants.ts\` generates ${found} mutants of
-\`contracts/*.sol\`, \`contracts/base\` and \`contracts/types\`. ${judged.length} of them, a fixed random sample,
-ran against the Solidity unit, attack and fuzz tests.
+\`scripts/verify/mutants.ts\` generates ${found} mutants of the two markets: \`JobMarket\`, \`JobRequests\`,
+\`QueryMarket\`, and what they import from \`contracts/base\` and \`contracts/types\`. ${judged.length} of them, a fixed
+random sample, ran against the Solidity unit, attack and fuzz tests.
 
 **${judged.length - survivors.length} of ${judged.length} are killed.
 ${survivors.length} survive, all equivalent to the original.**
@@ -189,6 +201,11 @@ ${survivors.length} survive, all equivalent to the original.**
 [The record](../../${RECORD}) names the test that killed each mutant. \`npm run test:full\` fails once the
 markets or one of those tests change, including whatever the test imports or deploys. \`node scripts/verify/mutation.ts\`
 then reruns the affected mutants and the survivors.
+
+These figures don't cover the other contracts. \`scripts/verify/contract.ts\` is a separate run, of every mutant of one
+contract. \`npm run verify:contracts\` includes it for \`JobOrders\` and \`OrderConsumer\`. For \`DrawRegistry\`,
+\`BatchAuction\`, \`ResultPayout\` or \`RewardDistributor\`, add \`-- --contract NAME\`. The remaining examples and the
+generated verifiers aren't mutated.
 
 ## Survivors
 
@@ -217,13 +234,14 @@ async function run(isRepeat: boolean): Promise<Figures> {
   const artifacts = solidity.loadArtifacts();
   const fresh = await plantAndJudge({ contracts: MARKETS, sources, files, found, drawn, artifacts, mayNotice });
   const judged = [...sample.filter(({ id }) => kept.has(id)), ...fresh].sort((a, b) => (a.id < b.id ? -1 : 1));
-  const figures = countKills(judged, EQUIVALENT);
-  if (figures.failed !== 0) return figures;
 
+  // Record the kills even if a new mutant survives, so that the next run only repeats the survivors.
   const killers = Object.fromEntries(judged.map(({ id, killer }) => [id, killer ?? null]));
   const tests = testHashes.filter(([file]) => judged.some(({ killer }) => killer?.startsWith(`${file}:`)));
   writeFileSync(join(root, RECORD), prettyJson({ code, tests: Object.fromEntries(tests), killers }));
-  writeFileSync(join(root, PAGE), renderPage(found.length, judged));
+
+  const figures = countKills(judged, EQUIVALENT);
+  if (figures.failed === 0) writeFileSync(join(root, PAGE), renderPage(found.length, judged));
   return figures;
 }
 
@@ -231,12 +249,15 @@ function check(): readonly string[] {
   const record = readRecord();
   const changed = record.code === hashMarkets() ? findChangedTests(record) : ["the markets' code"];
   const remedy = "Run: npx hardhat build && node scripts/verify/mutation.ts";
-  return changed.map((what) => `${what} or a dependency changed since ${PAGE} was written. ${remedy}`);
+  return [
+    ...changed.map((what) => `${what} or a dependency changed since ${PAGE} was written. ${remedy}`),
+    ...findUnlistedSurvivors(record, read(PAGE)).map((name) => `${name} survives, but isn't in ${PAGE}. ${remedy}`),
+  ];
 }
 
 await runPart(import.meta.url, {
-  about: `Plants ${SAMPLE} faults in the contracts, one at a time, and runs the Solidity tests against each: one that no test notices
-fails, unless EQUIVALENT says why it is none. Writes ${PAGE}; --check runs nothing and tells whether that is current.
+  about: `Injects ${SAMPLE} bugs into the markets, one at a time, and runs the Solidity tests against each. A survivor fails the
+run, unless EQUIVALENT explains it. Writes ${PAGE}; --check runs nothing and tells whether that is current.
 Kills on record are kept while their tests are unchanged, except with --again. Needs a current build.`,
   least: { mutants: 0.95 * SAMPLE },
   pieces: (isRepeat) => [

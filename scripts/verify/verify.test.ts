@@ -9,7 +9,7 @@ import { ATTACKS, type Attack, isAssertion, listAttacks } from "./attacks.ts";
 import { readTable } from "./coverage.ts";
 import { findMutants, plant } from "./mutants.ts";
 import { judge } from "./mutation.ts";
-import { findChangedTests, findValidKills, hashCode } from "./mutation-record.ts";
+import { findChangedTests, findUnlistedSurvivors, findValidKills, hashCode } from "./mutation-record.ts";
 import { once, shortfalls } from "./part.ts";
 import { compile } from "./solidity.ts";
 
@@ -99,6 +99,14 @@ test("a kill on record stands until the markets, its test, or anything that the 
 
   rmSync(join(folder, b));
   assert.deepEqual([findChangedTests(record, folder), listKills()], [[b], ["first"]]);
+});
+
+test("a recorded survivor is reported until the page lists it", () => {
+  const killers = { "A.f: a → b": null, "A.f: a → b (2)": null, "A.g: c → d": null, "A.h: e → f": "A.t.sol:T test_H" };
+  const record = { code: "", tests: {}, killers };
+
+  assert.deepEqual(findUnlistedSurvivors(record, "- `A.f: a → b`"), ["A.g: c → d"]);
+  assert.deepEqual(findUnlistedSurvivors(record, "- `A.f: a → b`\n- `A.g: c → d`"), []);
 });
 
 test("attacks are parsed from their tests' doc comments, and gaps are reported", (t) => {
