@@ -339,6 +339,18 @@ contract SettlementTest is MarketTest {
         market.reveal(job.id, job.terms, placed[job.id], openings);
     }
 
+    /// A7: the first index past the panel is skipped too, and doesn't revert the call.
+    function test_RevealJustPastThePanelIsSkipped() public {
+        Case memory job = opened(3, 2, 0, 0);
+        for (uint8 i; i < 3; ++i) commit(job, i, 1, ANSWER);
+        Opening[] memory openings = new Opening[](1);
+        openings[0] = Opening({place: 3, outcome: 1, resultHash: ANSWER, salt: 0});
+
+        expectSkip(job, 3, OpeningFault.NoSuchPlace);
+        market.reveal(job.id, job.terms, placed[job.id], openings);
+        same(market.jobState(job.id).opened, 0, "nothing is revealed");
+    }
+
     function expectSkip(Case memory job, uint8 place, OpeningFault cause) private {
         vm.expectEmit(true, true, true, true, address(market));
         emit IJobMarket.OpeningSkipped(job.id, place, cause);

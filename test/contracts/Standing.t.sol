@@ -134,6 +134,14 @@ contract StandingTest is MarketTest {
         same(standing().alignedInRow, 1, "in the row");
     }
 
+    /// T1: outside a probation, an Aligned verdict is counted, but doesn't start a streak.
+    function test_NoStreakOutsideProbation() public {
+        align();
+
+        same(standing().aligned, 1, "aligned");
+        same(standing().alignedInRow, 0, "streak");
+    }
+
     /// T2: lateness resets the streak, except in a job from before the probation.
     function test_LatenessBreaksTheRow() public {
         Case memory old = shadowJob();
