@@ -8,7 +8,7 @@ import { root } from "./workspace.ts";
 const PRAGMA = { exact: "pragma solidity 0.8.37;", loose: "pragma solidity ^0.8.24;" } as const;
 
 /** The interfaces, `more` and all that they import, by their paths in the package. `at` is the root of a checkout. */
-export function readInterfaces(at: string = root, more: readonly string[] = []): ReadonlyMap<string, string> {
+function readInterfaces(at: string = root, more: readonly string[] = []): ReadonlyMap<string, string> {
   const sources = new Map<string, string>();
   const interfaces = readdirSync(join(at, "contracts", "interfaces")).filter((file) => file.endsWith(".sol"));
   // A set's iterator also visits what is added meanwhile.

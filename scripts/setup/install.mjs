@@ -43,7 +43,7 @@ const getNodePath = () => `node_modules/${NODE_PACKAGES[getPlatform()]}`;
  * @param {string} root
  * @returns {string | undefined} what is wrong, undefined if nothing
  */
-export function findDefect(root) {
+function findDefect(root) {
   /** @type {LockEntries | undefined} */
   const installed = readJson(join(root, "node_modules", ".package-lock.json"))?.packages;
   const wanted = readLockfile(root);

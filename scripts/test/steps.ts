@@ -186,6 +186,7 @@ export function listSteps(): readonly Step[] {
       work: commands(
         script("the lockfile is complete", "scripts/lockfile.ts"),
         script("imports point one way", "scripts/check-imports.ts", ["packages/"]),
+        tool("every file and export is used", "knip --no-progress --no-config-hints"),
         script("packages run on every Node of their engines", "scripts/check-engines.ts", ["packages/"]),
         script("licenses are those allowed", "scripts/check-licenses.ts"),
         script("figures in the documentation are those on record", "scripts/check-figures.ts"),

@@ -33,7 +33,7 @@ export function selectColumns(
 }
 
 /** The same rows with only some columns. */
-export function narrow(cells: Cells, names: readonly string[]): Cells {
+function narrow(cells: Cells, names: readonly string[]): Cells {
   const places = names.map((name) => cells.columns.indexOf(name));
   const rows = cells.rows.map(({ line, cells: all, typed }) => ({
     line,

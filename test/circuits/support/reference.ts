@@ -20,7 +20,7 @@ export const coordinates = ([x, y]: Point): readonly [bigint, bigint] => [F.toOb
 export const pointOf = (x: bigint, y: bigint): Point => [F.e(x), F.e(y)];
 
 /** A secret key from a small number: tests name their keys. */
-export const secretKey = (number: number): Uint8Array => new Uint8Array(32).fill(number);
+const secretKey = (number: number): Uint8Array => new Uint8Array(32).fill(number);
 
 /** circomlibjs is slow, and most examples have the same key and message. */
 const publicKeys: Point[] = [];

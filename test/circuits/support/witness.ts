@@ -101,7 +101,7 @@ function assertField(name: string, value: Value): void {
 }
 
 /** Value of a linear combination under a witness, below {@link P}. */
-export function evaluate(combination: Combination, witness: readonly bigint[]): bigint {
+function evaluate(combination: Combination, witness: readonly bigint[]): bigint {
   return combination.reduce((sum, [wire, coefficient]) => sum + coefficient * (witness[wire] ?? 0n), 0n) % P;
 }
 

@@ -79,7 +79,7 @@ type Log = { readonly address: string; readonly topics: readonly Hex[]; readonly
 type FunctionCoder = { readonly selector: Hex; readonly inputs: readonly AbiParameter[] };
 
 /** A difference between contract and model. */
-export class Disagreement extends Error {}
+class Disagreement extends Error {}
 
 function readArtifact(path: string, name: string): Artifact {
   const file = new URL(`../../../artifacts/${path}/${name}.sol/${name}.json`, import.meta.url);

@@ -54,7 +54,7 @@ import { copyStandings, createStandings, onProbation, record, type Standings } f
 import { type Address, CHAIN_ID, type Context, refuse, type Signature, ZERO_ADDRESS, ZERO_HASH } from "./types.ts";
 
 /** Why an offer cannot be opened; the order of the contract's enum. */
-export const OfferFault = {
+const OfferFault = {
   BadSignature: 0,
   Expired: 1,
   PriceAboveCeiling: 2,
@@ -69,7 +69,7 @@ export const OfferFault = {
   ZeroKey: 11,
 } as const;
 /** Why a commitment is refused; the order of the contract's enum. */
-export const CommitmentFault = {
+const CommitmentFault = {
   NoSuchPlace: 0,
   NotSeated: 1,
   Declined: 2,
@@ -79,7 +79,7 @@ export const CommitmentFault = {
   BadSignature: 6,
 } as const;
 /** Why an opening is skipped; the order of the contract's enum. */
-export const OpeningFault = { NoSuchPlace: 0, NotCommitted: 1, AlreadyOpened: 2, WrongOpening: 3 } as const;
+const OpeningFault = { NoSuchPlace: 0, NotCommitted: 1, AlreadyOpened: 2, WrongOpening: 3 } as const;
 
 /** Roles by bit, as offers accept them. */
 const ROLE_BITS = { seat: 1, spare: 2, shadow: 4 } as const;
@@ -412,7 +412,7 @@ export function retryCallback(context: Context, state: JobMarket, outside: Outsi
 }
 
 /** Terms of a request and its panel. */
-export function getTerms(request: Request, spares: number, places: Terms["places"]): Terms {
+function getTerms(request: Request, spares: number, places: Terms["places"]): Terms {
   const { requester, token, bond, carrierFee, seats, quorum, calloutBps, standbyBps } = request;
   const { commitWindow, revealWindow, flags, callback, callbackGas } = request;
   return {

@@ -7,7 +7,7 @@ import { type Address, ZERO_HASH } from "./types.ts";
 export const Status = { None: 0, Committing: 1, Revealing: 2, Settleable: 3, Accepted: 4, Inconclusive: 5 } as const;
 export type Status = (typeof Status)[keyof typeof Status];
 /** A job's stored phase. */
-export const Phase = { None: 0, Open: 1, Accepted: 2, Inconclusive: 3 } as const;
+const Phase = { None: 0, Open: 1, Accepted: 2, Inconclusive: 3 } as const;
 
 /** Flags of a request. */
 export const Flag = { AcceptProbation: 1, SetVotes: 2 } as const;
@@ -175,7 +175,7 @@ export function getVoteClass(outcome: number, resultHash: Hex): Class {
 }
 
 /** `amount × bps / 10000`, rounded down. */
-export function computeShare(amount: bigint, bps: number): bigint {
+function computeShare(amount: bigint, bps: number): bigint {
   return (amount * BigInt(bps)) / 10_000n;
 }
 

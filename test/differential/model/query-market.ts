@@ -18,7 +18,7 @@ import { CHAIN_ID, type Context, FIELD, refuse, type Signature, ZERO_HASH } from
 /** The order of the contract's enum. */
 export const QuestionStatus = { None: 0, Pending: 1, Answered: 2, Expired: 3 } as const;
 /** Why an answer is refused; the order of the contract's enum. */
-export const AnswerFault = {
+const AnswerFault = {
   NotPending: 0,
   OtherQuote: 1,
   TooLate: 2,

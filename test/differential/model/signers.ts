@@ -28,7 +28,7 @@ export type ContractAccount = { readonly owner: Address; readonly manner: number
 export type ContractAccounts = ReadonlyMap<Address, ContractAccount>;
 
 /** Why a signature does not bind its provider. */
-export const SignerFault = { BadSignature: 0, BondBeyondAgent: 1, WindowBeyondAgent: 2, AgentExpired: 3 } as const;
+const SignerFault = { BadSignature: 0, BondBeyondAgent: 1, WindowBeyondAgent: 2, AgentExpired: 3 } as const;
 
 const NOTHING: Authorization = { maxBondPerSeat: 0n, minCommitWindow: 0, validUntil: 0, reserve: 0n };
 

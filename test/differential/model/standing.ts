@@ -22,7 +22,7 @@ export const Verdict = {
 export type Verdict = (typeof Verdict)[keyof typeof Verdict];
 
 /** What will become of a quarantined bond. */
-export const QuarantineState = { None: 0, Held: 1, Returnable: 2, Burnable: 3 } as const;
+const QuarantineState = { None: 0, Held: 1, Returnable: 2, Burnable: 3 } as const;
 
 /** The record of a provider. */
 export type Standing = {

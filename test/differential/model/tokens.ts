@@ -53,7 +53,7 @@ export function balanceOf(token: Token, owner: Address): bigint {
   return token.balances.get(owner) ?? 0n;
 }
 
-export function getAllowance(token: Token, owner: Address, spender: Address): bigint {
+function getAllowance(token: Token, owner: Address, spender: Address): bigint {
   return token.allowances.get(`${owner}/${spender}`) ?? 0n;
 }
 

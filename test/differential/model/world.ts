@@ -245,7 +245,7 @@ export function judgeOffers(
   }
 }
 
-export function copyWorld(world: World): World {
+function copyWorld(world: World): World {
   return {
     jobs: jobMarket.copyJobMarket(world.jobs),
     queries: queryMarket.copyQueryMarket(world.queries),

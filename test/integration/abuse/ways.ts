@@ -114,7 +114,7 @@ const rawBlock = { "content-type": "application/vnd.ipld.raw" };
 const someBlock = `/ipfs/${blocksOf(Buffer.from("x"))[0]?.cid}`;
 
 /** Every known exhaustion scenario, each with the honest request to try during it. */
-export const ways: Readonly<Record<string, AbuseScenario>> = {
+const ways: Readonly<Record<string, AbuseScenario>> = {
   "uploads that come drop by drop": {
     server: "relay",
     abuse: (place, from) => hold(place, from, 8, "PUT", someBlock, { ...rawBlock, "content-length": "30000" }),

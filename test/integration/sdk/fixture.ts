@@ -59,7 +59,7 @@ export type Chain = {
 };
 
 /** The anvil binary of the workspace, whatever the platform. */
-export function anvilBinary(): string {
+function anvilBinary(): string {
   const root = createRequire(import.meta.url).resolve("@foundry-rs/anvil/package.json");
   return join(dirname(root), "..", "..", ".bin", "anvil");
 }

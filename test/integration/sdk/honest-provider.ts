@@ -39,34 +39,7 @@ export type Misbehave = (job: {
   readonly panel: readonly Address[];
 }) => { readonly runs?: Package; readonly reports?: boolean; readonly withholds?: boolean } | undefined;
 
-/**
- * Lets providers serve the next request on the relays honestly: offer, fetch, run, commit, open, deliver.
- *
- * @returns Resolves with the job id once everything is delivered.
- */
-export async function serveNextRequest(
-  chain: Chain,
-  relays: RelayClient,
-  providers: readonly ScriptedProvider[],
-  signal: AbortSignal,
-): Promise<Hex> {
-  for await (const jobId of serveRequests(chain, relays, providers, signal)) return jobId;
-  throw new Error("no request came");
-}
-
-/** As {@link serveNextRequest}, one request after the other until the signal ends it. */
-export async function* serveRequests(
-  chain: Chain,
-  relays: RelayClient,
-  providers: readonly ScriptedProvider[],
-  signal: AbortSignal,
-): AsyncGenerator<Hex, void, undefined> {
-  for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal })) {
-    if (envelope.kind === "request") yield await serve(chain, relays, providers, envelope.body.request);
-  }
-}
-
-/** As {@link serveRequests}, but every request gets its offers at once. Jobs that are never opened hold up nothing. */
+/** Serves requests honestly until the signal ends it. Each gets its offers at once. Jobs that are never opened hold up nothing. */
 export async function serveConcurrently(
   chain: Chain,
   relays: RelayClient,
@@ -102,15 +75,6 @@ async function waitForAnnouncement(chain: Chain, index: number, signal: AbortSig
     { timeoutMs: 60_000, everyMs: 100, what: "the request to be announced" },
   );
   return request;
-}
-
-async function serve(
-  chain: Chain,
-  relays: RelayClient,
-  providers: readonly ScriptedProvider[],
-  request: Request,
-): Promise<Hex> {
-  return compute(chain, relays, providers, request, (await offerFor(chain, providers, request)) as Opened);
 }
 
 type Opened = NonNullable<Awaited<ReturnType<typeof offerFor>>>;

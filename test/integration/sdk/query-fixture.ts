@@ -45,7 +45,7 @@ import type { Chain } from "./fixture.ts";
 
 /** A verifier that accepts everything by returning 1. These tests aren't about proofs. */
 const YES_CODE: Hex = "0x600160005260206000f3";
-export const YES_VERIFIER: Address = getAddress(`0x${"5e".repeat(20)}`);
+const YES_VERIFIER: Address = getAddress(`0x${"5e".repeat(20)}`);
 export const YES_CODE_HASH: Hex = keccak256(YES_CODE);
 
 export const PRICE = 2_000_000n;
@@ -53,14 +53,14 @@ export const BOND = 5_000_000n;
 /** Seconds. */
 export const ANSWER_WINDOW = 600;
 
-export const income: AttributeDefinition = {
+const income: AttributeDefinition = {
   name: "yearly income",
   unit: "EUR",
   scale: 2,
   signed: false,
   description: "gross income of the last twelve months",
 };
-export const definition: DatasetDefinition = {
+const definition: DatasetDefinition = {
   version: 1,
   name: "Payroll",
   history: false,

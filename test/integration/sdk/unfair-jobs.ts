@@ -41,7 +41,7 @@ export function findMisleading({ flaw, isRealDraw }: UnfairJob, { sentence, text
 const draw = findProgram("draw@1.0") as Program;
 const source = await draw.source();
 
-export const LIST = "name\nAda\nBen\nChloe\nDev\nEmi\nFola\nGus\n";
+const LIST = "name\nAda\nBen\nChloe\nDev\nEmi\nFola\nGus\n";
 const SEED = `seed=${"7".repeat(64)}`;
 const FROM = "from=drand quicknet, round 657413";
 const MADE_UP = JSON.stringify({ names: 7, seedFrom: FROM.slice(5), winners: [{ place: 1, name: "Gus" }] }, null, 2);

@@ -2,7 +2,6 @@ import {
   commitmentOf,
   type Hex,
   hashRequirements,
-  type JobEvent,
   type JobFacts,
   type JobStatus,
   jobIdOf,
@@ -166,6 +165,3 @@ export type EventDraft = {
   readonly eventName: ChainFact["event"]["eventName"];
   readonly args: Readonly<Record<string, unknown>>;
 };
-
-/** Type check that drafts name real events. */
-export type DraftedEvent = Extract<JobEvent, { eventName: EventDraft["eventName"] }>;

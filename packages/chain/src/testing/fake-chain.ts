@@ -3,8 +3,8 @@ import { bloomOf, logMatches } from "../bloom.ts";
 import type { Batch, BlockHeader, BlockSource, FollowedBlock, LogFilter, RawLog } from "../types.ts";
 
 /** The contract that tests follow, and one whose logs are noise. */
-export const watched: Address = "0x1111111111111111111111111111111111111111";
-export const other: Address = "0x2222222222222222222222222222222222222222";
+const watched: Address = "0x1111111111111111111111111111111111111111";
+const other: Address = "0x2222222222222222222222222222222222222222";
 export const filter: LogFilter = { address: watched };
 
 export type FakeBlock = BlockHeader & { readonly logs: readonly RawLog[] };

@@ -47,7 +47,7 @@ function subjectFolder(context: Context): string {
  *
  * @throws FatalError `CONFIG_INVALID`
  */
-export function readKnownDataProviders(context: Context): readonly KnownDataProvider[] {
+function readKnownDataProviders(context: Context): readonly KnownDataProvider[] {
   const file = join(subjectFolder(context), "providers.json");
   if (!existsSync(file)) return [];
   try {

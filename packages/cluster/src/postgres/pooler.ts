@@ -7,7 +7,7 @@ export const POOLED = "POOLED";
 /** Repeated, since other clients of a busy pooler can hide a single handover. */
 const ROUNDS = 5;
 
-export function pooledError(): Error {
+function pooledError(): Error {
   return Object.assign(new Error("a connection pooler in transaction mode"), { code: POOLED });
 }
 

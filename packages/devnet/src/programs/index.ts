@@ -3,7 +3,7 @@ import type { DemoProgram } from "./program.ts";
 import { spokenBulletin } from "./spoken-bulletin.ts";
 import { stockVolatility } from "./stock-volatility.ts";
 
-export type { CheckResult, DemoProgram } from "./program.ts";
+export type { DemoProgram } from "./program.ts";
 
 /** All demo programs, one for each engine. */
 export const programs: readonly DemoProgram[] = [stockVolatility, spokenBulletin];

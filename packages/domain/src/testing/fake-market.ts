@@ -13,7 +13,7 @@ type Asked = { quote: Quote; deadline: number; status: "pending" | "answered" | 
 type Stored = { blocks: FollowedBlock[]; time: number; questions: Map<string, Asked>; nullifiers: Set<bigint> };
 
 /** A reverted contract call. */
-export class Reverted extends Error {
+class Reverted extends Error {
   readonly errorName: string;
   constructor(errorName: string) {
     super(errorName);

@@ -88,7 +88,7 @@ export const papers: IdentityDocument = { name: "Ada Lovelace", birthDate: "1985
 /** When tests start, in Unix seconds. */
 export const startS = 1_790_000_000;
 /** Verifier of the offers. */
-export const verifier: Address = testAddress(77);
+const verifier: Address = testAddress(77);
 const token: Address = testAddress(88);
 const account: KeyAccount = keyAccountFrom(testHash(0xd0));
 export const asker: PrivateKeyAccount = privateKeyToAccount(testHash(0xa5));

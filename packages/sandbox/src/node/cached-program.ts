@@ -8,7 +8,7 @@ export const HASH_BYTES = 32;
 export const FRAME_START: number = 2 * HASH_BYTES;
 
 /** The cache file's inherited descriptor. The child has no path to it. */
-export const CACHE_DESCRIPTOR = 3;
+const CACHE_DESCRIPTOR = 3;
 
 /** Maximum buffers per `readv` call. */
 const MAX_BUFFERS = 1_024;

@@ -19,7 +19,7 @@ export function wasm(text: string): Uint8Array {
 }
 
 /** Limits that no test comes near by chance. */
-export const generousLimits: Manifest["limits"] = {
+const generousLimits: Manifest["limits"] = {
   fuel: 1_000_000_000,
   memoryBytes: 64 * 2 ** 20,
   outputBytes: 2 ** 20,

@@ -13,13 +13,13 @@ import {
 import { concatHex, encodeAbiParameters, type Hex, keccak256, sha256, stringToHex, zeroHash } from "viem";
 
 /** The file that holds an order's input. It's the program's standard input. */
-export const ORDER_INPUT_FILE = "input";
+const ORDER_INPUT_FILE = "input";
 /** Maximum size of an order's input, in bytes. */
 export const MAX_ORDER_INPUT_BYTES = 65_536;
 /** Maximum size of an order's result, in bytes. */
 export const MAX_ORDER_RESULT_BYTES = 65_536;
 /** Maximum parts of a program, counting its manifest and the input. */
-export const MAX_PROGRAM_PARTS = 16;
+const MAX_PROGRAM_PARTS = 16;
 
 /** A part of a program as it's published. The manifest has an empty name. */
 export type ProgramFile = { readonly name: string; readonly content: Uint8Array };

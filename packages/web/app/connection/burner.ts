@@ -17,7 +17,7 @@ import type { NetworkConfig } from "../../src/config.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
 
 /** Id of the connector. */
-export const BURNER_ID = "burner";
+const BURNER_ID = "burner";
 
 /** Setting that holds the key of the burner wallet. */
 export const BURNER_KEY_SETTING: string = "burner";

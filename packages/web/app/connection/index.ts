@@ -1,19 +1,17 @@
 export {
-  type AddressLabel,
   AddressName,
-  type KnownDomain,
   NamesProvider,
   useDomains,
   useNames,
   useProfiles,
 } from "./names.tsx";
-export { type Networks, networkKey, useNetworks } from "./networks.ts";
+export { networkKey, useNetworks } from "./networks.ts";
 export { createPayingKey, type FoundAccount, findPayingAccounts, getPayingClient } from "./paying-account.ts";
 export { promptsInWords } from "./prompts.ts";
 export { useJobClient, useRequester } from "./requester.ts";
 export { unlockSecret, useSecret } from "./secret.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";
-export { Amount, type Balances, type TokenUnit, useBalances, useSpendable, useToken } from "./tokens.tsx";
+export { Amount, useBalances, useSpendable, useToken } from "./tokens.tsx";
 export {
   type ChosenProvider,
   chooseFor,

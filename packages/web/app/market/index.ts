@@ -1,5 +1,5 @@
 export * from "./figures.ts";
-export { type Head, type HubOptions, type Problem, spending } from "./hub.ts";
+export { type HubOptions, spending } from "./hub.ts";
 export {
   MarketProvider,
   useChainTime,

@@ -1,4 +1,4 @@
-export { Button, type ButtonKind, ButtonLink } from "./button.tsx";
+export { Button, ButtonLink } from "./button.tsx";
 export { Card, Facts, Page, Stat } from "./card.tsx";
 export { Chart, Legend, type Plot } from "./chart.tsx";
 export { Dialog, Disclosure, Tabs } from "./dialog.tsx";

@@ -15,7 +15,7 @@ export type WorkerFailure = {
 };
 
 /** An error as a worker posts it. */
-export function toFailure(error: unknown): WorkerFailure {
+function toFailure(error: unknown): WorkerFailure {
   return {
     code: isQuorateError(error) ? error.code : undefined,
     message: error instanceof Error ? error.message : String(error),

@@ -43,7 +43,7 @@ export type Balance = { free: bigint; locked: bigint };
 export const FUNDS = 1_000_000_000n;
 
 /** The errors of the market, for decoding. */
-export const marketInterface: Interface = new Interface(jobMarketAbi);
+const marketInterface: Interface = new Interface(jobMarketAbi);
 
 /** A deterministic key for the named actor. */
 export function actorKey(name: string): Hex {

@@ -3,7 +3,6 @@ import {
   declineDeadline,
   escrowOf,
   type Hex,
-  isSettled,
   type JobFacts,
   JobStatus,
   type Opening,
@@ -163,8 +162,4 @@ export class Model {
     this.balance(owner).locked -= bond;
     this.balance(owner).free += bond;
   }
-}
-
-export function isOver(facts: JobFacts): boolean {
-  return facts.settled !== undefined && isSettled(facts.settled.status);
 }

@@ -10,8 +10,6 @@ export const R = 218882428718392752222464057452572750885483644004160343436982041
 
 /** A point of G1, affine. */
 export type G1 = readonly [x: bigint, y: bigint];
-/** A point of G2, affine, in the order of EIP-197. */
-export type G2 = readonly [bigint, bigint, bigint, bigint];
 
 type Caller = Pick<JsonRpcApiProvider, "call">;
 
@@ -27,7 +25,7 @@ export async function add(chain: Caller, a: G1, b: G1): Promise<G1> {
 }
 
 /** A point times a number. */
-export async function multiply(chain: Caller, point: G1, scalar: bigint): Promise<G1> {
+async function multiply(chain: Caller, point: G1, scalar: bigint): Promise<G1> {
   const [x = 0n, y = 0n] = await precompile(chain, 7, [...point, scalar]);
   return [x, y];
 }

@@ -381,7 +381,7 @@ export function getEvents(receipt: ContractTransactionReceipt): readonly LogDesc
  *
  * @throws AssertionError when it succeeds or fails without a known custom error
  */
-export async function getRevertError(failing: Promise<unknown>): Promise<{ name: string; args: readonly unknown[] }> {
+async function getRevertError(failing: Promise<unknown>): Promise<{ name: string; args: readonly unknown[] }> {
   let thrown: unknown;
   try {
     const sent = await failing;

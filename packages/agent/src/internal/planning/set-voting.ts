@@ -27,12 +27,12 @@ export function isSameSet(a: readonly Hex[], b: readonly Hex[]): boolean {
  * The deadline for signing a set and revealing under it, in Unix seconds. The rest of the window is left for submitting
  * the set, or else the individual commitments.
  */
-export function getSetDeadline({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms">): number {
+function getSetDeadline({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms">): number {
   return openedAt + Math.floor(terms.commitWindow / 2);
 }
 
 /** Whether the panel can still agree on a set: all seats are filled and participating, and there is time. */
-export function mayAgreeOnSet(view: JobView): boolean {
+function mayAgreeOnSet(view: JobView): boolean {
   const { facts, status, now, terms } = view;
   const isWhole = !terms.places.some((_, place) => place < terms.seats && facts.declined.includes(place));
   return votesBySet(facts) && isWhole && isCommitting(status) && now < getSetDeadline(facts) && !isSetBypassed(view);

@@ -85,7 +85,7 @@ function getSavedStage({ isSent, publishedAt, canceledAt }: Partial<SavedJob>): 
 }
 
 /** The table of jobs, oldest first, with each second panel below the job that it repeats. */
-export function formatJobs(jobs: readonly ListedJob[], tokens?: ReadonlyMap<Address, Pick<Token, "format">>): string[] {
+function formatJobs(jobs: readonly ListedJob[], tokens?: ReadonlyMap<Address, Pick<Token, "format">>): string[] {
   const ids = new Set(jobs.map(({ jobId }) => jobId));
   const repeats = new Map(
     jobs.flatMap((job) => (job.secondPanelOf && ids.has(job.secondPanelOf) ? [[job.secondPanelOf, job]] : [])),

@@ -41,7 +41,7 @@ export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {
  *
  * @throws TableProblem that says what else it is.
  */
-export function openWorkbook(bytes: Uint8Array): Workbook {
+function openWorkbook(bytes: Uint8Array): Workbook {
   const archive = openArchive(bytes);
   if (archive.has("Index/Document.iwa"))
     throw new TableProblem("it's a document of Apple Numbers or Pages; export the table as .xlsx or CSV");

@@ -10,7 +10,7 @@ const WRITE_AFTER_MS = 200;
  *
  * @returns An empty one when there is none, or none that this version reads.
  */
-export async function readAskDraft(): Promise<AskDraft> {
+async function readAskDraft(): Promise<AskDraft> {
   const form = await ownForm("ask");
   const stored = (await (await openDatabase()).get("drafts", form)) as Partial<AskDraft> | undefined;
   return { ...emptyDraft, ...stored };
