@@ -4,6 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { type ChainProfile, createFollower, getPollIntervalMs, memoryStore, viemBlockSource } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
 import { type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
+import { holdAttention } from "../../../packages/web/app/lib/attention.ts";
 import { MarketHub } from "../../../packages/web/app/market/hub.ts";
 import { type Endpoint, getEndpointRules } from "./endpoints.ts";
 import { type SimulatedChain, simulateChain } from "./simulated-chain.ts";
@@ -150,6 +151,7 @@ async function visit(
     firstVisitBlocks: CATCH_UP_BLOCKS,
     sources: urls.map((url) => viemBlockSource(url)),
   });
+  const release = holdAttention();
   hub.start();
   try {
     await until(
@@ -163,6 +165,7 @@ async function visit(
       throw failed(`the first visit shows ${model.movements.length} of ${expected} deposits`);
   } finally {
     hub.stop();
+    release();
   }
 }
 

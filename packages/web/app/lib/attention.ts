@@ -19,15 +19,16 @@ export function isAttended(): boolean {
   return waits > 0 || performance.now() - lastUseAt < GRACE_MS;
 }
 
+/** Keeps the tab following every block, until the returned function is called. */
+export function holdAttention(): () => void {
+  waits += 1;
+  return () => {
+    waits -= 1;
+    noteUse();
+  };
+}
+
 /** Keeps the tab following every block while a condition holds. */
 export function useAttention(isWaiting: boolean): void {
-  useEffect(() => {
-    if (!isWaiting) return;
-
-    waits += 1;
-    return () => {
-      waits -= 1;
-      noteUse();
-    };
-  }, [isWaiting]);
+  useEffect(() => (isWaiting ? holdAttention() : undefined), [isWaiting]);
 }

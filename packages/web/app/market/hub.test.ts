@@ -5,6 +5,7 @@ import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quora
 import { testAddress, testHash } from "@quorate/testkit";
 import { followerStore, type HistoryOrigin, historySetting } from "../data/follower-store.ts";
 import { readSetting } from "../data/settings.ts";
+import { holdAttention } from "../lib/attention.ts";
 import { whenChainIsBack } from "../lib/chain-is-back.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 import { BEGIN, jobLog, markets } from "./testing.ts";
@@ -114,6 +115,9 @@ const known = ({ model }: HubState): readonly number[] => model.movements.map(({
 const upTo = (height: number) => (state: HubState) => state.isCurrent && state.cursor === height;
 const tens = (from: number, to: number): readonly number[] =>
   Array.from({ length: Math.floor((to - from) / 10) + 1 }, (_, n) => from + 10 * n);
+
+// Without this, the tabs would go idle once the process is ten seconds old.
+holdAttention();
 
 afterEach(() => {
   for (const hub of hubs.splice(0)) hub.stop();
