@@ -25,22 +25,27 @@ export async function connect(context: Context, name: string, options: ConnectOp
   const { signer, address, safe } = options;
   if ((signer === undefined) === (safe === undefined) || (safe !== undefined && address !== undefined))
     throw new FatalError("USAGE_SIGNER", "Pass either --signer URL, or --safe ADDRESS.");
+
   const known = readExternalAccount(home, name);
   const wanted = address === undefined ? known?.address : parseAddress(address, "--address");
   const isMove = signer !== undefined && known !== undefined && known.type !== "safe" && isSame(known.address, wanted);
   if (!isMove) newKeyFile(home, name);
+
   const account: ExternalAccount =
     signer === undefined
       ? { type: "safe", address: parseAddress(safe as string, "--safe") }
       : await findAccount(context, parseEndpoint(signer), wanted);
   if (account.type === "safe") await warnIfNoSafe(context, account.address);
+
   const storage = getStorageKeyFile(home, name);
   if (account.type !== "safe" && !existsSync(storage)) {
     output.step("your jobs and queries are encrypted on this machine, with a passphrase that can't move money");
     await context.createStorageKey(name);
   }
+
   writeExternalAccount(home, name, account);
   rememberKey(context, name);
+
   output.result({ name, ...account }, [
     `Account ${name}: ${account.address} is ${describeExternalAccount(account)}.`,
     account.type === "safe"

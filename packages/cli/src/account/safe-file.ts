@@ -29,6 +29,7 @@ export async function writeSafeFile(
 ): Promise<void> {
   const { chainId } = context.network().network;
   await simulate(context, safe, steps);
+
   const file = context.options.safeFile ?? `${command.replaceAll(" ", "-")}.safe.json`;
   if (existsSync(file) && !isBatchOf(file, safe)) {
     throw new FatalError(
@@ -36,10 +37,12 @@ export async function writeSafeFile(
       `${file} already exists, and isn't a batch for this Safe. Name another file with --safe-file.`,
     );
   }
+
   const description = `This will ${new Intl.ListFormat("en").format(steps.map((step) => step.description))}.`;
   const calls = steps.flatMap((step) => step.calls);
   const batch = createSafeBatch({ chainId, safe, name: `quorate ${command}`, description, calls });
   safeWriteFile(file, `${JSON.stringify(batch, null, 2)}\n`, SHARED);
+
   context.output.result({ ...more.result, safe, safeFile: file }, [
     `Wrote ${file}. Nothing was sent yet.`,
     `Load it into the Transaction Builder of the Safe ${safe} on chain ${chainId}, and execute it once. ${description}`,

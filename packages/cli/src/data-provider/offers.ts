@@ -59,6 +59,7 @@ export function parseOffers(
   const price = parse(options.price, "--price").toString();
   const bond = parse(options.bond, "--bond").toString();
   const window = parseDuration(options.window ?? defaults.window, "--window");
+
   const needed = getNeededCircuits(definition);
   const named = (options.verifier ?? []).map((text) => {
     const at = text.indexOf("=");
@@ -71,6 +72,7 @@ export function parseOffers(
     }
     return { circuit, verifier: parseAddress(text.slice(at + 1), "--verifier") };
   });
+
   const missing = Object.keys(needed).find(
     (circuit) => needed[circuit] === true && !named.some((verifier) => verifier.circuit === circuit),
   );
@@ -81,6 +83,7 @@ export function parseOffers(
         "Its address is where the network's contracts are listed.",
     );
   }
+
   return named
     .filter(({ circuit }) => needed[circuit] === true)
     .map(({ circuit, verifier }) => ({ circuit, verifier, token: token.address, price, bond, window }));

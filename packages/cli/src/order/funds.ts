@@ -19,8 +19,10 @@ export async function deposit(
   const token = await chooseToken(context, options.token);
   const amount = token.parse(text, "The deposit");
   requireNonZero(amount);
+
   const account = options.for === undefined ? context.address() : parseReceiver(context, token, options.for, "--for");
   await requireUsableDeposit(context, jobOrders, account);
+
   const client = await getOrderSigner(context);
   const funds = { jobOrders, token: token.address, account };
   const what = ["order-deposit", jobOrders, token.address, account, String(amount)];
@@ -30,6 +32,7 @@ export async function deposit(
     what,
     async (hooks) => (await depositOrderFunds(client, { ...funds, amount, ...hooks })).hash,
   ).catch(asFinal);
+
   const balance = await getOrderBalance(client, funds);
   context.output.result({ ...paid, account, amount, balance }, [
     `Deposited ${token.format(amount)} for ${account}, whose balance for orders is now ${token.format(balance)}.`,

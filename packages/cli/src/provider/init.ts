@@ -210,6 +210,7 @@ export function createDefaultPolicy(
   const finalityDepth = Math.max(network.confirmations, depth);
   const getSeconds = (kind: WaitKind, blocks: number): number | undefined =>
     isLocalChain(network.chainId) ? undefined : getWait(network.chainId, kind, blocks).seconds;
+
   const policy = {
     version: 1,
     tokens: { [token.address]: createDefaultTerms(network.chainId, token, options) },
@@ -225,5 +226,6 @@ export function createDefaultPolicy(
     },
     gas: { maxFeePerGasWei: BigInt(Math.floor(maxFeeGwei * 1e9)).toString() },
   };
+
   return `${JSON.stringify(policy, null, 2)}\n`;
 }

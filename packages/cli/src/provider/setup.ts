@@ -255,7 +255,7 @@ async function findProblems(
   sandbox: Promise<void> | undefined,
 ): Promise<readonly string[]> {
   const relays = getRelayClient(context);
-  const [nodes, clock, states, unusable] = await Promise.all([
+  const [rpcProblems, clock, states, unusable] = await Promise.all([
     findRpcProblems(context, finality.endpoints),
     findClockProblems(context),
     relays.status({ signal: context.signal }),
@@ -267,11 +267,12 @@ async function findProblems(
       },
     ),
   ]);
+
   const knowsNoProvider = panel.unknown === "no-veto" && panel.known.length === 0;
   return [
     ...(unusable === undefined ? [] : [unusable]),
     ...(states.some(({ info }) => info !== undefined) ? [] : [`No relay answers at ${relays.urls.join(", ")}`]),
-    ...nodes,
+    ...rpcProblems,
     ...clock,
     ...(knowsNoProvider
       ? [

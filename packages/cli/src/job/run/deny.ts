@@ -19,8 +19,10 @@ export async function offerToDeny(
   const denied = readTrust(home).deny.map(({ provider }) => provider.toLowerCase());
   const dishonest = providers.filter((provider) => !denied.includes(provider.toLowerCase()));
   if (dishonest.length === 0) return;
+
   const names = nameProviders(context, dishonest);
   output.warn(`${names} gave a wrong result in job ${shortId(jobId)}: the program gives another one on this computer.`);
+
   // However the prompt ends, it doesn't change the command's outcome.
   const answer =
     terminal &&
@@ -32,6 +34,7 @@ export async function offerToDeny(
       );
     return;
   }
+
   const policy = dishonest.reduce(withoutProvider, readTrust(home));
   const entries = dishonest.map((provider) => ({ provider, reason: `gave a wrong result in job ${shortId(jobId)}` }));
   writeTrust(home, { ...policy, deny: [...policy.deny, ...entries] });

@@ -69,6 +69,7 @@ function unknownJob(jobId: Hex): FatalError {
 export function describeOutcome(context: Context, view: JobView, token: Token, isOurs: boolean, run?: Run): string[] {
   const { jobId, panel, statusName } = view;
   const next = context.next(`job result ${shortId(jobId)}`);
+
   const ending = (): string => {
     if (statusName !== "accepted") return "Too few providers agreed, so there's no result.";
     if (run?.attempts.find((attempt) => attempt.jobId === jobId)?.end?.outcome === "wrong")
@@ -77,6 +78,7 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
       return `There's no result: ${describeStatus(view)}.${isOurs ? ` See why with ${next}` : ""}`;
     return isOurs ? `Next: ${next}` : "You can get the result where you requested the job.";
   };
+
   const rows = panel.map(({ provider, role, state, verdict, paid = 0n }) => ({
     role,
     provider,
@@ -89,6 +91,7 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
           rows.map(({ role, provider, word, paid }) => [role, nameProviders(context, [provider]), word, paid]),
         )
       : rows.map(({ role, provider, word, paid }) => `${role.padEnd(7)} ${provider}  ${word.padEnd(10)} ${paid}`);
+
   const { outcome } = run?.attempts[0]?.end ?? judgeJob(view, undefined);
   const way = needsSecondPanel(outcome) ? findContinuation(context, run, jobId, "result") : undefined;
   return [...lines, describeMoney(view, token), ending(), ...(way === undefined ? [] : [way.text])];
