@@ -173,7 +173,7 @@ function describeChain(chain: OnChain, agent: Address, gasForDay: bigint | undef
       ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for ` +
         `another ${formatDuration(left)}`
       : "Limits    the agent is not authorized: quorate provider setup",
-    `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "answer" : "answers"}, ` +
+    `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "result" : "results"}, ` +
       `${standing.faults} wrong, ${standing.late} late` +
       `${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching results in a row` : ""}`,
   ];
