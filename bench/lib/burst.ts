@@ -1,13 +1,13 @@
 // Many simultaneous `runJob` calls from one wallet, against the local market's agents.
+
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
-import { promisify } from "node:util";
 import { jobMarketAbi, testTokenAbi } from "@quorate/abi";
 import { type Hex, numberToHex, parseEther, toFunctionSelector } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
@@ -15,6 +15,7 @@ import { dollars } from "../../packages/devnet/src/organizations.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
 import type { BurstInput, BurstOutput } from "./burst-requester.ts";
 import { withHonestMarket } from "./honest-market.ts";
+import { readResidentKb } from "./resident-memory.ts";
 
 export type BurstFigures = {
   readonly jobs: number;
@@ -89,19 +90,6 @@ async function runRequester(input: BurstInput): Promise<BurstOutput & { readonly
 
   assert.equal(child.exitCode, 0, "the requester failed");
   return { ...(JSON.parse(await output) as BurstOutput), peakMb: Math.round(peakKb / 1_024) };
-}
-
-/** Includes descendants. The kernel's own peak leaves them out, and starts at the parent's. */
-async function readResidentKb(root: number | undefined): Promise<number> {
-  const { stdout } = await promisify(execFile)("ps", ["-A", "-o", "pid=,ppid=,rss="]);
-  const rows = stdout
-    .trim()
-    .split("\n")
-    .map((line) => line.trim().split(/\s+/).map(Number));
-
-  const family = new Set([root]);
-  for (const member of family) for (const [pid, parent] of rows) if (parent === member) family.add(pid);
-  return rows.reduce((sum, [pid, , rss = 0]) => (family.has(pid) ? sum + rss : sum), 0);
 }
 
 /** Forwards JSON-RPC to the chain, and counts every call, also within a batch. */
