@@ -82,7 +82,7 @@ export const beaconTextOf = ({ r1cs }: Compiled, { phase2 }: DevelopmentSetup): 
   `${phase2.beaconText}/${sha256(readFileSync(r1cs))}`;
 
 /** The verifier of a proving key, as snarkjs writes it. */
-const exportVerifier = (zkey: string): Promise<string> =>
+export const exportVerifier = (zkey: string): Promise<string> =>
   zKey.exportSolidityVerifier(zkey, {
     groth16: readFileSync(join(root, "node_modules/snarkjs/templates/verifier_groth16.sol.ejs"), "utf8"),
   });

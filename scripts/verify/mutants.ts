@@ -45,7 +45,11 @@ const PAIRS = [
   "lt gt",
 ].map((pair) => pair.split(" "));
 const replacements = (name: string): readonly string[] =>
-  PAIRS.flatMap(([a = "", b = ""]) => (a === name ? [b] : b === name && a !== "=" && b !== "=" ? [a] : []));
+  PAIRS.flatMap(([a = "", b = ""]) => {
+    if (a === name) return [b];
+    const isReversible = a !== "=" && b !== "=";
+    return b === name && isReversible ? [a] : [];
+  });
 
 /** A different value of each type, for return values, events and error arguments. */
 const OTHER: readonly (readonly [type: RegExp, before: string, after: string])[] = [

@@ -175,7 +175,8 @@ export async function runTests(
   const outcomes = results.flatMap(({ id, testResults }) =>
     testResults.map(({ name, status, reason, kind }): Outcome => {
       const failure = status === "Success" ? undefined : (reason ?? status);
-      const runs = Number("calls" in kind ? kind.calls : "runs" in kind ? kind.runs : 1);
+      const fuzzRuns = "runs" in kind ? kind.runs : 1;
+      const runs = Number("calls" in kind ? kind.calls : fuzzRuns);
       return { suite: `${id.source}:${id.name}`, test: name.replace(/\(.*$/, ""), failure, runs };
     }),
   );
