@@ -40,8 +40,12 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
   await expect(asker.page.getByRole("button", { name: PAY })).toHaveCount(0);
 });
 
-test("a question that comes before the record is published waits for it", async ({ visit, market, chain }) => {
-  const { page: asker, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+test("a question that comes before the record is published waits, and is answered", async ({
+  visit,
+  market,
+  chain,
+}) => {
+  const { page: asker, open } = await visit({ wallet: { isConnected: true } });
   // Without blocks, the data provider can't publish.
   await chain.pause();
   const { papers, cardLink, user } = await enrollSubject(market);
@@ -57,7 +61,9 @@ test("a question that comes before the record is published waits for it", async 
   await expect(subject.page.getByText("The data provider is registering your record.")).toBeVisible();
 
   await chain.resume();
-  await expect(subject.page.getByRole("button", { name: "I agree" })).toBeVisible();
+  await subject.page.getByRole("button", { name: "I agree" }).click();
+  await asker.getByRole("button", { name: PAY }).click();
+  await hrefOf(asker, "Link to the receipt");
 });
 
 /** What relays have for a link, up to now: a mark of its own comes after everything that was sent. */

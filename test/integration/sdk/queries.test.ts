@@ -265,6 +265,22 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     assert.equal((await asker.quote(late, lateConsent.sealed)).quote.root, root);
   });
 
+  test("a record that was published after the query was prepared is asked about under the newer root", async (t) => {
+    const asker = askerOf(memoryQueryStore());
+    const { queryId, consentRequest } = await prepare(asker);
+    await domain.publishAnother();
+    const { sealed } = await subject.consent(consentRequest, await subject.review(consentRequest));
+    domain.faults.needsNewestRoot = true;
+    t.after(() => {
+      domain.faults.needsNewestRoot = false;
+    });
+
+    const { quote } = await asker.quote(queryId, sealed);
+    assert.equal(quote.root, (await readDataset(queries.client(1), { dataset: domain.dataset })).root);
+    assert.notEqual(quote.root, consentRequest.root);
+    assert.equal((await asker.ask(queryId)).resumed, false);
+  });
+
   test("a refusal is final, costs nothing and says nothing", async () => {
     const asker = askerOf(memoryQueryStore());
     const { queryId, consentRequest } = await prepare(asker);

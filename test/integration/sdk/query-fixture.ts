@@ -108,6 +108,8 @@ export type ScriptedDomain = {
     /** The reply to this many further questions is lost after they arrived. */
     loseReplies: number;
     refuse: boolean;
+    /** Refuses questions about any root but the newest, as for a record that only it has. */
+    needsNewestRoot: boolean;
     /** Changes a quote before it is signed. */
     quote: (quote: Quote) => Quote;
     /** Changes the record before it is shown. */
@@ -155,6 +157,7 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
   const faults: ScriptedDomain["faults"] = {
     loseReplies: 0,
     refuse: false,
+    needsNewestRoot: false,
     quote: (quote) => quote,
     show: (shown) => shown,
     keySigner: index,
@@ -193,6 +196,7 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
     const context = { ...domain, provider, dataset, asker };
     const privateKey = keys.get(body.encryptionKey as Hex) as Hex;
     const content = await openQuestion(body.sealed as string, privateKey, context);
+    if (faults.needsNewestRoot && content.root !== tree.root) return undefined;
     const consent = await openConsent(content.consent, privateKey, context);
     const question: Question = {
       ...domain,
@@ -293,6 +297,9 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
       {
         dataset,
         definition,
+        get root() {
+          return tree.root;
+        },
         offers: [
           {
             circuit: "sealed-answer",

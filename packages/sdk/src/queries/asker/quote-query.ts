@@ -56,6 +56,12 @@ async function requestQuote(
   const { queryId } = known;
   if (known.refusedAt !== undefined) throw cannotAnswer();
 
+  const storeMessage = async (root: bigint, sealedConsent: string): Promise<QueryRecord> => {
+    const message = await sealMessage(context, { ...known, root }, sealedConsent);
+    signal?.throwIfAborted();
+    return await addToQuery(context, queryId, { root, message });
+  };
+
   let record = known;
   const head = await getBlockHead(context.client);
   if (record.message === undefined) {
@@ -68,33 +74,62 @@ async function requestQuote(
     }
 
     if (record.key.key.expiry <= head.timestamp) throw keyExpired();
-    const root = await chooseRoot(context, record, head.timestamp);
-    const message = await sealMessage(context, { ...record, root }, consent);
-    signal?.throwIfAborted();
-    record = await addToQuery(context, queryId, { root, message });
+    record = await storeMessage(await chooseRoot(context, record, head.timestamp), consent);
   }
 
-  const quoted = await request(context, record, record.message as QuestionMessage, head.timestamp, signal);
+  let quoted = await request(context, record, head.timestamp, signal);
+  if (quoted instanceof Error && consent !== undefined) {
+    // A person who enrolled after `prepare`, or whose record was corrected, consented to a leaf that its root lacks.
+    const root = await findNewerRoot(context, record, signal);
+    if (root !== undefined) {
+      record = await storeMessage(root, consent);
+      quoted = await request(context, record, head.timestamp, signal);
+    }
+  }
+  if (quoted instanceof Error) {
+    await addToQuery(context, queryId, { refusedAt: context.clock.now() });
+    throw cannotAnswer(quoted);
+  }
+
   await validateQuote(context, record, quoted, head.timestamp);
   await addToQuery(context, queryId, { quote: quoted });
   return quoted;
 }
 
+/** Sends the stored message. Returns the quote, or the provider's refusal. */
 async function request(
   context: AskerContext,
   record: QueryRecord,
-  message: QuestionMessage,
   now: number,
   signal: AbortSignal | undefined,
-): Promise<SignedQuote> {
+): Promise<SignedQuote | Error> {
   try {
-    return await context.connect(record.providerUrl, signal).question(message);
+    return await context.connect(record.providerUrl, signal).question(record.message as QuestionMessage);
   } catch (error) {
     if (!isQuorateError(error, "CANNOT_ANSWER")) throw error;
     if (record.key.key.expiry <= now) throw keyExpired(error);
-    await addToQuery(context, record.queryId, { refusedAt: context.clock.now() });
-    throw cannotAnswer(error);
+    return error;
   }
+}
+
+/**
+ * The provider's latest final root, if the chain confirms that it replaced the query's. That gives a provider no new
+ * choice of tree, since it could already revoke the older root.
+ */
+async function findNewerRoot(
+  context: AskerContext,
+  { dataset, root, providerUrl }: QueryRecord,
+  signal: AbortSignal | undefined,
+): Promise<bigint | undefined> {
+  const { supersededAt } = await readRoot(context.client, { dataset, root });
+  if (supersededAt === 0) return undefined;
+
+  const { datasets } = await context.connect(providerUrl, signal).info();
+  const latest = datasets.find((each) => each.dataset === dataset)?.root;
+  if (latest === undefined || latest === root) return undefined;
+
+  const { askable, publishedAt } = await readRoot(context.client, { dataset, root: latest });
+  return askable && publishedAt >= supersededAt ? latest : undefined;
 }
 
 /** A root with less of its grace period left could expire before the question is paid for. */
