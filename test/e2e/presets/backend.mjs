@@ -26,12 +26,24 @@ for (const error of await Promise.all(declined)) {
 
 const transactions = new Set();
 const onEvent = (event) => event.type === "opened" && transactions.add(event.opened.hash);
+// Jobs share a transaction only if they're ready together, so the first to have its offers waits for a second.
+let release;
+const secondIsReady = new Promise((resolve) => {
+  release = resolve;
+});
+const ready = new Set();
+const confirm = ({ jobId }) => {
+  if (ready.add(jobId).size > 1) release(true);
+  return secondIsReady;
+};
 const invoices = [0, 0, 1, 2, 3, 4, 5, 6, 7, 8];
 const batch = { ...job, tasks: [{ args: [] }] };
 
 const [{ results }, ...outputs] = await Promise.all([
   quorate.runBatch(batch),
-  ...invoices.map((number) => quorate.runJob({ ...script(`print(${number})`), id: `invoice ${number}` }, { onEvent })),
+  ...invoices.map((number) =>
+    quorate.runJob({ ...script(`print(${number})`), id: `invoice ${number}` }, { onEvent, confirm }),
+  ),
 ]);
 assert.deepEqual(
   outputs.map(({ text }) => Number(text)),
