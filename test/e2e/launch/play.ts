@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { jobMarketAbi } from "@quorate/abi";
 import { chainOf } from "@quorate/chain";
 import { type Address, erc20Abi, parseEther } from "viem";
 import { root } from "../../../scripts/lib/workspace.ts";
@@ -32,7 +33,7 @@ export type Figures = {
   readonly filesEdited: number;
   readonly jobDelivered: boolean;
   readonly queryVerified: boolean;
-  /** In the contracts and on agents' keys after everyone has left, in base units. */
+  /** In the contracts and on agents' keys after all providers have left, besides requesters' balances. In base units. */
   readonly tokensLeftBehind: number;
 };
 
@@ -151,5 +152,14 @@ async function countTokensLeft({ anvil }: Chain, parties: readonly Party[]): Pro
   const balances = [market, queryMarket, jobOrders, ...agents].map((holder) =>
     anvil.public.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args: [holder] }),
   );
-  return (await Promise.all(balances)).reduce((sum, balance) => sum + Number(balance), 0);
+  const held = (await Promise.all(balances)).reduce((sum, balance) => sum + Number(balance), 0);
+
+  // Requesters don't leave. An offer that became cheaper after their deposit leaves them a balance to withdraw.
+  const jobMarket = { address: market as Address, abi: jobMarketAbi };
+  const jobs = await anvil.public.getContractEvents({ ...jobMarket, eventName: "JobOpened", fromBlock: 0n });
+  const requesters = new Set(jobs.map(({ args }) => args.requester as Address));
+  const accounts = [...requesters].map((requester) =>
+    anvil.public.readContract({ ...jobMarket, functionName: "accountOf", args: [token, requester] }),
+  );
+  return (await Promise.all(accounts)).reduce((left, [free]) => left - Number(free), held);
 }
