@@ -87,6 +87,7 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   // The program waits for other inputs, with the data that all of them share.
   await page.getByRole("button", { name: "Run it again with other data" }).click();
   await expect(page.getByRole("list", { name: "Data files" }).getByText("readings.csv")).toBeVisible();
+  await expect(page.getByRole("button", { name: "Choose the table" })).toBeVisible();
   await page.locator("input[type=file]").last().setInputFiles(file("june.csv", "rate,name\n3,triple\n"));
   await expect(page.getByText("analysis.py rate=3 name=triple")).toBeVisible();
   await visitor.open(runPage);
