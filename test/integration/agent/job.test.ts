@@ -92,7 +92,7 @@ describe("agents on a chain", { concurrency: true }, () => {
       assert.deepEqual(Buffer.from(bytes).toString(), "42\n");
     }
     const told = agents[0]?.agent.explain(job.jobId);
-    assert.ok(told?.lines.some(({ text }) => /Signs one set of commitments with places 0, 1, 2, 3/.test(text)));
+    assert.ok(told?.lines.some(({ text }) => /Signs one set of answers with places 0, 1, 2, 3/.test(text)));
   });
 
   it("fall back to on-chain commitments when a member withholds its set signature, and everyone is paid", async () => {

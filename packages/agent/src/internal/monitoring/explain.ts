@@ -28,26 +28,26 @@ export type Explanation = {
 
 const dutyLabels: Readonly<Record<TransactionDuty, string>> = {
   decline: "decline the job",
-  commit: "submit its own commitment",
-  "carry-commitments": "submit everyone's commitments",
-  promote: "promote spares",
-  reveal: "reveal its own vote",
-  "carry-openings": "reveal everyone's votes",
-  "reveal-set": "submit the signed set and reveal its votes",
+  commit: "lock in its own answer",
+  "carry-commitments": "submit everyone's locked-in answers",
+  promote: "call in spare providers",
+  reveal: "reveal its own answer",
+  "carry-openings": "reveal everyone's answers",
+  "reveal-set": "submit the jointly signed answers and reveal them",
   settle: "settle",
 };
 
 const verdictLabels: Readonly<Record<Verdict, string>> = {
   [Verdict.None]: "had no part in the result",
-  [Verdict.Aligned]: "gave the accepted result and was paid its price",
+  [Verdict.Aligned]: "gave the accepted answer and was paid its price",
   [Verdict.Reported]:
-    "reported a problem instead of a result, which earns the no-result fee only if a report is accepted",
-  [Verdict.Overruled]: "gave a result, but the others agreed on a problem report, so it got the no-result fee",
-  [Verdict.Undecided]: "gave a result, but too few providers agreed, so it got the no-result fee",
-  [Verdict.Dissent]: "gave a different result from the accepted one, but kept its bond",
-  [Verdict.Fault]: "disagreed with more than half of all seats, so its bond is in quarantine and it's on probation",
+    "reported a problem instead of answering, which earns the no-result fee only if a report is accepted",
+  [Verdict.Overruled]: "answered, but the others agreed on a problem report, so it got the no-result fee",
+  [Verdict.Undecided]: "answered, but too few providers agreed, so it got the no-result fee",
+  [Verdict.Dissent]: "gave a different answer from the accepted one, but kept its bond",
+  [Verdict.Fault]: "disagreed with more than half of all seats, so its bond is on hold and it's on probation",
   [Verdict.Declined]: "declined, and got its bond back right away",
-  [Verdict.Late]: "didn't commit or reveal in time, so it loses its bond unless nobody revealed",
+  [Verdict.Late]: "didn't lock in or reveal its answer in time, so it loses its bond unless nobody revealed one",
   [Verdict.Standby]: "was an unused spare and got the standby fee",
 };
 
@@ -133,7 +133,7 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
   const outlook = settlementOf(facts).results[own];
   const openings = `${facts.openings.length} of ${facts.committed.length} revealed`;
   return (
-    `The job is ${name}: ${facts.committed.length} committed, ${openings}. ` +
+    `The job is ${name}: ${facts.committed.length} answers locked in, ${openings}. ` +
     `If it ended now, this provider would get ${format(outlook?.paid ?? 0n)}.`
   );
 }
@@ -163,12 +163,12 @@ function describe(
     case "vote-fixed":
       return describeVote(entry);
     case "commitment-published":
-      return "Sent the signed commitment to a relay.";
+      return "Sent the signed, locked-in answer to a relay.";
     case "set-commitment-published":
-      return "Sent the unsigned commitment to a relay, for a set. It can only reach the chain within a signed set.";
+      return "Sent the locked-in answer to a relay, for joint signing. Nobody can submit it to the chain alone.";
     case "set-fixed": {
       const members = entry.commitments.flatMap((commitment, place) => (commitment === ZERO_HASH ? [] : [place]));
-      return `Signs one set of commitments with places ${members.join(", ")}, and won't sign another.`;
+      return `Signs one set of answers with places ${members.join(", ")}, and won't sign another.`;
     }
     case "set-signature-published":
       return "Sent its signature of the set to a relay.";
@@ -181,10 +181,10 @@ function describe(
     }
     case "opening-published":
       return before?.set !== undefined && getJobFacts(before)?.bySet === false
-        ? "Everyone has signed the set, or the start of the reveal phase is final. Revealed the vote on a relay."
-        : "The start of the reveal phase is final. Revealed the vote on a relay.";
+        ? "Everyone has signed the set, or the start of the reveal phase is final. Revealed the answer on a relay."
+        : "The start of the reveal phase is final. Revealed the answer on a relay.";
     case "result-delivered":
-      return `A quorum's reveals are final. Sent the encrypted result (${entry.bytes} bytes) to a relay.`;
+      return `Enough matching answers are final. Sent the encrypted result (${entry.bytes} bytes) to a relay.`;
     case "result-redelivered":
       return "Uploaded the encrypted result again, as the requester asked.";
     case "keys-deleted":
@@ -228,12 +228,12 @@ function describeFact(
       );
     }
     case "CommitmentPlaced":
-      return `On chain: ${who(event.args.place)} committed.`;
+      return `On chain: ${who(event.args.place)} locked in an answer.`;
     case "CommitmentSetPlaced": {
       const places = event.args.commitments.flatMap((commitment, place) => (commitment === ZERO_HASH ? [] : [place]));
       const isVoid = own !== undefined && ((event.args.voided >> own) & 1) === 1;
-      const note = isVoid ? ". This provider had committed to something else on chain, so it has no vote" : "";
-      return `On chain: a signed set with the commitments of ${places.map(who).join(", ")}${note}.`;
+      const note = isVoid ? ". This provider had locked in something else on chain, so it has no vote" : "";
+      return `On chain: a signed set with the locked-in answers of ${places.map(who).join(", ")}${note}.`;
     }
     case "SeatDeclined":
       return `On chain: ${who(event.args.place)} declined.`;
