@@ -1,6 +1,7 @@
 import type { BrowserContext, BrowserContextOptions, Page } from "@playwright/test";
 import type { Address, Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { holdPress } from "./hold-press.ts";
 import type { WebMarket } from "./local-market.ts";
 import { sizes } from "./looks.ts";
 import type { User } from "./seed.ts";
@@ -96,6 +97,7 @@ export async function createVisitor(
   options: VisitorOptions,
 ): Promise<Visitor> {
   const wallet = await installWallet(context, market, options);
+  await context.addInitScript(holdPress);
   if (options.isIdle !== true)
     await context.addInitScript(() => void setInterval(() => dispatchEvent(new Event("pointermove")), 2_000));
   const page = await context.newPage();
