@@ -56,7 +56,7 @@ test("a question that comes before the record is published waits, and is answere
   await asker.getByRole("button", { name: "Ask for consent" }).click();
 
   const subject = await visit({ user: await user() });
-  await subject.open(await longRequest(asker));
+  await subject.open(await hrefOf(asker, "Link for them"));
   await subject.page.getByRole("button", { name: "Show me" }).click();
   await expect(subject.page.getByText("The data provider is registering your record.")).toBeVisible();
 

@@ -85,6 +85,8 @@ export function collectProblems(context: BrowserContext, problems: string[], exp
     if (expected?.test(text) !== true) problems.push(text);
   };
   context.on("console", (message) => {
+    // A query about someone who has just enrolled is refused once, and then sent under the newer root.
+    if (message.location().url.endsWith("/v1/questions") && message.text().includes("status of 403")) return;
     if (["error", "warning"].includes(message.type())) add(`${message.type()}: ${message.text()}`);
   });
   context.on("weberror", (error) => add(`uncaught: ${error.error().stack ?? error.error().message}`));
