@@ -25,7 +25,7 @@ export type AnswerBatchErrorType = WriteError;
 export const encodeAnswerBatch: Encode<AnswerBatchParameters> = createEncoder(queryMarketAbi, "answerBatch");
 
 /**
- * Answers several questions with one batch verification. Questions that are no longer open are skipped, and each emits
+ * Answers several queries with one batch verification. Queries that are no longer open are skipped, and each emits
  * an event.
  */
 export const answerBatch: Write<AnswerBatchParameters> = writeAction(encodeAnswerBatch);

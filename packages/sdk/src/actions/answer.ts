@@ -14,9 +14,9 @@ import type { WriteOptions, WriteResult } from "./types.ts";
  */
 export type ProofWords = readonly [bigint, bigint, bigint, bigint, bigint, bigint, bigint, bigint];
 
-/** An answer to one question, with its proof. */
+/** An answer to one query, with its proof. */
 export type ProvedAnswer = {
-  /** The quote that the question was asked with. */
+  /** The quote that the query was asked with. */
   readonly quote: Quote;
   /** The answer, encrypted with the asker's key. */
   readonly cipher: bigint;
@@ -38,7 +38,7 @@ export type AnswerErrorType = WriteError;
 export const encodeAnswer: Encode<AnswerParameters> = createEncoder(queryMarketAbi, "answer");
 
 /**
- * Answers a question with a proof. The contract stores the encrypted answer and pays the quote's provider, no matter
+ * Answers a query with a proof. The contract stores the encrypted answer and pays the quote's provider, no matter
  * who sends the transaction.
  */
 export const answer: Write<AnswerParameters> = writeAction(encodeAnswer);

@@ -35,7 +35,7 @@ export const encodeAskWithPermit: Encode<AskWithPermitParameters & { readonly pe
 };
 
 /**
- * Deposits and asks a question in one atomic transaction.
+ * Deposits and asks a query in one atomic transaction.
  *
  * @param client A query market client with the asker's wallet.
  * @throws An {@link AskWithPermitErrorType}.

@@ -28,7 +28,7 @@ export type AskErrorType = WriteError;
 export const encodeAsk: Encode<AskParameters> = createEncoder(queryMarketAbi, "ask");
 
 /**
- * Asks a question, which puts the price in escrow and locks the provider's bond. Each query can be asked only once per
+ * Asks a query, which puts the price in escrow and locks the provider's bond. Each query can be asked only once per
  * provider.
  */
 export const ask: Write<AskParameters> = writeAction(encodeAsk, ({ quote }) => ({

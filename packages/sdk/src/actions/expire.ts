@@ -11,7 +11,7 @@ import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link expire}. */
 export type ExpireParameters = WriteOptions & {
-  /** The quote that the question was asked with. */
+  /** The quote that the query was asked with. */
   readonly quote: Quote;
 };
 
@@ -25,7 +25,7 @@ export type ExpireErrorType = WriteError;
 export const encodeExpire: Encode<ExpireParameters> = createEncoder(queryMarketAbi, "expire");
 
 /**
- * Ends an unanswered question: refunds the asker and burns the provider's bond. The provider can call it at any time,
+ * Ends an unanswered query: refunds the asker and burns the provider's bond. The provider can call it at any time,
  * and anyone can after the deadline.
  */
 export const expire: Write<ExpireParameters> = writeAction(encodeExpire);

@@ -19,7 +19,7 @@ export type ReadAnswerReturnType = boolean;
 export type ReadAnswerErrorType = ReadErrorType;
 
 /**
- * Fails with `ANSWER_WITHOUT_QUOTE` once the question is answered, because its parameters don't identify the asker or
+ * Fails with `ANSWER_WITHOUT_QUOTE` once the query is answered, because its parameters don't identify the asker or
  * the verifier.
  *
  * @deprecated Use `readAnswerTo`, which takes the quote.

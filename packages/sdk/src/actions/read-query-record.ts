@@ -11,9 +11,9 @@ export type ReadQueryRecordParameters = {
 
 /** Return type of {@link readQueryRecord}. */
 export type ReadQueryRecordReturnType = {
-  /** Questions that were answered in time. */
+  /** Queries that were answered in time. */
   readonly answered: number;
-  /** Questions that expired. */
+  /** Queries that expired. */
   readonly expired: number;
 };
 
@@ -21,7 +21,7 @@ export type ReadQueryRecordReturnType = {
 export type ReadQueryRecordErrorType = ReadErrorType;
 
 /**
- * Reads from the query market how many questions a data provider has answered, and how many it let expire.
+ * Reads from the query market how many queries a data provider has answered, and how many it let expire.
  *
  * @throws A {@link ReadQueryRecordErrorType}.
  */

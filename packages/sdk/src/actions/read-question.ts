@@ -16,7 +16,7 @@ export type ReadQuestionParameters = {
 /** Return type of {@link readQuestion}. */
 export type ReadQuestionReturnType = {
   readonly status: QuestionStatus;
-  /** Unix seconds while the question is pending, and zero otherwise. */
+  /** Unix seconds while the query is pending, and zero otherwise. */
   readonly deadline: number;
   /** The encrypted answer, or zero if there's none yet. */
   readonly cipher: bigint;
@@ -26,7 +26,7 @@ export type ReadQuestionReturnType = {
 export type ReadQuestionErrorType = ReadErrorType;
 
 /**
- * Reads a question's status from the query market.
+ * Reads a query's status from the query market.
  *
  * @throws A {@link ReadQuestionErrorType}.
  */

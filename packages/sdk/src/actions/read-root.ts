@@ -17,7 +17,7 @@ export type ReadRootReturnType = {
   /** Unix seconds, or zero while it's the current root. */
   readonly supersededAt: number;
   readonly revoked: boolean;
-  /** Whether new questions can use it. */
+  /** Whether new queries can use it. */
   readonly askable: boolean;
 };
 

@@ -26,7 +26,7 @@ export type RevokeRootErrorType = WriteError;
 export const encodeRevokeRoot: Encode<RevokeRootParameters> = createEncoder(queryMarketAbi, "revokeRoot");
 
 /**
- * Revokes a root, so that new questions can't use it. Pending questions can still be answered. The sender must be the
+ * Revokes a root, so that new queries can't use it. Pending queries can still be answered. The sender must be the
  * dataset's provider or publisher.
  */
 export const revokeRoot: Write<RevokeRootParameters> = writeAction(encodeRevokeRoot);

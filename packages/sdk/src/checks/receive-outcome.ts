@@ -62,7 +62,7 @@ async function findDecision(
   }
 }
 
-/** Undefined for a consent to anything but this question about the person that the asker named. */
+/** Undefined for a consent to anything but this query about the person that the asker named. */
 async function toDecision({ draft, papers: document }: CheckRecord, reply: Reply): Promise<Decision | undefined> {
   if (reply === "declined") return { outcome: reply };
 

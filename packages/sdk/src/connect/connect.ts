@@ -113,7 +113,7 @@ function openQueryClient({ client, network, folder, encryption, runStore, logger
     client,
     network,
     queryStore: fileQueryStore({ directory: join(folder.path, "queries"), ...encryption }),
-    // Two processes that request a quote at once would encrypt two questions to one single-use key.
+    // Two processes that request a quote at once would encrypt two queries to one single-use key.
     sending: (send, queryId, signal) => locks.alone(queryId, send, signal),
     logger,
   };

@@ -28,7 +28,7 @@ function trustsSomeone({ accept, allow }: TrustPolicy): boolean {
 }
 
 /**
- * Refuses a policy under which no job could get a provider. Questions don't need one, so connecting doesn't check this.
+ * Refuses a policy under which no job could get a provider. Queries don't need one, so connecting doesn't check this.
  *
  * @throws FatalError `TRUST_MISSING`
  */

@@ -28,7 +28,7 @@ const running = new WeakMap<QueryStore, Map<Hex, Mutex>>();
 
 /**
  * Serializes changes to a query across all clients in this process that share its store. Two concurrent quotes would
- * encrypt two questions to one single-use key. Separate processes need their own lock.
+ * encrypt two queries to one single-use key. Separate processes need their own lock.
  */
 export function exclusively<T>({ store }: AskerContext, queryId: Hex, body: () => Promise<T>): Promise<T> {
   const mutexes = running.get(store) ?? new Map<Hex, Mutex>();

@@ -68,7 +68,7 @@ export async function fetchDataset(
 }
 
 /**
- * Picks the offer for a question: the cheapest one in the token that the provider lists first. Prices in different
+ * Picks the offer for a query: the cheapest one in the token that the provider lists first. Prices in different
  * tokens aren't comparable.
  *
  * @param circuit The statement's circuit.

@@ -33,7 +33,7 @@ export function consentLink(request: ConsentRequest, parameters: LinkParameters)
  * Reads the consent from the URL that a person was redirected to. Pass its `consent` to `asker.quote`.
  *
  * @param address Your page's `location.href`, including the fragment.
- * @param query The question that it must be for.
+ * @param query The query that the consent must be for.
  * @returns Undefined if there's none, for example because they declined.
  * @throws FatalError `CONSENT_FILE_INVALID`, `CONSENT_FILE_OTHER_QUERY`.
  */

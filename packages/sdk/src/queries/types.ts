@@ -4,11 +4,11 @@ import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 import type { QueryStore } from "./storage/store.ts";
 
-/** The settings of a network that questions depend on. */
+/** The settings of a network that queries depend on. */
 export type QueryNetwork = {
   readonly chainId: number;
   readonly queryMarket?: Address | undefined;
-  /** The token to pay in, unless a question names another. */
+  /** The token to pay in, unless a query names another. */
   readonly token?: Address | undefined;
   /** Code hashes of the accepted verifier contracts, by circuit. */
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
@@ -17,12 +17,12 @@ export type QueryNetwork = {
   readonly confirmations?: number | undefined;
 };
 
-/** The client that the question workflows take. `connect` returns one as `queries`. */
+/** The client that the query workflows take. `connect` returns one as `queries`. */
 export type QueryClient = {
   /** The RPC endpoints and the wallet. Its `market` is ignored. */
   readonly client: MarketClient;
   readonly network: QueryNetwork;
-  /** Holds each question's decryption key and progress. */
+  /** Holds each query's decryption key and progress. */
   readonly queryStore: QueryStore;
   /** Wraps every step that signs or sends, for example in a lock that other processes see. */
   readonly sending?: (<T>(send: () => Promise<T>, queryId: Hex, signal?: AbortSignal) => Promise<T>) | undefined;

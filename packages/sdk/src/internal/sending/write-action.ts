@@ -11,7 +11,7 @@ export type WriteError = ContractRefused | { readonly code: WriteErrorCode };
 export type Encode<Parameters> = (parameters: Encodable<Parameters>) => EncodedCall;
 
 /**
- * An action that sends one call. Its client needs a wallet, and for questions and datasets its `market` must be the
+ * An action that sends one call. Its client needs a wallet, and for queries and datasets its `market` must be the
  * query market. The call signature has no doc comment, because editors would show it instead of each action's.
  */
 export type Write<Parameters> = (client: MarketClient, parameters: Parameters) => Promise<WriteResult>;

@@ -38,7 +38,7 @@ export type AskQueryOptions = SendQueryOptions & {
   readonly funding?: Funding;
 };
 
-/** A question that was asked on chain. */
+/** A query that was asked on chain. */
 export type AskedQuery = {
   readonly queryId: Hex;
   /** The quote's digest. */
@@ -52,7 +52,7 @@ export type AskedQuery = {
 };
 
 /**
- * Asks a question, which puts its price in escrow. It checks the chain before sending, journals every transaction
+ * Asks a query, which puts its price in escrow. It checks the chain before sending, journals every transaction
  * before its broadcast, and resumes an earlier call, so a query is paid for only once, even after a crash.
  *
  * @throws FatalError `QUOTE_MISSING`, and the errors of `ask` and `deposit`; RetryableError `QUOTE_EXPIRED`,
@@ -83,7 +83,7 @@ export async function askQuery(
   if (finished !== undefined) return asked(finished.hash, true);
   if (quote.expiry <= (await getBlockHead(client)).timestamp) throw quoteExpired();
 
-  // Pages that only show a question don't load this.
+  // Pages that only show a query don't load this.
   const { payAndSend } = await import("../../internal/sending/pay-and-send.ts");
   options.signal?.throwIfAborted();
 
@@ -101,17 +101,17 @@ export async function askQuery(
   }
 }
 
-/** The refund for an unanswered question. */
+/** The refund for an unanswered query. */
 export type RefundedQuery = {
   readonly queryId: Hex;
-  /** The transaction that ended the question, if it was sent from this store. */
+  /** The transaction that ended the query, if it was sent from this store. */
   readonly hash?: Hex;
   /** The price in base units, now available in the asker's account. */
   readonly amount: bigint;
 };
 
 /**
- * Ends a question that its provider didn't answer, which refunds the price and burns the provider's bond.
+ * Ends a query that its provider didn't answer, which refunds the price and burns the provider's bond.
  *
  * @throws FatalError `QUOTE_MISSING`, `QUERY_NOT_ASKED`, `QUERY_ANSWERED`; the errors of `expire` before the deadline.
  */

@@ -48,7 +48,7 @@ export type AskerOptions = {
   readonly fetch?: typeof fetch;
 };
 
-/** The individual steps of a question, from statement to receipt. Each is safe to repeat after an interruption. */
+/** The individual steps of a query, from statement to receipt. Each is safe to repeat after an interruption. */
 export type Asker = {
   /** Creates and stores a query, and returns the request for the subject's consent. */
   prepare(parameters: PrepareQueryParameters): Promise<PreparedQuery>;
@@ -62,11 +62,11 @@ export type Asker = {
   /** Waits for a consent that is given through the short link. */
   consent(queryId: Hex, parameters: Pick<ShortLinkParameters, "relays" | "signal">): Promise<ConsentFile>;
   /**
-   * Sends the encrypted question to the provider, and gets its quote. The consent can be left out if the question is
+   * Sends the encrypted query to the provider, and gets its quote. The consent can be left out if the query is
    * already stored.
    */
   quote(queryId: Hex, consent?: string, options?: { readonly signal?: AbortSignal }): Promise<SignedQuote>;
-  /** Asks the question on chain, and puts the price in escrow. It never pays twice. */
+  /** Asks the query on chain, and puts the price in escrow. It never pays twice. */
   ask(queryId: Hex, options?: AskQueryOptions): Promise<AskedQuery>;
   /** Waits until it is answered, expired or overdue. */
   wait(queryId: Hex, options?: WaitForQueryOptions): Promise<QueryView>;
@@ -82,7 +82,7 @@ export type Asker = {
   list(): Promise<readonly QueryRecord[]>;
 };
 
-// Pages that only show a question don't load these.
+// Pages that only show a query don't load these.
 const loadPrepare = () => import("./prepare-query.ts");
 const loadQuote = () => import("./quote-query.ts");
 

@@ -14,7 +14,7 @@ import { findQuote } from "./find-quote.ts";
  * A query's stage.
  *
  * - `prepared`: waiting for consent.
- * - `sent`: it's unknown whether the provider received the question.
+ * - `sent`: it's unknown whether the provider received the query.
  * - `refused`, `quoted`: the provider's response.
  * - `asking`: a transaction may be pending.
  * - `lapsed`: it expired before anything was paid.
@@ -44,7 +44,7 @@ export type QueryView = {
   readonly label?: string;
   /** In Unix milliseconds. */
   readonly createdAt: number;
-  /** The question's on-chain ID, once there's a quote. */
+  /** The query's on-chain ID, once there's a quote. */
   readonly questionId?: Hex;
   /** Base units, once there is a quote. */
   readonly price?: bigint;

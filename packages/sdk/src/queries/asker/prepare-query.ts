@@ -95,7 +95,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   const offered = await requireAnswerable(context, parameters);
   const { provider, dataset } = offered.listed;
 
-  // Read the root first, so that a provider that learns of the question can't choose the tree.
+  // Read the root first, so that a provider that learns of the query can't choose the tree.
   const { root, provider: owner } = await readDataset(client, { dataset });
   if (root === 0n || !isAddressEqual(owner, provider)) {
     throw new RetryableError(

@@ -20,7 +20,7 @@ import { quoteExpired } from "./ask-query.ts";
 import { findQuote } from "./find-quote.ts";
 
 /**
- * Sends the encrypted question to the provider, and gets its quote. The ciphertext is stored first, so that a retry
+ * Sends the encrypted query to the provider, and gets its quote. The ciphertext is stored first, so that a retry
  * sends the same bytes. A stored quote isn't requested again.
  *
  * @param consent The subject's encrypted consent in base64. Default: the stored one.
@@ -132,7 +132,7 @@ async function findNewerRoot(
   return askable && publishedAt >= supersededAt ? latest : undefined;
 }
 
-/** A root with less of its grace period left could expire before the question is paid for. */
+/** A root with less of its grace period left could expire before the query is paid for. */
 const MIN_GRACE_S = 900;
 
 /**

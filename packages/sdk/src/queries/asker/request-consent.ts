@@ -19,7 +19,7 @@ import { parseSubjectCard } from "../subject/handover.ts";
 import type { QueryClient } from "../types.ts";
 import type { DraftParameters, PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
 
-/** The longest `askerName` and `label` of a question, in characters. */
+/** The longest `askerName` and `label` of a query, in characters. */
 export const MAX_QUERY_LABEL = 200;
 
 /** Parameters of {@link requestConsent}. */
@@ -40,7 +40,7 @@ export type RequestConsentParameters = Pick<PrepareQueryParameters, "papers" | "
   readonly token?: Address | undefined;
 };
 
-/** A question that waits for the person's consent. It can't cost more than `offer.price`. */
+/** A query that waits for the person's consent. It can't cost more than `offer.price`. */
 export type RequestedConsent = PreparedQuery & {
   /** The question in words. */
   readonly statement: string;
@@ -62,7 +62,7 @@ const PARAMETERS: OptionNames<RequestConsentParameters> = {
 };
 
 /**
- * Writes and stores a question about a person, and returns the request for their consent. Nothing is paid, and the data
+ * Writes and stores a query about a person, and returns the request for their consent. Nothing is paid, and the data
  * provider learns neither the person nor the statement yet.
  *
  * @throws FatalError `QUERY_PARAMETERS_INVALID`, `SUBJECT_CARD_INVALID`, `STATEMENT_UNCLEAR`, `TOKEN_NOT_OFFERED`,
@@ -109,7 +109,7 @@ function readCard(card: unknown): unknown {
   }
 }
 
-/** Looks up a question's definition, token and price limit. */
+/** Looks up a query's definition, token and price limit. */
 export async function resolveTerms(
   client: QueryClient,
   parameters: Omit<RequestConsentParameters, "card">,

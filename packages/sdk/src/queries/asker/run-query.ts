@@ -10,12 +10,12 @@ import type { AskedQuery, AskQueryOptions, RefundedQuery } from "./ask-query.ts"
 import type { QueryView } from "./follow-query.ts";
 import type { OpenAnswerOptions, OpenedAnswer } from "./open-answer.ts";
 
-/** Which question to run. */
+/** Which query to run. */
 export type RunQueryParameters = {
   /** From `requestConsent`. Don't take it from the consent: that could be for an easier question. */
   readonly queryId: Hex;
   /**
-   * The person's consent file as parsed JSON, or only its sealed `consent`. It isn't needed once the question was sent.
+   * The person's consent file as parsed JSON, or only its sealed `consent`. It isn't needed once the query was sent.
    */
   readonly consent?: unknown;
 };
@@ -25,7 +25,7 @@ export type RunQueryParameters = {
  */
 export type QueryProposal = { readonly queryId: Hex; readonly statement: string; readonly quote: Quote };
 
-/** Progress of a question. A resumed call reports the finished steps again. */
+/** Progress of a query. A resumed call reports the finished steps again. */
 export type QueryEvent =
   | { readonly type: "quoting"; readonly queryId: Hex }
   | ({ readonly type: "quoted" } & QueryProposal)
@@ -35,7 +35,7 @@ export type QueryEvent =
   | ({ readonly type: "refunded" } & RefundedQuery);
 
 /**
- * Callbacks and options of {@link runQuery}. The signal only stops this call, not a question that is already paid for.
+ * Callbacks and options of {@link runQuery}. The signal only stops this call, not a query that is already paid for.
  */
 export type RunQueryOptions = AskQueryOptions &
   OpenAnswerOptions & {
@@ -70,9 +70,9 @@ const OPTIONS: OptionNames<RunQueryOptions> = {
 };
 
 /**
- * Takes a question from the person's consent to its verified answer: gets the quote, pays, waits, verifies the proof
+ * Takes a query from the person's consent to its verified answer: gets the quote, pays, waits, verifies the proof
  * and decrypts. If no answer comes in time, it reclaims the payment and throws. Call it again after any interruption: a
- * question is paid once.
+ * query is paid once.
  *
  * @throws FatalError `CANNOT_ANSWER`, `QUERY_DECLINED`, `VERIFICATION_KEY_MISSING` (nothing was paid); `QUERY_EXPIRED`
  *   (the payment is back); RetryableError if the provider or the chain can't be reached.
@@ -87,7 +87,7 @@ export async function runQuery(
 }
 
 /**
- * The first step of {@link runQuery}: sends the question with its consent, and returns the provider's quote. Nothing is
+ * The first step of {@link runQuery}: sends the query with its consent, and returns the provider's quote. Nothing is
  * paid.
  */
 export async function getQueryQuote(
@@ -138,7 +138,7 @@ export async function startQuery(
   return asked;
 }
 
-/** The second half of {@link runQuery}, for a question that is paid: its answer, or the refund. */
+/** The second half of {@link runQuery}, for a query that is paid: its answer, or the refund. */
 export async function finishQuery(
   client: QueryClient,
   queryId: Hex,
@@ -159,7 +159,7 @@ export async function finishQuery(
 
     const refunded = await sending(client, queryId, options, () => asker.refund(queryId, options)).catch(
       (error: unknown) => {
-        // The question ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's
+        // The query ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's
         // refund.
         if (!isQuorateError(error, "QUERY_ANSWERED") && !isQuorateError(error, "QUESTION_NOT_PENDING")) throw error;
       },
@@ -187,7 +187,7 @@ function sending<T>(
   return client.sending === undefined ? send() : client.sending(send, queryId, signal);
 }
 
-/** Refuses a question whose proof couldn't be verified, before the consent is used up. */
+/** Refuses a query whose proof couldn't be verified, before the consent is used up. */
 async function requireKey(client: QueryClient, queryId: Hex, { withoutKey }: RunQueryOptions): Promise<void> {
   const record = withoutKey === true ? undefined : await client.queryStore.get(queryId);
   if (record !== undefined) requireVerificationKey(client, record.offer, queryId);

@@ -2,7 +2,7 @@ import type { QueryStage } from "./follow-query.ts";
 
 /** What a stage means for the asker. */
 export type QueryStatus = {
-  /** The step that the question is at, or where it ended. */
+  /** The step that the query is at, or where it ended. */
   readonly step: "consent" | "quote" | "payment" | "answer";
   /** Set once nothing more will happen. `unanswered` cost nothing but gas. */
   readonly verdict?: "answered" | "unanswered";
@@ -23,7 +23,7 @@ const STATUSES: Readonly<Record<QueryStage, QueryStatus>> = {
   answered: { step: "answer", verdict: "answered", next: "finishQuery" },
 };
 
-/** Says how far a question has come, how it ended, and what continues it. Takes a `QueryView`. */
+/** Says how far a query has come, how it ended, and what continues it. Takes a `QueryView`. */
 export function getQueryStatus(view: { readonly stage: QueryStage; readonly price?: bigint | undefined }): QueryStatus {
   const status = STATUSES[view.stage];
   return view.stage === "lapsed" && view.price !== undefined ? { ...status, step: "payment" } : status;

@@ -57,7 +57,7 @@ export type QueryRecord = {
   readonly person: bigint;
   /** The answer's decryption key. Keep it secret. */
   readonly k: bigint;
-  /** The one-time key that the question and consent are encrypted to. */
+  /** The one-time key that the query and consent are encrypted to. */
   readonly key: SignedQuestionKey;
   /** The asker's name as shown to the subject. */
   readonly askerName?: string | undefined;
@@ -67,7 +67,7 @@ export type QueryRecord = {
   readonly createdAt: number;
   /** The latest block when the record was created. All of the query's events come after it. */
   readonly createdAtBlock: number;
-  /** The encrypted question. It's stored before it's sent, so that a retry sends the same bytes. */
+  /** The encrypted query. It's stored before it's sent, so that a retry sends the same bytes. */
   readonly message?: QuestionMessage | undefined;
   /** When the provider said that it can't answer, in Unix milliseconds. */
   readonly refusedAt?: number | undefined;

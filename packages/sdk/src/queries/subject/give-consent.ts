@@ -64,7 +64,7 @@ export async function reviewRequest(
   ]);
   const onChain = await readDataset(client, { dataset: request.dataset });
 
-  // The provider's Merkle proofs are for its latest data. Consent applies to a record, whichever root the question
+  // The provider's Merkle proofs are for its latest data. Consent applies to a record, whichever root the query
   // ends up using. So it's enough that the record is under a published root, and that the request's root is
   // published too.
   const isNewer = request.root !== shownRoot && asked.publishedAt > 0 && !asked.revoked;

@@ -42,7 +42,7 @@ export type SealedConsent = {
 
 /**
  * A subject's client for one provider. Its only state is the secret. Someone with records under several references has
- * a key for each: questions use the matching key, and records and audit logs are merged.
+ * a key for each: queries use the matching key, and records and audit logs are merged.
  */
 export type SubjectClient = {
   /** The newest enrolled key that this client has loaded. `card` always has the current one. */
@@ -63,7 +63,7 @@ export type SubjectClient = {
   /** Fetches the subject's records, and remembers them to detect later changes. */
   records(): Promise<readonly OwnRecordView[]>;
   /**
-   * Accepts the provider's change to a record, so that questions about it can be reviewed again. Ask the subject first.
+   * Accepts the provider's change to a record, so that queries about it can be reviewed again. Ask the subject first.
    *
    * @returns False if no changed record has this leaf.
    */

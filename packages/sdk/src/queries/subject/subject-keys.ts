@@ -76,7 +76,7 @@ export function combineKeyedSubjects(
     return (await Promise.all(parts)).flat();
   };
 
-  /** The client for the key that a question names. Otherwise the newest one, which rejects the question. */
+  /** The client for the key that a query names. Otherwise the newest one, which rejects the query. */
   const findClient = async ([x, y]: SubjectKey): Promise<KeyedSubject> => {
     await listEnrolled();
     const isNamed = ({ publicKey }: KeyedSubject): boolean => publicKey[0] === x && publicKey[1] === y;
