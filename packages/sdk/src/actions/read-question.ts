@@ -40,7 +40,7 @@ export async function readQuestion(
       abi: queryMarketAbi,
       functionName: "questionOf",
       args: [parameters.provider, parameters.query],
-      ...(parameters.blockNumber === undefined ? {} : { blockNumber: parameters.blockNumber }),
+      blockNumber: parameters.blockNumber,
     }),
   );
   return { status: status as QuestionStatus, deadline, cipher };

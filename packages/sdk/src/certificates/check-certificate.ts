@@ -368,10 +368,7 @@ async function rerun(
   if (pkg === undefined || getShows(certificate) !== "everything") return { id, state: "skipped", words: words.hidden };
 
   const { previewPackage } = await import("../requester/request/preview-package.ts");
-  const run = await previewPackage(pkg, {
-    ...(typeof again === "function" ? { run: again } : {}),
-    ...(signal === undefined ? {} : { signal }),
-  });
+  const run = await previewPackage(pkg, { run: typeof again === "function" ? again : undefined, signal });
   if (run.kind === "report") return { id, state: "unknown", words: `${words.unfinished} ${run.detail}` };
 
   const isSame = run.kind === "ok" && equalBytes(run.output, certificate.result);

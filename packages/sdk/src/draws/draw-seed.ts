@@ -101,10 +101,10 @@ export function getDrawId({ draw, name, label = "" }: Pick<DrawSeedParameters, "
 
 async function drawByNote(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {
   const { draw, label = "", confirmations = 1, nothingIsPending = false, signal, timeoutMs, onProgress } = parameters;
-  const waiting = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
-  const { note, isNew } = await fixDraw(client, { draw, name: label, nothingIsPending, ...waiting });
+
+  const { note, isNew } = await fixDraw(client, { draw, name: label, nothingIsPending, signal, timeoutMs });
   onProgress?.({ step: "noted", isNew });
 
-  const { number, source } = await readDraw(client, { note, confirmations, ...waiting });
+  const { number, source } = await readDraw(client, { note, confirmations, signal });
   return { seed: number, source };
 }

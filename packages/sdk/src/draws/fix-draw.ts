@@ -23,9 +23,9 @@ export type FixDrawParameters = {
   /** Distinguishes several draws from one list, such as monthly ones. By default a list has only one draw. */
   readonly name?: string;
   /** Stops waiting. It doesn't cancel the transaction, and the next call waits for it. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** How long to wait for a receipt, in milliseconds. Default: at least 180,000. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /**
    * If the wallet never reported whether it sent the transaction, check its history, and set this to confirm that
    * nothing is pending.

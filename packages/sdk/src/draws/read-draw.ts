@@ -15,7 +15,7 @@ export type ReadDrawParameters = {
   /** Confirmations to wait for on the deciding block, including that block. Default 1. */
   readonly confirmations?: number;
   /** Stops waiting. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * Called with the deciding block's number while waiting for it, or with undefined while the transaction is pending.
    */

@@ -16,7 +16,7 @@ export type PackageRunner = (pkg: Package, options?: { readonly signal?: AbortSi
  */
 export async function previewPackage(
   pkg: Package,
-  options: { readonly signal?: AbortSignal; readonly run?: PackageRunner } = {},
+  options: { readonly signal?: AbortSignal | undefined; readonly run?: PackageRunner | undefined } = {},
 ): Promise<RunResult> {
   const run: PackageRunner = options.run ?? (await import("@quorate/sandbox")).runPackage;
   return run(pkg, options.signal === undefined ? {} : { signal: options.signal });
