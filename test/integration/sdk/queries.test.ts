@@ -281,6 +281,39 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     assert.equal((await asker.ask(queryId)).resumed, false);
   });
 
+  test("a query that is resumed without its consent can still be asked under the newer root", async (t) => {
+    const asker = askerOf(memoryQueryStore());
+    const { queryId, consentRequest } = await prepare(asker);
+    await domain.publishAnother();
+    const { sealed } = await subject.consent(consentRequest, await subject.review(consentRequest));
+    Object.assign(domain.faults, { needsNewestRoot: true, loseReplies: Number.POSITIVE_INFINITY });
+    t.after(() => {
+      domain.faults.needsNewestRoot = false;
+    });
+    await assert.rejects(asker.quote(queryId, sealed));
+    domain.faults.loseReplies = 0;
+
+    await assertCode(asker.quote(queryId), "CONSENT_MISSING");
+    assert.notEqual((await asker.quote(queryId, sealed)).quote.root, consentRequest.root);
+  });
+
+  test("a restored backup finds its paid quote before it asks under a newer root", async (t) => {
+    const [store, backup] = [memoryQueryStore(), memoryQueryStore()];
+    const asker = askerOf(store);
+    const { queryId, consentRequest } = await prepare(asker);
+    await backup.put((await store.get(queryId)) as QueryRecord);
+    const { sealed } = await subject.consent(consentRequest, await subject.review(consentRequest));
+    const paid = await asker.quote(queryId, sealed);
+    await asker.ask(queryId);
+    await domain.publishAnother();
+    domain.faults.needsNewestRoot = true;
+    t.after(() => {
+      domain.faults.needsNewestRoot = false;
+    });
+
+    assert.deepEqual((await askerOf(backup).quote(queryId, sealed)).quote, paid.quote);
+  });
+
   test("a refusal is final, costs nothing and says nothing", async () => {
     const asker = askerOf(memoryQueryStore());
     const { queryId, consentRequest } = await prepare(asker);

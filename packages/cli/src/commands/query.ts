@@ -264,7 +264,8 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       : fromFile(options.consent, "consent", (json) => sdk.parseConsentFile(json, queryId));
   const client = await getQueryClient(context, { signs: true });
 
-  const asked = await withResumeHint(context, `ask ${queryId} --yes`, () =>
+  const again = options.consent === undefined ? "" : " --consent FILE";
+  const asked = await withResumeHint(context, `ask ${queryId}${again} --yes`, () =>
     sdk.startQuery(
       client,
       { queryId, consent },

@@ -73,7 +73,7 @@ export type PreparedQuery = {
   readonly consentRequest: ConsentRequest;
   /** The provider's advertised terms. A quote with worse ones is rejected. */
   readonly offer: DomainOffer;
-  /** When the root that the answer will be proved against was published, in Unix seconds. */
+  /** When the dataset's current root was published, in Unix seconds. The answer may use a later one. */
   readonly rootPublishedAt: number;
 };
 
@@ -95,7 +95,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   const offered = await requireAnswerable(context, parameters);
   const { provider, dataset } = offered.listed;
 
-  // Read the root first, so that a provider that learns of the query can't choose the tree.
+  // The root comes from the chain, not from the provider.
   const { root, provider: owner } = await readDataset(client, { dataset });
   if (root === 0n || !isAddressEqual(owner, provider)) {
     throw new RetryableError(

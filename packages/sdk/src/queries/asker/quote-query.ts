@@ -9,7 +9,7 @@ import {
 import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/wire";
 import { BaseError, type Hex, isAddressEqual, keccak256 } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";
-import { readRoot } from "../../actions/read-root.ts";
+import { type ReadRootReturnType, readRoot } from "../../actions/read-root.ts";
 import type { SigningWallet } from "../../client.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
@@ -65,27 +65,26 @@ async function requestQuote(
   let record = known;
   const head = await getBlockHead(context.client);
   if (record.message === undefined) {
-    if (consent === undefined) {
-      throw new FatalError(
-        "CONSENT_MISSING",
-        `The person's consent to query ${queryId} is missing. ` +
-          "Send them the request, then continue with their consent.",
-      );
-    }
-
+    if (consent === undefined)
+      throw consentMissing(queryId, "Send them the request, then continue with their consent.");
     if (record.key.key.expiry <= head.timestamp) throw keyExpired();
     record = await storeMessage(await chooseRoot(context, record, head.timestamp), consent);
   }
 
   let quoted = await request(context, record, head.timestamp, signal);
-  if (quoted instanceof Error && consent !== undefined) {
+  if (quoted instanceof Error) {
+    const asked = await findQuote(context, record);
+    if (asked?.quote !== undefined) return asked.quote;
+
     // A person who enrolled after `prepare`, or whose record was corrected, consented to a leaf that its root lacks.
-    const root = await findNewerRoot(context, record, signal);
+    const root = await findNewerRoot(context, record, head.timestamp, signal);
     if (root !== undefined) {
+      if (consent === undefined) throw consentMissing(queryId, "The provider's data has changed, so pass it again.");
       record = await storeMessage(root, consent);
       quoted = await request(context, record, head.timestamp, signal);
     }
   }
+
   if (quoted instanceof Error) {
     await addToQuery(context, queryId, { refusedAt: context.clock.now() });
     throw cannotAnswer(quoted);
@@ -113,12 +112,13 @@ async function request(
 }
 
 /**
- * The provider's latest final root, if the chain confirms that it replaced the query's. That gives a provider no new
- * choice of tree, since it could already revoke the older root.
+ * The provider's latest final root, if the chain confirms that it replaced the query's. The provider has read the query
+ * by now, but the consent fixes the leaf, so no choice of tree changes the answer.
  */
 async function findNewerRoot(
   context: AskerContext,
   { dataset, root, providerUrl }: QueryRecord,
+  now: number,
   signal: AbortSignal | undefined,
 ): Promise<bigint | undefined> {
   const { supersededAt } = await readRoot(context.client, { dataset, root });
@@ -128,12 +128,18 @@ async function findNewerRoot(
   const latest = datasets.find((each) => each.dataset === dataset)?.root;
   if (latest === undefined || latest === root) return undefined;
 
-  const { askable, publishedAt } = await readRoot(context.client, { dataset, root: latest });
-  return askable && publishedAt >= supersededAt ? latest : undefined;
+  const facts = await readRoot(context.client, { dataset, root: latest });
+  const { grace } = await readDataset(context.client, { dataset });
+  return facts.publishedAt >= supersededAt && isUsable(facts, grace, now) ? latest : undefined;
 }
 
 /** A root with less of its grace period left could expire before the query is paid for. */
 const MIN_GRACE_S = 900;
+
+function isUsable({ askable, supersededAt }: ReadRootReturnType, grace: number, now: number): boolean {
+  const hasTimeLeft = supersededAt === 0 || supersededAt + grace > now + MIN_GRACE_S;
+  return askable && hasTimeLeft;
+}
 
 /**
  * Uses the root from `prepare` while it can still be queried, or else the current one. Neither the query nor the
@@ -143,8 +149,7 @@ async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: nu
   const { dataset, root } = record;
   const facts = await readRoot(client, { dataset, root });
   const onChain = await readDataset(client, { dataset });
-  const hasTimeLeft = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + MIN_GRACE_S;
-  if (facts.askable && hasTimeLeft) return root;
+  if (isUsable(facts, onChain.grace, now)) return root;
   if (onChain.root !== 0n) return onChain.root;
 
   throw new RetryableError(
@@ -245,6 +250,10 @@ async function validateQuote(
       { details: { fields: "signature" } },
     );
   }
+}
+
+function consentMissing(queryId: Hex, advice: string): FatalError {
+  return new FatalError("CONSENT_MISSING", `The person's consent to query ${queryId} is missing. ${advice}`);
 }
 
 function keyExpired(cause?: unknown): RetryableError {

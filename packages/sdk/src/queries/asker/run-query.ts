@@ -15,7 +15,7 @@ export type RunQueryParameters = {
   /** From `requestConsent`. Don't take it from the consent: that could be for an easier question. */
   readonly queryId: Hex;
   /**
-   * The person's consent file as parsed JSON, or only its sealed `consent`. It isn't needed once the query was sent.
+   * The person's consent file as parsed JSON, or only its sealed `consent`. It isn't needed once there's a quote.
    */
   readonly consent?: unknown;
 };
