@@ -165,7 +165,9 @@ function narrateLog(
   { eventName, args }: OrderLog,
   narrator: Narrator,
 ): void {
-  const budget = getOrderStake(order.terms) + order.terms.keeperFee;
+  const { keeperFee } = order.terms;
+  const budget = getOrderStake(order.terms) + keeperFee;
+
   switch (eventName) {
     case "OrderPlaced":
       narrator.item("order", `the auction closes, and locks a budget of ${formatMoney(budget)}`);
@@ -177,7 +179,10 @@ function narrateLog(
       );
       break;
     case "OrderJobSettled":
-      narrator.item("settled", `the job cost ${formatMoney(args.cost)}`);
+      narrator.item(
+        "settled",
+        `the job cost ${formatMoney(args.cost)}, and the keeper's fee is ${formatMoney(keeperFee)}`,
+      );
       break;
     case "OrderDelivered":
       narrator.item("result", `delivered and verified on chain. The auction gets ${formatMoney(args.refunded)} back`);

@@ -70,10 +70,12 @@ function abridge(full: Narrator, getAccountName: (account: Address) => string): 
         );
       }
 
-      const { refunded } = getMoneyFlow({ ...facts, settled });
+      const { refunded, carrierFee } = getMoneyFlow({ ...facts, settled });
       const cost = `${transactions.length} transactions, ${formatGas(sumGas(transactions))}`;
       full.item("settled", `${status} in ${cost}. The requester gets ${formatMoney(refunded)} back`);
-      if (aligned.length > 0) full.item("paid", aligned.map(({ name, paid }) => `${name} ${paid}`).join(", "));
+
+      const payments = aligned.map(({ name, paid }) => `${name} ${paid}`);
+      full.item("paid", [...payments, `settlement fee ${formatMoney(carrierFee)}`].join(", "));
       for (const { name, verdict, paid, bond } of members.filter((member) => !aligned.includes(member))) {
         full.item(nameOf(Verdict, verdict).toLowerCase(), `${name} ${describeVerdict(verdict)}: paid ${paid}${bond}`);
       }

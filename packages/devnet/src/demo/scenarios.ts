@@ -82,7 +82,7 @@ export const scenarios: readonly Scenario[] = [
   {
     name: "unreadable",
     title: "One provider can't decrypt the job, and isn't blamed",
-    explanation: "It reports that it can't run the job, and keeps its bond. Only a computed result can be wrong.",
+    explanation: "It reports that it can't run the job, and keeps its bond. Reporting a problem isn't a fault.",
     program: "stock-volatility",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 0 },
