@@ -23,7 +23,7 @@ export type StatementOptions = {
 /** Adds the options that describe a statement. */
 export function withStatementOptions(command: Command): Command {
   return command
-    .option("--attribute <name>", 'what the query is about, such as "yearly income"')
+    .option("--attribute <name>", 'what the query is about, such as "annual income"')
     .option("--at-least <value>", "is it at least this?")
     .option("--at-most <value>", "is it at most this?")
     .option("--less-than <value>", "is it less than this?")
@@ -49,7 +49,7 @@ export function parseStatementOptions<T>(options: StatementOptions, build: (inpu
   try {
     if (options.statement === undefined) {
       if (attribute !== undefined && count === 1) return build({ attribute, ...comparisons, asOf });
-      throw misstated('name --attribute and one relation, for example: --attribute "yearly income" --at-least 100000');
+      throw misstated('name --attribute and one relation, for example: --attribute "annual income" --at-least 100000');
     }
     if (attribute !== undefined || count > 0) {
       throw misstated("--statement can't be combined with others. Leave out --attribute and the relation");
