@@ -1,5 +1,5 @@
 // Runs real programs as three-provider jobs and compares each with its expected result.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -94,10 +94,9 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
 }
 
 async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): Promise<readonly Trial[]> {
-  const examples = readdirSync(EXAMPLES).map(async (name): Promise<Trial> => {
+  const examples = listBuiltExamples().map(async (name): Promise<Trial> => {
     const path = join(EXAMPLES, name);
-    const { expected } = JSON.parse(readFileSync(join(path, "quorate.json"), "utf8")) as { readonly expected: string };
-    const result = readFileSync(join(path, expected));
+    const result = readFileSync(join(path, readProject(name).expected));
     return { name, pkg: await packageOf(path, {}, folder), isRight: (output) => result.equals(output) };
   });
   const tables = ready.map(async ({ name, version, source, example }): Promise<Trial> => {
@@ -115,6 +114,19 @@ async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): 
     return { name, pkg: await build(), isRight: async (output) => (await check(output)).ok };
   });
   return Promise.all([...examples, ...tables, ...demos]);
+}
+
+/** The Go example has no binary until someone builds it. */
+function listBuiltExamples(): readonly string[] {
+  return readdirSync(EXAMPLES).filter((name) => {
+    const isBuilt = existsSync(join(EXAMPLES, name, readProject(name).program));
+    if (!isBuilt) console.log(`${name}: left out, because it isn't built`);
+    return isBuilt;
+  });
+}
+
+function readProject(example: string): { readonly program: string; readonly expected: string } {
+  return JSON.parse(readFileSync(join(EXAMPLES, example, "quorate.json"), "utf8"));
 }
 
 const toArguments = (options: Readonly<Record<string, string>>): readonly string[] =>
