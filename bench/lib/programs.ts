@@ -1,5 +1,6 @@
 // Runs real programs as three-provider jobs and compares each with its expected result.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -139,6 +140,7 @@ async function runInNode(
   { file, text }: ProgramsParts["ready"][number]["example"],
 ): Promise<Buffer> {
   const files = { names: () => [file], text: () => text, bytes: () => new TextEncoder().encode(text) };
+  Object.assign(globalThis, { require: createRequire(import.meta.url) });
   const { default: main } = await import(`data:text/javascript,${encodeURIComponent(source)}`);
   Object.assign(globalThis, { quorate: { args, files } });
   return Buffer.from(main({ args, files }) as string | Uint8Array as string);
