@@ -118,6 +118,21 @@ test("a second tab shows the purchase, and pays only after a press of its own", 
   expect(await countPayments(market, jobId)).toBe(1);
 });
 
+test("a payment that fails while the user is on another page says why when they come back", async ({ visit }) => {
+  const visitor = await openCheckout(visit);
+  const { page, open } = visitor;
+  await payUntilPermit(visitor);
+
+  await open("#/help");
+  await page.evaluate(() => {
+    window.testWallet.release();
+    window.testWallet.mode = "reject";
+  });
+  await getPurchases(page).getByRole("link", { name: "Not paid yet" }).click();
+
+  await expect(page.getByText("You declined in the wallet.")).toBeVisible();
+});
+
 test("a canceled job isn't paid for, even if the wallet signs afterwards", async ({ visit, market }) => {
   const visitor = await openCheckout(visit);
   const { page, tab, prompts } = visitor;

@@ -1,5 +1,5 @@
 // A driver is a component that works on a job or a batch. It's mounted above the pages, so navigation doesn't end it.
-import { type ComponentType, type ReactNode, useLayoutEffect, useSyncExternalStore } from "react";
+import { type ComponentType, type ReactNode, useLayoutEffect, useState, useSyncExternalStore } from "react";
 import { createStore, useStore } from "./store.ts";
 
 type Driver = ComponentType<{ readonly id: string }>;
@@ -23,6 +23,15 @@ export function useDriver(id: string | undefined, Driver: Driver): void {
     claims.set([...claims.get(), claim]);
     return () => claims.set(claims.get().filter((other) => other !== claim));
   }, [id, Driver]);
+}
+
+/** Keeps a driver mounted while it works, and then until a page takes it over, which shows the error that ended it. */
+export function useBackgroundDriver(id: string, isWorking: boolean, Driver: Driver): void {
+  const [isHeld, setHeld] = useState(isWorking);
+  const isTakenOver = useStore(claims).filter((claim) => claim.id === id).length > 1;
+  if (isHeld !== isWorking && (isWorking || isTakenOver)) setHeld(isWorking);
+
+  useDriver(isHeld ? id : undefined, Driver);
 }
 
 /** What a driver last published. */

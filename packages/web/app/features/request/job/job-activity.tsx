@@ -4,7 +4,7 @@ import { useSession } from "../../../connection/index.ts";
 import { removePurchase, useIsConfirmed } from "../../../data/purchases.ts";
 import { useIsLocked } from "../../../data/use-lock.ts";
 import { useAttention } from "../../../lib/attention.ts";
-import { useDriver } from "../../../lib/drivers.tsx";
+import { useBackgroundDriver } from "../../../lib/drivers.tsx";
 import { shortHex } from "../../../lib/format.ts";
 import { useChainTime } from "../../../market/index.ts";
 import { useOwnRuns } from "../../../parts/own-runs.ts";
@@ -23,7 +23,7 @@ export default function JobActivity({ id }: { readonly id: string }): ReactNode 
 
   const isConfirmed = useIsConfirmed(id);
   const isBusy = useIsLocked(`spend/${id}`) || isConfirmed;
-  useDriver(isConfirmed ? id : undefined, JobDriver);
+  useBackgroundDriver(id, isConfirmed, JobDriver);
   useAttention(job.stage === "open");
 
   const now = useChainTime("calm") ?? 0;

@@ -3,7 +3,7 @@ import { useSession } from "../../../connection/index.ts";
 import { useIsConfirmed } from "../../../data/purchases.ts";
 import { countJobs, isComplete, type TaskRun, useTaskRuns } from "../../../data/task-runs.ts";
 import { useIsLocked } from "../../../data/use-lock.ts";
-import { useDriver } from "../../../lib/drivers.tsx";
+import { useBackgroundDriver } from "../../../lib/drivers.tsx";
 import type { Word } from "../../../parts/verdicts.ts";
 import { routes } from "../../../routes.ts";
 import { ActivityLink } from "../../../shell/activity.tsx";
@@ -15,7 +15,7 @@ export default function BatchActivity({ id }: { readonly id: string }): ReactNod
 
   const isConfirmed = useIsConfirmed(id);
   const isBusy = useIsLocked(`tasks/${id}`) || isConfirmed;
-  useDriver(isConfirmed ? id : undefined, BatchDriver);
+  useBackgroundDriver(id, isConfirmed, BatchDriver);
 
   return run && <ActivityLink href={routes.tasks(id)} label={run.label} {...describe(run, isBusy)} />;
 }
