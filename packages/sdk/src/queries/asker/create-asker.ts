@@ -63,7 +63,7 @@ export type Asker = {
   consent(queryId: Hex, parameters: Pick<ShortLinkParameters, "relays" | "signal">): Promise<ConsentFile>;
   /**
    * Sends the encrypted query to the provider, and gets its quote. The consent can be left out if the query is
-   * already stored.
+   * already stored, unless it has to be sent again under a newer root.
    */
   quote(queryId: Hex, consent?: string, options?: { readonly signal?: AbortSignal }): Promise<SignedQuote>;
   /** Asks the query on chain, and puts the price in escrow. It never pays twice. */
