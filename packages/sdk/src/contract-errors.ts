@@ -22,8 +22,8 @@ const STATUS = "protocol/lifecycle.md#status";
 export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
   AlreadyCommitted: {
     code: "ALREADY_COMMITTED",
-    reason: "This provider has locked in an answer, so it can't decline any more",
-    advice: "Reveal the answer when it's time.",
+    reason: "This provider has already committed, so it can't decline any more",
+    advice: "Reveal the vote once the reveal phase starts.",
     retry: false,
     docsPath: ACTIONS,
   },
@@ -151,8 +151,8 @@ export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
   NotClaimable: {
     code: "QUARANTINE_NOT_CLAIMABLE",
-    reason: "No bond is on hold under this number, or its probation isn't over",
-    advice: "Wait until the probation ends. That takes three matching answers in a row, or 180 days without a fault.",
+    reason: "No bond is quarantined under this number, or its probation isn't over",
+    advice: "Wait until the probation ends. That takes three accepted results in a row, or 180 days without a fault.",
     retry: true,
     docsPath: "protocol/lifecycle.md#standing",
   },
@@ -186,7 +186,7 @@ export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
   },
   SetAfterOpening: {
     code: "SET_AFTER_OPENING",
-    reason: "An answer was already revealed, so the job's votes can't change any more",
+    reason: "A vote was already revealed, so the job's votes can't change any more",
     advice: "Reveal what was committed on chain.",
     retry: false,
     docsPath: ACTIONS,
@@ -194,13 +194,13 @@ export const contractErrors: Readonly<Record<string, ContractErrorRow>> = {
   SetAlreadyPlaced: {
     code: "SET_ALREADY_PLACED",
     reason: "The job has a set of commitments",
-    advice: "Use reveal for the answers that are still hidden.",
+    advice: "Use reveal for the remaining commitments.",
     retry: false,
     docsPath: ACTIONS,
   },
   SetNotAllowed: {
     code: "SET_NOT_ALLOWED",
-    reason: "The request doesn't allow signing answers as a set",
+    reason: "The request doesn't allow set votes",
     advice: "Commit and reveal one by one.",
     retry: false,
     docsPath: ACTIONS,

@@ -343,7 +343,7 @@ function readyChecks(
       const needed = getRequiredGasBalance(quoted + asked + proven + expiring + 1, price, gas.maxFeePerGasWei);
       funds.gas(balance, needed);
       const money = (wei: bigint): string => formatGasMoney(chainId, wei);
-      const detail = `${money(balance)}, and the open questions and one more need ${money(needed)}`;
+      const detail = `${money(balance)}, and the open queries and one more need ${money(needed)}`;
       return { ok: balance >= needed, detail };
     },
   };

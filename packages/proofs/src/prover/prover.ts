@@ -232,7 +232,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
       if (reply.kind !== "proof") throw toError(reply);
       const signals = reply.signals.map(BigInt) as unknown as Signals;
       if (expected?.some((value, n) => value !== signals[n]) === true) {
-        throw new FatalError("PROOF_WRONG", "The proof doesn't match the question, so it isn't used.");
+        throw new FatalError("PROOF_WRONG", "The proof doesn't match the query, so it isn't used.");
       }
       return { proof: toProofWords(reply.points), signals, witnessMs: reply.witnessMs, proveMs: reply.proveMs };
     },

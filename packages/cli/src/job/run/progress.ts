@@ -1,7 +1,7 @@
 // Displays a run's events: a few live lines in a terminal, and every step with --verbose or in a log.
 
 import type { Address, Hex } from "@quorate/core";
-import type { JobView, ReceivedOffer, Selection } from "@quorate/sdk";
+import type { JobView, ReceivedOffer, SeatState, Selection } from "@quorate/sdk";
 import {
   type AttemptOutcome,
   getJobCost,
@@ -44,7 +44,7 @@ export function nameProviders({ home }: Pick<Context, "home">, providers: readon
 
 const LOCAL_RUNS = {
   preview: "running the program here first",
-  verify: "an answer differs, so running the program again on the providers' exact engine",
+  verify: "a result differs, so running the program again on the providers' exact engine",
   recover: "the providers' result didn't arrive in time, so computing it here",
 } as const;
 
@@ -186,7 +186,7 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
     wasGone = openingIsGone;
     for (const { place, provider, role, state } of panel) {
       if (states.get(place) !== state && state !== "waiting" && state !== "standby")
-        detail(context, `${role} ${provider}: ${state}`);
+        detail(context, `${role} ${provider}: ${describeSeatState(state)}`);
       states.set(place, state);
     }
     if (view.money.refunded !== undefined) showSettlement(view);
@@ -196,13 +196,18 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
   };
 }
 
+/** The SDK calls a revealed vote `opened`, which would read as if the job had just been opened. */
+function describeSeatState(state: SeatState): string {
+  return state === "opened" ? "revealed" : state;
+}
+
 function describeWait(context: Context, { statusName, panel, messages }: JobView): string {
   if (statusName === "none") return "waiting for the chain";
   const running = panel.flatMap(({ state, place, provider }) =>
     state === "waiting" && !messages.commitments.includes(place) ? provider : [],
   );
   if (statusName === "committing" && running.length > 0) return `running at ${nameProviders(context, running)}`;
-  return statusName === "settleable" ? "settling" : "comparing the answers";
+  return statusName === "settleable" ? "settling" : "comparing the results";
 }
 
 /**

@@ -75,10 +75,7 @@ export function createLiabilities({
       if (gasPrice > maxFeePerGasWei)
         throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy allows, so the provider can't answer now.");
       if (gasBalance < getRequiredGasBalance(questions.openCount() + 1, gasPrice, maxFeePerGasWei))
-        throw refusal(
-          "GAS_SHORT",
-          "The agent's account cannot pay for the answers to all open questions and one more.",
-        );
+        throw refusal("GAS_SHORT", "The agent's account cannot pay for the answers to all open queries and one more.");
     },
   };
 }

@@ -34,7 +34,7 @@ export async function proveAnswer(
     ports.onStep?.("proof-made", question);
 
     if (signals.length !== built.signals.length || signals.some((value, n) => value !== built.signals[n]))
-      throw refusal("PROOF_OTHER_SIGNALS", "The prover's proof doesn't match the question.");
+      throw refusal("PROOF_OTHER_SIGNALS", "The prover's proof doesn't match the query.");
 
     const [cipher, nullifier] = built.signals;
     proof = { cipher, nullifier, proof: words as ProofWords };
@@ -69,7 +69,7 @@ async function buildUnusedInputs(ports: AnswererPorts, question: StoredQuestion)
   const { identity, questions, uses, reader, logger } = ports;
   const { provider } = identity;
   const body = questions.open(question);
-  if (body === undefined) throw refusal("QUESTION_ERASED", "The question is not stored any more.");
+  if (body === undefined) throw refusal("QUESTION_ERASED", "The query isn't stored any more.");
 
   for (;;) {
     const built = buildQuestionInputs(ports, question, body, reserveIndex(ports, question, body));

@@ -93,7 +93,7 @@ async function judgeQuestion(
     domain,
   );
   if (!(await reader.isSigned(asker, digest, message.signature)))
-    throw refusal("SIGNATURE_INVALID", "The asker did not sign the question.");
+    throw refusal("SIGNATURE_INVALID", "The asker didn't sign the query.");
 
   const earlier = questions.byEncryptionKey(encryptionKey);
   if (earlier !== undefined) {
@@ -101,7 +101,7 @@ async function judgeQuestion(
     const isSame = earlier.sealedHash === hashSealed(message) && earlier.quote.asker === asker;
     if (isSame && earlier.phase === "quoted" && earlier.quote.expiry > now)
       return { quote: earlier.quote, signature: earlier.signature };
-    throw refusal("KEY_USED", "The one-time key was used for a question before.");
+    throw refusal("KEY_USED", "The one-time key was used for an earlier query.");
   }
 
   const privateKey = questions.findKey(encryptionKey, dataset.id, asker, now);
@@ -188,7 +188,7 @@ function findOffer(ports: QuoteContext, dataset: Dataset, statement: Statement, 
     statement.kind === "attribute"
       ? definition.attributes.some((attribute) => attributeOf(attribute) === attributeOf(statement.attribute))
       : definition.scorecards.some((scorecard) => schemaOf(scorecard) === schemaOf(statement.scorecard));
-  if (!isDefined) throw refusal("STATEMENT_NOT_OFFERED", "The dataset doesn't have what the question is about.");
+  if (!isDefined) throw refusal("STATEMENT_NOT_OFFERED", "The dataset doesn't have what the query is about.");
 
   const { circuit } = encodeStatement(statement);
   const offer = policy.offers.find(
