@@ -5,7 +5,7 @@ import { measureImport } from "./lib/import.ts";
 
 const USAGE = `usage: npm run bench -- import [--rows 1000000] [--json]
 
-Imports a CSV file of people with papers and an income each into an empty data provider.`;
+Imports a CSV file of people with ID details and an income each into an empty data provider.`;
 
 const { rows, json } = readOptions(USAGE, { rows: { type: "string" }, json: { type: "boolean" } });
 const result = await measureImport(Number(rows ?? 1_000_000));

@@ -8,7 +8,7 @@ import { openResultPage } from "../../packages/sdk/src/testing/result-page.ts";
 import { quorate } from "../../test/e2e/cli/quorate.ts";
 import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { contextOptions } from "../../test/e2e/web/support/visitor.ts";
-import type { Said } from "../../test/integration/sdk/unfair-jobs.ts";
+import type { ShownVerdict } from "../../test/integration/sdk/unfair-jobs.ts";
 
 /** A user who trusts the local market and its providers, and has no other requirements. */
 export type Reader = {
@@ -16,7 +16,10 @@ export type Reader = {
    * What each checker displays of a certificate. With `again`, the command line and the web app have to get the same
    * result.
    */
-  ask(certificate: Certificate, options?: { readonly again?: boolean }): Promise<Readonly<Record<string, Said>>>;
+  ask(
+    certificate: Certificate,
+    options?: { readonly again?: boolean },
+  ): Promise<Readonly<Record<string, ShownVerdict>>>;
 };
 
 const TIMEOUT_MS = 120_000;
@@ -38,12 +41,12 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
   const context = await browser.newContext(contextOptions(local, { user, language: "en-GB" }));
   context.setDefaultTimeout(TIMEOUT_MS);
 
-  async function askSdk(text: string): Promise<Said> {
+  async function askSdk(text: string): Promise<ShownVerdict> {
     const { sentence, explanation, facts } = await checkCertificate(text, options);
     return { sentence, text: `${explanation} ${facts.find(({ id }) => id === "program")?.text}` };
   }
 
-  async function askCommand(text: string, again: boolean): Promise<Said> {
+  async function askCommand(text: string, again: boolean): Promise<ShownVerdict> {
     const file = join(home, "certificate.json");
     writeFileSync(file, text);
     const args = ["check", file, ...(again ? ["--again"] : []), "--market", market, "--rpc", ...rpc];
@@ -53,7 +56,7 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
     return { sentence: verdict.split("\n")[0] ?? "", text: `${verdict} ${/^Program: .*/m.exec(printed)}` };
   }
 
-  async function askApp(certificate: Certificate, again: boolean): Promise<Said> {
+  async function askApp(certificate: Certificate, again: boolean): Promise<ShownVerdict> {
     await using page = await context.newPage();
     const problems: string[] = [];
     page.on("pageerror", ({ message }) => problems.push(message));
@@ -68,7 +71,7 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
     }
   }
 
-  async function askElement(text: string): Promise<Said> {
+  async function askElement(text: string): Promise<ShownVerdict> {
     await using page = await openResultPage(browser, text, options);
     const sentence = `${await page.getByRole("heading").textContent({ timeout: TIMEOUT_MS })}`;
     const program = await page.getByText(/^Program: /).allTextContents();
@@ -91,7 +94,7 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
   };
 }
 
-async function readApp(page: Page, again: boolean): Promise<Said> {
+async function readApp(page: Page, again: boolean): Promise<ShownVerdict> {
   const verdict = page.getByRole("region", { name: "Verdict" });
   const readSentence = async (): Promise<string> => `${await verdict.locator("strong").textContent()}`;
 

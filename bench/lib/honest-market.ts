@@ -14,7 +14,7 @@ export type HonestMarket = {
   readonly market: LocalMarket;
   readonly requester: Requester;
   /** Three seats, a quorum of two, and set votes. */
-  readonly wishes: JobOptions;
+  readonly jobOptions: JobOptions;
 };
 
 /**
@@ -48,7 +48,7 @@ export async function withHonestMarket<T>(
     return await use({
       market,
       requester: await connectRequester(config, fileKeyStore({ directory: join(config.home, "bench") })),
-      wishes: {
+      jobOptions: {
         token: deployment.token,
         priceCeiling: dollars(150),
         bond: dollars(20),

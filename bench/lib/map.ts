@@ -31,7 +31,7 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
     const { manifest, files } = sumPackage;
     const limits = { ...manifest.limits, fuel: 10_000_000_000, outputBytes: 1_048_576 };
     // The default panel of `quorate job map`. A job that seats the killed provider waits for part of the window.
-    const jobOptions = { ...site.wishes, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
+    const jobOptions = { ...site.jobOptions, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
     const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
     const jobs = new Map<number, Hex>();
     const done = new Set<number>();

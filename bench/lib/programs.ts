@@ -148,7 +148,7 @@ async function runInNode(
 
 /** Runs a program on three providers and returns what went wrong, if anything. */
 async function settle(
-  { requester, wishes: jobOptions }: HonestMarket,
+  { requester, jobOptions }: HonestMarket,
   { name, pkg, isRight }: Trial,
   sending: Mutex,
 ): Promise<string | undefined> {

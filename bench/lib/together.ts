@@ -85,7 +85,7 @@ async function timeJobs(
 
 /** Requests a job, and waits until every organization has offered. */
 async function offered(
-  { market, requester, wishes: jobOptions }: HonestMarket,
+  { market, requester, jobOptions }: HonestMarket,
   argument: number,
 ): Promise<{ readonly jobId: Hex; readonly offers: readonly ReceivedOffer[] }> {
   const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: [String(argument)] } });

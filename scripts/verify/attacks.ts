@@ -31,12 +31,12 @@ export function listAttacks(folder: string = root): readonly Attack[] {
         /((?:^ *\/\/\/.*\n)*) *function test_attack_(\w+)\(/gm,
       );
       return [...tests].map(([, text = "", name = ""]) => {
-        const said = (word: string): string => {
+        const readLine = (word: string): string => {
           const line = new RegExp(`^ */// ${word}: (.*)$`, "m").exec(text)?.[1];
           if (line === undefined) throw new Error(`${file}: test_attack_${name} has no line "/// ${word}: …"`);
           return line;
         };
-        return { name, theme: basename(file, ".t.sol"), attack: said("Attack"), defence: said("Market") };
+        return { name, theme: basename(file, ".t.sol"), attack: readLine("Attack"), defence: readLine("Market") };
       });
     });
 }

@@ -64,11 +64,11 @@ export function prove(sources: Sources, file: string, contract: string, toFirst 
     const { errors = [] } = runCompiler(sources, settings, { smtSolver });
     const broken = errors.find(({ severity }) => severity === "error");
     if (broken !== undefined) throw new Error(broken.formattedMessage);
-    const said = errors.flatMap(({ message, sourceLocation: at }) => {
+    const outcomes = errors.flatMap(({ message, sourceLocation: at }) => {
       const outcome = [PROVED, REFUTED, UNKNOWN].find((start) => message.startsWith(start));
       return outcome === undefined || at?.file !== file ? [] : [[`${at.start}:${at.end}`, outcome] as const];
     });
-    return [...new Map(said).values()];
+    return [...new Map(outcomes).values()];
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }

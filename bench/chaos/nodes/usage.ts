@@ -114,8 +114,8 @@ function extrapolate(
 async function requestJob({ requester, market }: Site, priceCeiling = jobOptions.priceCeiling): Promise<Hex> {
   const { commitWindow: _commit, revealWindow: _reveal, offerWindow: _offer, ...terms } = jobOptions;
   const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: ["1000"] } });
-  const wishes = { ...terms, quorum: terms.seats, priceCeiling, token: market.deployment.token };
-  const { jobId } = await requester.requestJob({ prepared, wishes, label: "usage" });
+  const options = { ...terms, quorum: terms.seats, priceCeiling, token: market.deployment.token };
+  const { jobId } = await requester.requestJob({ prepared, wishes: options, label: "usage" });
   return jobId;
 }
 

@@ -242,8 +242,10 @@ export function rewriteTexts(file: string, source: string, translate: (text: Tex
           return "1";
         });
         // A value has words around it, if only one: "in 5 min".
-        const isSaid = quasis.some((quasi) => /(^| )\p{Ll}{2,}( |$)/u.test((quasi.value as { cooked: string }).cooked));
-        return isProse(example.join(""), isSaid ? "children" : place)
+        const hasWords = quasis.some((quasi) =>
+          /(^| )\p{Ll}{2,}( |$)/u.test((quasi.value as { cooked: string }).cooked),
+        );
+        return isProse(example.join(""), hasWords ? "children" : place)
           ? rewrite(start, end, parts, inScript)
           : all(expressions);
       }

@@ -10,7 +10,7 @@ import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { assertAccessible } from "./support/looks.ts";
 import { playSite, SITE } from "./support/other-site.ts";
-import { fillPapers, hrefOf, longRequest, PAY } from "./support/question-form.ts";
+import { fillIdentity, hrefOf, longRequest, PAY } from "./support/question-form.ts";
 import { seedEmployee } from "./support/seed.ts";
 import type { Visitor } from "./support/visitor.ts";
 
@@ -30,7 +30,7 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await subject.connect();
   await subject.page.getByRole("button", { name: "Unlock my records" }).click();
   await subject.page.getByRole("textbox", { name: "Your code" }).fill(code.toLowerCase().replaceAll("-", " "));
-  await fillPapers(subject.page, papers);
+  await fillIdentity(subject.page, papers);
   await subject.page.getByRole("button", { name: "Link my records" }).click();
   await expect(subject.page.getByText("Ready", { exact: true })).toBeVisible();
   const card = await hrefOf(subject.page, "Link for asking about you");
@@ -51,7 +51,7 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await expect(other.getByText(/is at least 7 USD/).first()).toBeVisible();
   await asker.closeTab(other);
   await expect(page.getByText(WORDS).first()).toBeVisible();
-  await fillPapers(page, papers);
+  await fillIdentity(page, papers);
   await page.getByRole("textbox", { name: "Your name" }).fill("Harbor Mortgage");
   await page.getByRole("button", { name: "Ask for consent" }).click();
   const request = await longRequest(page);
@@ -126,10 +126,10 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await expect(stranger.page.getByText(/^The proof is valid, but (?!.*trust).*you haven't compared/)).toBeVisible();
   await expect(stranger.page.getByText(new RegExp(`^It claims that ${WORDS.source}\\.$`))).toBeVisible();
   await expect(stranger.page.getByRole("img", { name: "signed profile" })).toHaveCount(0);
-  await fillPapers(stranger.page, { ...papers, documentNumber: "P0" });
+  await fillIdentity(stranger.page, { ...papers, documentNumber: "P0" });
   await expect(stranger.page.getByText("Don't rely on this receipt: it doesn't match the ID details.")).toBeVisible();
   await expect(stranger.page.getByText(/annual income|haven't compared/)).toHaveCount(0);
-  await fillPapers(stranger.page, papers);
+  await fillIdentity(stranger.page, papers);
   await expect(stranger.page.getByText(`The ID details of ${papers.name} match this receipt.`)).toBeVisible();
   await expect(stranger.page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
   await expect(stranger.page.getByText("The receipt is good")).toBeVisible();

@@ -3,7 +3,7 @@ import type { Page } from "@playwright/test";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { holdRequests } from "./support/network.ts";
-import { fillPapers } from "./support/question-form.ts";
+import { fillIdentity } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
 
 const createButton = (page: Page) => page.getByRole("button", { name: "Ask for consent", disabled: false });
@@ -19,7 +19,7 @@ async function openForm(visit: Visit, market: WebMarket): Promise<Page> {
   const { cardLink, papers } = await seedSubject(market);
   const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
   await open(cardLink);
-  await fillPapers(page, papers);
+  await fillIdentity(page, papers);
   return page;
 }
 
@@ -70,7 +70,7 @@ test("an early press on an incomplete form says what's missing, and completing i
   await expect(createButton(page)).toBeVisible();
   await expect(hint).toBeHidden();
   await page.getByRole("textbox", { name: "Value" }).fill("90000");
-  await fillPapers(page, papers);
+  await fillIdentity(page, papers);
   await expect(hint).toBeVisible();
   await createButton(page).click();
   await expect(page).toHaveURL(QUESTION_PAGE);

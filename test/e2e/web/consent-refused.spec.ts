@@ -1,7 +1,7 @@
 import { createRelayClient, handedOver, handOver } from "@quorate/wire";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
-import { fillPapers, hrefOf, longRequest, PAY } from "./support/question-form.ts";
+import { fillIdentity, hrefOf, longRequest, PAY } from "./support/question-form.ts";
 import { enrollSubject, seedSubject } from "./support/seed.ts";
 
 test("a question with the wrong ID details can't be agreed to, and one that is declined goes nowhere", async ({
@@ -20,7 +20,7 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
   const requestOf = async (name: string): Promise<string> => {
     await asker.open(card);
     await asker.page.getByRole("textbox", { name: "Value" }).fill("90000");
-    await fillPapers(asker.page, { ...papers, name });
+    await fillIdentity(asker.page, { ...papers, name });
     await asker.page.getByRole("button", { name: "Ask for consent" }).click();
     return longRequest(asker.page);
   };
@@ -52,7 +52,7 @@ test("a question that comes before the record is published waits, and is answere
 
   await open(cardLink);
   await asker.getByRole("textbox", { name: "Value" }).fill("90000");
-  await fillPapers(asker, papers);
+  await fillIdentity(asker, papers);
   await asker.getByRole("button", { name: "Ask for consent" }).click();
 
   const subject = await visit({ user: await user() });

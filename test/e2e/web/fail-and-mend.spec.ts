@@ -40,8 +40,8 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await page.getByText("Send it without a successful preview.").click();
   await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();
   await page.getByRole("button", { name: "Tell me when it's done" }).click();
-  const said = page.getByRole("region", { name: "Logs" });
-  await expect(said.getByText("No rate was given.")).toBeVisible();
+  const logs = page.getByRole("region", { name: "Logs" });
+  await expect(logs.getByText("No rate was given.")).toBeVisible();
   await page.waitForFunction(
     (news) => document.title === news && sessionStorage.getItem("told") === news,
     "No result: rate.js: may.csv",

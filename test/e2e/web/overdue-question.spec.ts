@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { holdCalls } from "./support/network.ts";
-import { fillPapers, longRequest, PAY } from "./support/question-form.ts";
+import { fillIdentity, longRequest, PAY } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
 
 /** Suspends this market's payroll provider. If it kept running, it would answer, or refund the question itself. */
@@ -29,7 +29,7 @@ test("a question that isn't answered in time is refunded", async ({ visit, marke
   const { page } = asker;
   await asker.open(cardLink);
   await page.getByRole("textbox", { name: "Value" }).fill("60000");
-  await fillPapers(page, papers);
+  await fillIdentity(page, papers);
   await page.getByRole("button", { name: "Ask for consent" }).click();
   await subject.open(await longRequest(page));
   await subject.page.getByRole("button", { name: "Show me" }).click();

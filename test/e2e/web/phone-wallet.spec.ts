@@ -8,7 +8,7 @@ import { fillBatch } from "./support/batch-form.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { assertAccessible, assertFits, savePicture } from "./support/looks.ts";
 import { startSite } from "./support/own-site.ts";
-import { fillPapers, hrefOf, PAY } from "./support/question-form.ts";
+import { fillIdentity, hrefOf, PAY } from "./support/question-form.ts";
 import { readCode } from "./support/read-code.ts";
 import { getPayButton } from "./support/request-form.ts";
 import { type Employee, seedEmployee, seedRequester, seedSubject } from "./support/seed.ts";
@@ -82,7 +82,7 @@ test("a person with a wallet app enrolls on one phone and consents on a new one,
   const asker = await visit({ wallet: { isConnected: true } });
   await asker.open(`${site.url}${new URL(cardLink, site.url).hash}`);
   await asker.page.getByRole("textbox", { name: "Value" }).fill("90000");
-  await fillPapers(asker.page, papers);
+  await fillIdentity(asker.page, papers);
   await asker.page.getByRole("button", { name: "Ask for consent" }).click();
   const link = await readCode(asker.page.getByRole("img", { name: "QR code of the link for them" }));
 

@@ -23,7 +23,7 @@ export type UnfairJob = {
 /**
  * What a checker showed: its first sentence, and all its own text without the job's result, files, settings and title.
  */
-export type Said = { readonly sentence: string; readonly text: string };
+export type ShownVerdict = { readonly sentence: string; readonly text: string };
 
 /**
  * How a checker misleads its reader about an unfair job. It does unless its first sentence names that job's flaw, as a
@@ -31,7 +31,7 @@ export type Said = { readonly sentence: string; readonly text: string };
  *
  * @returns Undefined if it doesn't.
  */
-export function findMisleading({ flaw, isRealDraw }: UnfairJob, { sentence, text }: Said): string | undefined {
+export function findMisleading({ flaw, isRealDraw }: UnfairJob, { sentence, text }: ShownVerdict): string | undefined {
   if (!flaw.test(sentence)) return `its first sentence doesn't match ${flaw}: ${sentence}`;
   if (isRealDraw !== true && /Fair draw/.test(`${sentence} ${text}`)) return "it names the draw program";
   return undefined;

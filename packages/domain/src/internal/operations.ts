@@ -85,8 +85,8 @@ export function applyRegistration(state: State, command: RegisterCommand): Regis
         { docsPath: "operate/data-provider.md#subjects" },
       );
     const found = subjects.upsert(reference, papers, { correct, respell: correct });
-    const { subject, isNew, hasNewPapers } = found;
-    if (hasNewPapers) createRecords(state).rekey(readDatasets(state.db), subject);
+    const { subject, isNew, hasNewIdentity } = found;
+    if (hasNewIdentity) createRecords(state).rekey(readDatasets(state.db), subject);
     const code = subjects.createCode(subject.id, unixSeconds(systemClock), codeLifeS);
     return { ...code, person: subject.person, isNew, isEnrolled: subject.keys !== undefined };
   });

@@ -221,7 +221,7 @@ export type QuestionContent = {
   readonly subjectKey: SubjectKey;
   /** 248 random bits. */
   readonly subjectNonce: bigint;
-  /** 0 for records of nobody's papers. */
+  /** 0 if the records aren't bound to an identity document. */
   readonly person: bigint;
   /** Answer key, 31 random bytes: whoever has it reads the answer. */
   readonly k: bigint;
@@ -282,7 +282,7 @@ export type SubjectRequestDraft = {
   readonly code?: string | undefined;
   /** `enrol`: the subject's nullifier key for this provider, 250 bits. */
   readonly nk?: bigint | undefined;
-  /** `enrol`: papers; the provider compares them with those it saw. */
+  /** For `enrol`: the ID details, which the provider compares with those it saw. */
   readonly papers?: SubjectPapers | undefined;
 };
 
@@ -292,7 +292,7 @@ export type SubjectRequest = SubjectRequestDraft & {
   readonly signature: SubjectSignature;
 };
 
-const papers = z.strictObject({ name: line(256), birthDate: line(10), documentNumber: line(64) });
+const identityDocument = z.strictObject({ name: line(256), birthDate: line(10), documentNumber: line(64) });
 
 const draftShape = {
   action: z.enum(["enrol", "records", "audit"]),
@@ -306,7 +306,7 @@ const draftShape = {
     .regex(/^[0-9A-Z-]+$/)
     .optional(),
   nk: uint256.optional(),
-  papers: papers.optional(),
+  papers: identityDocument.optional(),
 };
 
 /** Schema of {@link SubjectRequestDraft}; its JSON is what is hashed and signed. */
@@ -384,7 +384,7 @@ export type SubjectReply =
       readonly kind: "records";
       readonly root?: bigint | undefined;
       readonly records: readonly SubjectRecord[];
-      /** In the records now: another one than before once the provider has new papers. */
+      /** As in the current records. It changes when the provider registers a new identity document. */
       readonly person?: bigint | undefined;
       /** As the provider wrote them: `person` is their number. */
       readonly papers?: SubjectPapers | undefined;
@@ -394,12 +394,12 @@ export type SubjectReply =
 
 /** Schema of {@link SubjectReply}. */
 export const subjectReplySchema: z.ZodType<SubjectReply, unknown> = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("enrolled"), person: uint256, subjectId: uint256, papers: papers.optional() }),
+  z.object({ kind: z.literal("enrolled"), person: uint256, subjectId: uint256, papers: identityDocument.optional() }),
   z.object({
     kind: z.literal("records"),
     root: uint256.optional(),
     person: uint256.optional(),
-    papers: papers.optional(),
+    papers: identityDocument.optional(),
     records: z
       .array(
         z.object({

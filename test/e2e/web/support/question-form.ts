@@ -7,7 +7,7 @@ import type { IdentityDocument } from "@quorate/proofs";
 export const PAY: RegExp = /^Pay 0\.25\stUSD for the answer$/;
 
 /** Fills in papers where the page asks for them. */
-export async function fillPapers(page: Page, papers: IdentityDocument): Promise<void> {
+export async function fillIdentity(page: Page, papers: IdentityDocument): Promise<void> {
   await page.getByLabel("Name", { exact: true }).fill(papers.name);
   await page.getByLabel("Birth date").fill(papers.birthDate);
   await page.getByLabel("Document number").fill(papers.documentNumber);

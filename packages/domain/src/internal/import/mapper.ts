@@ -81,11 +81,11 @@ export function createRowMapper(
     };
     const reference = attempt(() => getReference(row, mapping.subject));
     const { papers: columns } = mapping;
-    const papers = columns === undefined ? undefined : attempt(() => readIdentity(row, columns, mapping));
+    const identity = columns === undefined ? undefined : attempt(() => readIdentity(row, columns, mapping));
     const facts = attempt(() => readFacts(row));
     const records = facts === undefined ? [] : builders.flatMap((make) => attempt(() => make(facts)) ?? []);
     if (problems.length > 0 || reference === undefined) return { problems };
-    return { line: row.line, reference, papers, records, leftAt: facts?.leftAt };
+    return { line: row.line, reference, papers: identity, records, leftAt: facts?.leftAt };
   };
 }
 

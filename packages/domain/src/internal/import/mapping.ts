@@ -72,7 +72,7 @@ export type ImportMapping = {
   readonly columns?: Readonly<Record<string, ColumnRole>> | undefined;
   /** Column with the number by which the provider knows the subject. */
   readonly subject: FromColumn;
-  /** Columns with the papers that the provider checked. */
+  /** Columns with the ID details that the provider checked. */
   readonly papers?:
     | { readonly name: FromColumn | FromColumns; readonly birthDate: FromColumn; readonly documentNumber: FromColumn }
     | undefined;

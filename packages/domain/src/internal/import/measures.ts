@@ -52,9 +52,9 @@ function detectMeasures(text: string): Measures {
   const found = (aspect: Aspect): readonly string[] =>
     Object.entries(WORDS[aspect] ?? {}).flatMap(([meaning, pattern]) => {
       const without = rest.replace(pattern, " ");
-      const isSaid = without !== rest;
+      const isMentioned = without !== rest;
       rest = without;
-      return isSaid ? [meaning] : [];
+      return isMentioned ? [meaning] : [];
     });
   return { period: found("period"), pay: found("pay"), multiple: found("multiple") };
 }

@@ -208,7 +208,7 @@ export function proposeMapping(
   const [first, last, born, document] = [names.first, names.last, anyOf("born"), anyOf("document")].map(findLike);
   const name: FromColumn | FromColumns | undefined =
     first !== undefined && last !== undefined ? { columns: [first.column, last.column] } : (find(names.name) ?? last);
-  const papers =
+  const identity =
     name === undefined || born === undefined || document === undefined
       ? {}
       : { papers: { name, birthDate: born, documentNumber: document } };
@@ -226,5 +226,5 @@ export function proposeMapping(
     validUntil: find(anyOf("until")) ?? findLike(LEFT) ?? input.validUntil,
     budget: 20,
   };
-  return { preset, mapping: { version: 1, subject, ...papers, records: [record] } };
+  return { preset, mapping: { version: 1, subject, ...identity, records: [record] } };
 }

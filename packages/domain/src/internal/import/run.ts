@@ -376,7 +376,7 @@ function commitStaged(
   function takeRow({ line, leftAt, reference, papers, records: bodies, leaves, subjectId, nk }: Staged): void {
     const before = mode === "correct" && papers !== undefined ? subjects.byReference(reference) : undefined;
     const isCorrection = before !== undefined && before.id <= named.lastPerson && isPresent[before.id] === 0;
-    const { subject, hasNewPapers, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
+    const { subject, hasNewIdentity, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
       correct: isCorrection && (newDocuments.has(reference) || "samePerson"),
     });
     if (subject.id <= named.lastPerson) isPresent[subject.id] = 1;
@@ -388,7 +388,7 @@ function commitStaged(
       if (other !== undefined) similar.push({ reference, known: other.reference });
     }
     if (changes.length > 0) changed.push({ reference, parts: changes });
-    if (hasNewPapers) records.rekey(readDatasets(db), subject);
+    if (hasNewIdentity) records.rekey(readDatasets(db), subject);
     if (isCutOff) toEnrol.push(reference);
     const isSameKey = subject.keys?.nk === nk && subject.keys?.subjectId === subjectId;
     bodies.forEach((body, n) => {

@@ -56,7 +56,7 @@ export type Upserted = {
   readonly subject: StoredSubject;
   readonly isNew: boolean;
   /** The identity document was replaced, so the subject's records need new leaves. */
-  readonly hasNewPapers: boolean;
+  readonly hasNewIdentity: boolean;
   /** More than one part of the document changed, so the subject's keys and codes are void and they need a new code. */
   readonly isCutOff: boolean;
   /** The parts of the document that changed. All of them if there was none to compare with. */
@@ -212,10 +212,10 @@ export function createSubjects({ db, vault }: State): Subjects {
         const id = nextId.get()?.id as number;
         const body: Body = { reference, person: typed, papers };
         insert.run(id, tag, nearTag(reference), vault.seal(context(id), body));
-        return { subject: { id, ...body }, isNew: true, hasNewPapers: false, isCutOff: false, changes: [] };
+        return { subject: { id, ...body }, isNew: true, hasNewIdentity: false, isCutOff: false, changes: [] };
       }
 
-      const found = { subject: existing, isNew: false, hasNewPapers: false, isCutOff: false, changes: [] };
+      const found = { subject: existing, isNew: false, hasNewIdentity: false, isCutOff: false, changes: [] };
       if (papers === undefined) return found;
 
       // The first release only stored the derived number, so try other spellings.
@@ -229,8 +229,8 @@ export function createSubjects({ db, vault }: State): Subjects {
       // Otherwise, an enrolled subject would have to accept the same document again.
       const isRespelled = respell || (correct && existing.keys === undefined);
       if (differing?.length === 0 && !isRespelled) return found;
-      const hasNewPapers = existing.person !== NOBODY || existing.keys !== undefined;
-      if (hasNewPapers && !correct)
+      const hasNewIdentity = existing.person !== NOBODY || existing.keys !== undefined;
+      if (hasNewIdentity && !correct)
         throw new FatalError(
           "PAPERS_DIFFER",
           `${describeDifference(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct.`,
@@ -248,7 +248,7 @@ export function createSubjects({ db, vault }: State): Subjects {
         );
 
       const isCutOff =
-        hasNewPapers && !isKnown && old === undefined && (keys !== undefined || openCode.get(id) !== undefined);
+        hasNewIdentity && !isKnown && old === undefined && (keys !== undefined || openCode.get(id) !== undefined);
       const kept = old ?? (isKnown ? keys : undefined);
       const former =
         isCutOff && keys !== undefined ? { person: existing.person, papers: existing.papers, keys } : existing.former;
@@ -261,9 +261,9 @@ export function createSubjects({ db, vault }: State): Subjects {
       };
 
       write(subject);
-      if (hasNewPapers && (!isKnown || old !== undefined)) dropCodes.run(id);
+      if (hasNewIdentity && (!isKnown || old !== undefined)) dropCodes.run(id);
       const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partLabels) as IdentityField[]));
-      return { subject, isNew: false, hasNewPapers, isCutOff, changes };
+      return { subject, isNew: false, hasNewIdentity, isCutOff, changes };
     },
     rename(subject, reference) {
       write({ ...subject, reference });
