@@ -40,7 +40,7 @@ export function writeTrust(home: string, policy: TrustPolicy): void {
   safeWriteFile(trustFile(home), `${text}\n`);
 }
 
-/** Removes a provider from both the allow list and the deny list. */
+/** Removes a provider from both the trust list and the deny list. */
 export function withoutProvider(policy: TrustPolicy, address: Address): TrustPolicy {
   return {
     ...policy,

@@ -27,7 +27,7 @@ export function getProviderHistory(history: TrustedHistory, provider: Address): 
 
 /**
  * Builds track records from settled jobs. A job only counts for a provider if its requester is known, or enough of its
- * co-panelists are on the allow list. Otherwise a Sybil requester and panel could fabricate any track record.
+ * co-panelists are on the trust list. Otherwise a Sybil requester and panel could fabricate any track record.
  *
  * @param jobs In chain order. Open jobs are ignored.
  * @param requester Your own account, whose jobs always count.

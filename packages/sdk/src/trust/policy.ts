@@ -9,7 +9,7 @@ const amount: z.ZodType<bigint, string | bigint> = z
 
 const name = z.string().min(1).max(120);
 
-/** A provider on the allow list. */
+/** A provider on the trust list. */
 export type TrustedProvider = {
   readonly provider: Address;
   /** Accounts of one organization get only one place per job. */
@@ -27,7 +27,7 @@ export type DeniedProvider = {
   readonly reason?: string | undefined;
 };
 
-/** The track record required of a provider that isn't on the allow list. */
+/** The track record required of a provider that isn't on the trust list. */
 export type HistoryRule = {
   /** The minimum number of accepted answers in counted jobs. */
   readonly leastAligned: number;
@@ -35,7 +35,7 @@ export type HistoryRule = {
   readonly mostFaults: number;
   /** The maximum fraction (0 to 1) of counted jobs in which it was late or declined. */
   readonly mostMissedShare: number;
-  /** How many co-panelists must be on the allow list for an unknown requester's job to count. */
+  /** How many co-panelists must be on the trust list for an unknown requester's job to count. */
   readonly leastKnownCoPanelists: number;
   /** Other requesters whose jobs count. Your own always do. */
   readonly knownRequesters: readonly Address[];

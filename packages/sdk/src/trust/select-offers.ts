@@ -38,7 +38,7 @@ export type Selection = {
 
 /**
  * Picks seats, spares and shadows deterministically, regardless of the offers' order. Trusted offers are ranked by
- * whether they may be seated, then by price, then by being on the allow list, and finally by a hash of the job and
+ * whether they may be seated, then by price, then by being on the trust list, and finally by a hash of the job and
  * provider that is costly to manipulate.
  *
  * @returns The panel, and a reason for every offer.

@@ -14,13 +14,13 @@ export type Trust = {
   readonly history: TrustedHistory;
   /** Replaces the policy; refuses one that cannot be used. */
   readonly save: (policy: unknown) => Promise<void>;
-  /** Puts a provider on the allow list, and takes it off the deny list. */
+  /** Puts a provider on the trust list, and takes it off the deny list. */
   readonly allow: (provider: Address, organization?: string) => Promise<void>;
   /** The same for several providers, in one write. */
   readonly allowAll: (providers: readonly ChosenProvider[]) => Promise<void>;
   /** Takes a provider off both lists. */
   readonly forget: (provider: Address) => Promise<void>;
-  /** Puts a provider on the deny list, and takes it off the allow list. */
+  /** Puts a provider on the deny list, and takes it off the trust list. */
   readonly deny: (provider: Address, reason?: string) => Promise<void>;
 };
 

@@ -41,7 +41,7 @@ export type GatherOffersOptions = PanelPreferences & {
    */
   readonly minSeats?: number | undefined;
   /**
-   * Keeps listening briefly after everyone on the allow list has answered, to report the other providers' offers too.
+   * Keeps listening briefly after everyone on the trust list has answered, to report the other providers' offers too.
    */
   readonly waitForUntrusted?: boolean | undefined;
   readonly onOffer?: ((offer: ReceivedOffer, selection: Selection) => void) | undefined;
@@ -57,7 +57,7 @@ const LINGER_MS = 2_000;
 const STRAGGLER_MS = 15_000;
 
 /**
- * Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is
+ * Collects offers until the panel is full and no more come, every provider on the trust list has answered, or time is
  * up. With `relays`, it doesn't wait for a spare or shadow once every online provider has offered.
  */
 export async function gatherOffers(

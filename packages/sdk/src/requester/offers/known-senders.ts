@@ -4,7 +4,7 @@ import { findLogs } from "../../internal/reading/find-log.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import { shareRead } from "../tracking/shared-reads.ts";
 
-/** Whether a sender speaks for a provider on the allow list, for another one with a profile, or for nobody known. */
+/** Whether a sender speaks for a provider on the trust list, for another one with a profile, or for nobody known. */
 export type SenderKind = "listed" | "unlisted" | "unknown";
 
 const LOOKUP_MAX_AGE_MS = 60_000;

@@ -16,7 +16,7 @@ const THROTTLE_MS = 5_000;
 /** With more senders waiting than this, it's worth looking up who they are. */
 const CROWD = 16;
 
-/** The limits per job for senders that aren't on the allow list. */
+/** The limits per job for senders that aren't on the trust list. */
 const MAX_WAITING_SENDERS = 2_048;
 const MAX_FROM_UNLISTED = 512;
 

@@ -5,7 +5,7 @@ import { explain } from "../../lib/explain.ts";
 import { amountText, count, formatPercent } from "../../lib/format.ts";
 import { parseAmount } from "../../lib/parse-amount.ts";
 
-/** An entry of the allow list while somebody edits it. */
+/** An entry of the trust list while somebody edits it. */
 export type AllowDraft = {
   readonly provider: string;
   readonly organization: string;
