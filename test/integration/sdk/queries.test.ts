@@ -297,6 +297,31 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     assert.notEqual((await asker.quote(queryId, sealed)).quote.root, consentRequest.root);
   });
 
+  test("a refused query isn't sent under a newer root whose grace period is nearly over", async (t) => {
+    const store = memoryQueryStore();
+    const { queryId, consentRequest } = await prepare(askerOf(store));
+    const { sealed } = await subject.consent(consentRequest, await subject.review(consentRequest));
+    await domain.publishAnother();
+    const staleInfo = await domain.fetch(`${domain.url}/v1/info`);
+    await domain.publishAnother();
+    domain.faults.needsNewestRoot = true;
+    t.after(() => {
+      domain.faults.needsNewestRoot = false;
+    });
+
+    // The first attempt stores the query under its prepared root. Then 3,000 of the 3,600 s of grace pass.
+    domain.faults.loseReplies = Number.POSITIVE_INFINITY;
+    await assert.rejects(askerOf(store).quote(queryId, sealed));
+    domain.faults.loseReplies = 0;
+    await chain.advance(3_000);
+
+    const fetch: typeof domain.fetch = async (url, init) =>
+      String(url).endsWith("/v1/info") ? staleInfo.clone() : await domain.fetch(url, init);
+    const asker = createAsker({ client: queries.client(1), store, verifiers, fetch });
+    await assertCode(asker.quote(queryId, sealed), "CANNOT_ANSWER");
+    assert.equal((await store.get(queryId))?.root, consentRequest.root);
+  });
+
   test("a restored backup finds its paid quote before it asks under a newer root", async (t) => {
     const [store, backup] = [memoryQueryStore(), memoryQueryStore()];
     const asker = askerOf(store);
