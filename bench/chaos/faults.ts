@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isQuorateError, QuorateError } from "@quorate/core";
-import { unaccountedMoney } from "@quorate/devnet";
 import { seededRandom } from "@quorate/testkit";
+import { reconcileMarket } from "../../packages/devnet/src/reconcile.ts";
 import { type BenchJobOptions, runJob } from "../lib/job.ts";
 import { type Fault, faults } from "./fault-kinds.ts";
 import { type Organization, type Site, startSite } from "./site.ts";
@@ -87,9 +87,9 @@ async function runSeed(seed: number, chosen: readonly Fault[], run: Run): Promis
       if (deck.length < 2) deck.push(...shuffled(chosen, random));
       await runRound(site, deck.splice(0, 2), kinds.slice(0, jobs - done), random, run);
     }
-    const unaccounted = await unaccountedMoney(client, deployment.token, deployment.fromBlock);
+    const unaccounted = await reconcileMarket(client, deployment);
     if (unaccounted !== 0n)
-      throw new QuorateError("CHAOS_MONEY", `All balances together are ${unaccounted} more than was minted.`);
+      throw new QuorateError("CHAOS_MONEY", `The market's token balance differs from its ledger by ${unaccounted}.`);
     isClean = countViolations(tally) === 0;
   } finally {
     await site.stop();

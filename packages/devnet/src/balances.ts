@@ -13,7 +13,8 @@ export async function sumOfBalances(client: PublicClient, token: Address, fromBl
 }
 
 /**
- * How much of a token appeared or vanished: the {@link sumOfBalances} minus the minted supply, in base units.
+ * How much of a token appeared or vanished: the {@link sumOfBalances} minus the minted supply, in base units. This
+ * checks the token, and says nothing about a market's ledger.
  *
  * @param fromBlock - The token's deployment block.
  */

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { before, beforeEach, describe, test } from "node:test";
 import {
+  type Address,
   type Hex,
   type JobFacts,
   OfferFault,
@@ -14,6 +15,8 @@ import {
 } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import type { Wallet } from "ethers";
+import { createPublicClient, custom } from "viem";
+import { reconcileMarket } from "../../../packages/devnet/src/reconcile.ts";
 import { getRevertError, mined, plain, TestMarket } from "./support/market.ts";
 
 const BOND = 500_000n;
@@ -125,6 +128,26 @@ describe("contracts probation", () => {
       assert.deepEqual(await quarantine(2), { amount: 0n, state: QuarantineState.None });
       assert.equal(await chain.market.burnt(chain.token.target), BOND);
       await chain.assertConservation(0n, BOND);
+    });
+
+    test("reconciliation counts escrow, quarantine and burned bonds, and finds a surplus or shortfall", async () => {
+      const client = createPublicClient({ transport: custom(chain.connection.provider) });
+      const { market } = chain.domain;
+      const token = chain.token.target as Address;
+      const reconcile = () => reconcileMarket(client, { market, token, fromBlock: 0 });
+
+      await chain.open(chain.request({ spares: 1 }), { providers: honest() });
+      await runJob(asSeat(), [WRONG, RIGHT, RIGHT]);
+      await runJob(asShadow(), [RIGHT, RIGHT, RIGHT, WRONG], { shadows: 1 });
+      assert.equal(await reconcile(), 0n);
+
+      await mined(chain.token.mint(market, 5n));
+      assert.equal(await reconcile(), 5n);
+
+      await chain.rpc("hardhat_setBalance", market, "0xffffffffffffffff");
+      const asMarket = await chain.connection.ethers.getImpersonatedSigner(market);
+      await mined(chain.token.connect(asMarket).transfer(chain.outsider.address, 7n));
+      assert.equal(await reconcile(), -2n);
     });
 
     test("a probation ends after exactly 180 days without a fault", async () => {

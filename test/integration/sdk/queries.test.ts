@@ -32,6 +32,7 @@ import {
 } from "@quorate/sdk/queries";
 import { assertCode } from "@quorate/testkit";
 import { createPublicClient, custom, type Hex, type PublicClient } from "viem";
+import { reconcileMarket } from "../../../packages/devnet/src/reconcile.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, startChain, temporaryFolder } from "./fixture.ts";
 import {
@@ -136,6 +137,18 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     assert.equal(provider, domain.provider);
     const facts = await readRoot(queries.client(1), { dataset: domain.dataset, root });
     assert.deepEqual([facts.askable, facts.revoked, facts.supersededAt], [true, false, 0]);
+  });
+
+  test("the market's ledger reconciles while a query is open, and after its answer", async () => {
+    const ledger = { market: queries.market, token: chain.token, fromBlock: 0 };
+    const asker = askerOf(memoryQueryStore());
+    const queryId = await quoted(asker);
+
+    await asker.ask(queryId);
+    assert.equal(await reconcileMarket(chain.public, ledger), 0n);
+
+    await domain.answer(BigInt(queryId));
+    assert.equal(await reconcileMarket(chain.public, ledger), 0n);
   });
 
   test("a subject whose clock is wrong sees its record all the same", async () => {

@@ -1,10 +1,10 @@
 import { FatalError, type Hex, isQuorateError, nameOf, Verdict } from "@quorate/core";
 import { getQuarantine, getStanding } from "@quorate/sdk";
-import { unaccountedMoney } from "../balances.ts";
 import { listenToRequester, type RequesterEventQueue } from "../event-queue.ts";
 import type { LocalMarket, Provider } from "../market.ts";
 import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "../observer.ts";
 import { BOND, dollars } from "../organizations.ts";
+import { reconcileMarket } from "../reconcile.ts";
 import type { RequesterEvent } from "../requester-events.ts";
 import { clearAuction, type OrderSummary, startAuction } from "./auction-scenario.ts";
 import { expect } from "./expect.ts";
@@ -17,7 +17,7 @@ export type ScenariosSummary = {
   readonly jobs: readonly JobSummary[];
   /** The jobs that contracts ordered. There are none without the Python interpreter. */
   readonly orders?: readonly OrderSummary[];
-  /** Money that appeared or vanished, in base units. It's "0" unless something is wrong. */
+  /** The job market's token balance minus what its ledger accounts for, in base units. It's "0" unless something is wrong. */
   readonly conservation: string;
 };
 
@@ -61,8 +61,8 @@ export async function runScenarios(
   if (auction === undefined) narrator.step("skipping the auction: the package @quorate/runtimes isn't installed");
   const orders = auction === undefined ? [] : [await clearAuction(market, auction, narrator, signal)];
 
-  const unaccounted = await unaccountedMoney(client, deployment.token, deployment.fromBlock);
-  expect(unaccounted === 0n, "conservation", `all balances together are ${unaccounted} more than was minted`);
+  const unaccounted = await reconcileMarket(client, deployment);
+  expect(unaccounted === 0n, "conservation", `the market's token balance differs from its ledger by ${unaccounted}`);
   return { jobs: summaries, orders, conservation: unaccounted.toString() };
 }
 

@@ -3,10 +3,10 @@ import { FatalError, type Hex, QuestionStatus } from "@quorate/core";
 import { describeStatement } from "@quorate/proofs";
 import { readQuestion } from "@quorate/sdk";
 import type { PublicClient } from "viem";
-import { unaccountedMoney } from "../balances.ts";
 import type { DemoNarrator } from "../demo/brief-narrator.ts";
 import { expect, fail } from "../demo/expect.ts";
 import { formatGas, formatMoney, shorten } from "../demo/narrator.ts";
+import { reconcileMarket } from "../reconcile.ts";
 import type { ApplicantEventQueue } from "./actors.ts";
 import { checkPrivacy } from "./check-privacy.ts";
 import type { MinedTransaction, ObservedQuery, ScenarioEnvironment } from "./observed.ts";
@@ -58,8 +58,8 @@ export async function runQueryScenarios(
     observed.push(result);
   }
 
-  const unaccounted = await unaccountedMoney(client, site.token, site.fromBlock);
-  expect(unaccounted === 0n, "conservation", `all balances together are ${unaccounted} more than was minted`);
+  const unaccounted = await reconcileMarket(client, site);
+  expect(unaccounted === 0n, "conservation", `the market's token balance differs from its ledger by ${unaccounted}`);
   const leaks = await checkPrivacy(services, observed, narrator);
 
   return {
