@@ -36,7 +36,7 @@ import {OrderTermsLib} from "./types/OrderTermsLib.sol";
 ///    terms, and its content hash is recomputed here, so a keeper can't change what was ordered.
 /// 3. The market reports the settlement to `onJobSettled`. If the job computed an outcome, the budget repays the
 ///    keeper. Otherwise the keeper bears the cost, and the order waits for another job.
-/// 4. `deliver` or `fail` ends the order, pays the keeper's fee, refunds the rest, and calls the consumer.
+/// 4. `deliver` or `fail` ends the order, pays the fees earned, refunds the rest, and calls the consumer.
 ///
 /// {IJobOrders} documents each function, and docs/protocol/orders.md has the rules.
 /// @dev Funds are in {Balances}, programs in {Programs}, and the consumer's callback in {ConsumerCalls}. There is no
@@ -379,7 +379,7 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         if (block.timestamp < earliest) revert TooEarlyToFail(orderId, earliest);
     }
 
-    /// @dev Ends an order, pays the keeper's fee, and refunds the rest of the budget. Returns the refund.
+    /// @dev Ends an order, pays the fees earned for opening and ending it, and refunds the rest. Returns the refund.
     function _end(Order memory order, OrderState storage state, OrderStatus ending) private returns (uint96) {
         OrderTerms memory terms = order.terms;
         bool isComputed = ending != OrderStatus.Expired;

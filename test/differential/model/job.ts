@@ -74,7 +74,7 @@ export function committedPlaces({ commitments, set }: Job): number[] {
   return [...new Set([...commitments.map(({ place }) => place), ...(set?.voided ?? [])])];
 }
 
-/** The commitment that a place can open: two that differ are none. */
+/** The commitment that a place can reveal. Conflicting commitments void its vote. */
 export function commitmentAt({ commitments }: Pick<Job, "commitments">, place: number): Hex | undefined {
   const own = commitments.filter((each) => each.place === place);
   return own.every(({ commitment }) => commitment === own[0]?.commitment) ? own[0]?.commitment : undefined;
