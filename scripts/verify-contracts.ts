@@ -30,7 +30,7 @@ const PARTS = ["attacks", "invariants", "fuzz", "differential", "formal", "cover
 /** The slowest start first. */
 const LONGEST = ["invariants", "fuzz", "differential", "attacks"];
 
-/** Every mutant of the order contracts. The other parts include their attacks, invariants, properties and coverage. */
+/** Every mutant of the order contracts. Their other checks belong to the other parts. */
 const ORDER_MUTANTS = "^(JobOrders|OrderConsumer)/(tests|mutants)$";
 
 const scriptFor = (part: string): string =>

@@ -87,7 +87,7 @@ async function runMutants(name: string, scope: Scope): Promise<Figures> {
   const found = findMutants(sources, files);
   const [contracts, artifacts] = [[deployed], loadWithTests(scope)];
   const judged = await plantAndJudge({ contracts, sources, files, found, drawn: found, artifacts });
-  if (judged.length === 0) throw new Error(`no mutant of ${name} compiles`);
+  if (judged.length === 0) throw new Error(`${name} has no mutants`);
   return countKills(judged, EQUIVALENT);
 }
 

@@ -83,7 +83,7 @@ function proveAndPlant([contract, file, buggy, found, planted]: (typeof PROOFS)[
   if (!source.includes(found)) throw new Error(`${contract}: ${buggy} has no "${found}"`);
   const outcomes = prove(sources, file, contract);
   const bugged = prove(new Map(sources).set(buggy, source.replaceAll(found, planted)), file, contract, true);
-  if (bugged.every((outcome) => outcome === PROVED)) throw new Error(`${contract}: a planted bug changes no proof`);
+  if (!bugged.includes(REFUTED)) throw new Error(`${contract}: the solver found no counterexample for a planted bug`);
   const proved = outcomes.filter((outcome) => outcome === PROVED).length;
   const unknown = outcomes.filter((outcome) => outcome === UNKNOWN).length;
   return { proved, unknown, failed: outcomes.length - proved };
@@ -91,7 +91,7 @@ function proveAndPlant([contract, file, buggy, found, planted]: (typeof PROOFS)[
 
 await runPart(import.meta.url, {
   about: `Proves every assert of ${FORMAL}, from any state and for every argument, then plants a bug for each contract in a copy of the
-sources and sees that an assert is refuted, or proved no more. Needs z3.`,
-  least: { proved: 12 },
+sources and sees that an assert is refuted. Needs z3.`,
+  least: { proved: 32 },
   pieces: () => PROOFS.map((proof) => ({ name: proof[0], sources: [FORMAL], run: () => proveAndPlant(proof) })),
 });

@@ -104,7 +104,7 @@ export async function judge<M extends Judged>(
   return judged;
 }
 
-/** Compiles mutants together, splitting the batch on stack overflow. Drops those that don't compile even alone. */
+/** Compiles mutants together, splitting the batch on stack overflow. Throws if one doesn't compile even by itself. */
 function build<M extends Mutant>(
   contracts: readonly string[],
   plantThem: (mutants: readonly Mutant[]) => solidity.Sources,
@@ -112,8 +112,9 @@ function build<M extends Mutant>(
 ): readonly [readonly M[], solidity.Artifacts][] {
   try {
     return [[mutants, solidity.compile(contracts, plantThem(mutants), { enabled: true, runs: 200 })]];
-  } catch {
-    if (mutants.length === 1) return [];
+  } catch (error) {
+    if (mutants.length === 1) throw new Error(`the mutant ${mutants.map(getName)} doesn't compile: ${error}`);
+
     const half = mutants.length >> 1;
     return [mutants.slice(0, half), mutants.slice(half)].flatMap((part) => build(contracts, plantThem, part));
   }
@@ -259,7 +260,7 @@ await runPart(import.meta.url, {
   about: `Injects ${SAMPLE} bugs into the markets, one at a time, and runs the Solidity tests against each. A survivor fails the
 run, unless EQUIVALENT explains it. Writes ${PAGE}; --check runs nothing and tells whether that is current.
 Kills on record are kept while their tests are unchanged, except with --again. Needs a current build.`,
-  least: { mutants: 0.95 * SAMPLE },
+  least: { mutants: SAMPLE },
   pieces: (isRepeat) => [
     { name: "mutants", sources: ["test/contracts", "scripts/verify/mutants.ts"], run: () => run(isRepeat) },
   ],

@@ -53,6 +53,8 @@ export async function runPart(moduleUrl: string, part: Part): Promise<void> {
   const flag = { type: "boolean" } as const;
   const { again, check, positionals } = readOptions(usage, { again: flag, check: flag });
   const [only] = positionals;
+  if (check && part.check === undefined) throw new Error(`${NAME} keeps no record to check: run it without --check`);
+
   let findings = (check && part.check?.()) || [];
   if (!check) {
     if (again) rmSync(KEPT, { recursive: true, force: true });
@@ -83,8 +85,9 @@ export function shortfalls(figures: Figures, least: Figures): readonly string[] 
 
 /** Runs a piece, unless it passed before with the same inputs. */
 export async function once({ name, sources, run }: Piece, at = { root, kept: KEPT }): Promise<Figures> {
-  // Hash the sources before the run, not after.
-  const digest = digestOf([...COMMON, SCRIPT, ...sources], at.root);
+  // Hash the inputs before the run, not after. Tests run the artifacts, which may be older than their sources.
+  const inputs = [...COMMON, SCRIPT, ...sources].flatMap((path) => [path, `artifacts/${path}`]);
+  const digest = digestOf(inputs, at.root);
   const file = join(at.kept, `${name.replaceAll("/", "-")}.json`);
   const known = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   const held = known.digest === digest;

@@ -141,7 +141,7 @@ test("coverage is read from the table", () => {
   ]);
 });
 
-test("a passed piece reruns when a source is changed, added or removed, and a failed one always does", async (t) => {
+test("a passed piece reruns when a source is changed, added, removed or rebuilt, and a failed one always does", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "quorate-kept-"));
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, "tests"));
@@ -162,6 +162,9 @@ test("a passed piece reruns when a source is changed, added or removed, and a fa
   assert.equal(await run(), 4);
   rmSync(join(root, "tests", "A.sol"));
   assert.equal(await run(), 5);
+  mkdirSync(join(root, "artifacts", "tests"), { recursive: true });
+  writeFileSync(join(root, "artifacts", "tests", "B.json"), "{}");
+  assert.deepEqual([await run(), await run()], [6, 6]);
 });
 
 test("figures below their minimum are reported", () => {
