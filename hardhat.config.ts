@@ -1,4 +1,4 @@
-import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import hardhatEthers from "@nomicfoundation/hardhat-ethers";
 import hardhatIgnitionEthers from "@nomicfoundation/hardhat-ignition-ethers";
 import hardhatKeystore from "@nomicfoundation/hardhat-keystore";
@@ -9,7 +9,7 @@ import { configVariable, defineConfig } from "hardhat/config";
 import solidityTests from "./scripts/build/solidity-tests.ts";
 
 /** The compiler comes from npm, so that builds need no download. */
-const compiler = createRequire(import.meta.url).resolve("solc/soljson.js");
+const compiler = fileURLToPath(new URL("./scripts/build/soljson.ts", import.meta.url));
 
 const solidity = {
   // One compilation for all that is deployed: Hardhat's network does not start beside the build info of a file that holds types only.

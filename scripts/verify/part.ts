@@ -34,6 +34,7 @@ export type Part = {
 const COMMON: readonly string[] = [
   "contracts",
   "hardhat.config.ts",
+  "scripts/build",
   "scripts/verify/solidity.ts",
   ...["harness", "invariants", "support", "tokens"].map((name) => `test/contracts/${name}`),
   ...["@nomicfoundation/edr", "@openzeppelin/contracts", "hardhat", "solc"].map(

@@ -53,12 +53,19 @@ export function readSources(entries: readonly string[], folder: string = root): 
   return sources;
 }
 
+type Compiler = { compile(input: string, callbacks?: object): string };
+
+/** Loading takes seconds, so it waits for the first use. */
+function loadCompiler(): Compiler {
+  const require = createRequire(import.meta.url);
+  return require("solc/wrapper")(require("../build/soljson.ts").default);
+}
+
 /** Runs the compiler, which may ask a solver. */
 export function runCompiler(sources: Sources, settings: object, callbacks?: object): Output {
-  const solc = createRequire(import.meta.url)("solc") as { compile(input: string, callbacks?: object): string };
   const contents = Object.fromEntries([...sources].map(([name, content]) => [name, { content }]));
   const input = { language: "Solidity", sources: contents, settings: { evmVersion: "osaka", ...settings } };
-  return JSON.parse(solc.compile(JSON.stringify(input), callbacks)) as Output;
+  return JSON.parse(loadCompiler().compile(JSON.stringify(input), callbacks)) as Output;
 }
 
 /** Compiles contracts by fully qualified name with the production settings, except for the slow optimizer. */
