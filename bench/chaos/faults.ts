@@ -1,6 +1,6 @@
 // Fault injection on a whole local market: links, RPC endpoints, relays, machines and the chain fail, two kinds at a
-// time, while jobs run. Every job must settle, no honest provider may lose a bond, every accepted result must be
-// correct, and no money may appear or vanish. Each run prints its seed; the same seed plans the same faults.
+// time, while jobs run. Every job must settle with the correct result, no honest provider may lose a bond, and no money
+// may appear or vanish. Each run prints its seed; the same seed plans the same faults.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -39,12 +39,13 @@ export type Plan = {
 };
 
 type Tally = { readonly faults: Set<string> } & Record<
-  "jobs" | "settled" | "wrongAccepted" | "honestBondsLost" | "stuck",
+  "jobs" | "settled" | "noResult" | "wrongAccepted" | "honestBondsLost" | "stuck",
   number
 >;
 type Run = Plan & { readonly tally: Tally };
 
-const countViolations = (tally: Tally): number => tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
+const countViolations = (tally: Tally): number =>
+  tally.noResult + tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
 
 /** Runs one market per seed and reports the outcome. */
 export async function runFaultTrials(plan: Plan): Promise<{ readonly chaos: object; readonly hasHeld: boolean }> {
@@ -53,17 +54,28 @@ export async function runFaultTrials(plan: Plan): Promise<{ readonly chaos: obje
     if (found === undefined) throw new QuorateError("CHAOS_FAULT", `There is no fault "${name}": --list shows them.`);
     return found;
   });
-  const tally: Tally = { faults: new Set(), jobs: 0, settled: 0, wrongAccepted: 0, honestBondsLost: 0, stuck: 0 };
-  let failed = 0;
+  const tally: Tally = {
+    faults: new Set(),
+    jobs: 0,
+    settled: 0,
+    noResult: 0,
+    wrongAccepted: 0,
+    honestBondsLost: 0,
+    stuck: 0,
+  };
+
+  let failedSeeds = 0;
   for (const seed of plan.seeds) {
     try {
       await runSeed(seed, chosen ?? faults, { ...plan, tally });
     } catch (error) {
-      failed += 1;
+      failedSeeds += 1;
       plan.say(`seed ${seed} failed: ${isQuorateError(error) ? `${error.code}: ` : ""}${(error as Error).message}`);
     }
   }
-  return { chaos: { ...tally, faults: tally.faults.size }, hasHeld: failed + countViolations(tally) === 0 };
+
+  const chaos = { ...tally, faults: tally.faults.size, failedSeeds };
+  return { chaos, hasHeld: failedSeeds + countViolations(tally) === 0 };
 }
 
 async function runSeed(seed: number, chosen: readonly Fault[], run: Run): Promise<void> {
@@ -132,9 +144,10 @@ async function runRound(
     }
     const { isAccepted, isWrong, bondsLost, summary } = ending.value;
     tally.settled += 1;
+    tally.noResult += isAccepted ? 0 : 1;
     tally.wrongAccepted += isWrong ? 1 : 0;
     tally.honestBondsLost += bondsLost;
-    const verdict = isAccepted ? "accepted" : "no majority";
+    const verdict = isAccepted ? "accepted" : "NO RESULT";
     say(`    ${isWrong ? "WRONG" : verdict} after ${seconds} s: ${summary}`);
   }
   await Promise.all(strikes);

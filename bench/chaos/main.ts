@@ -34,8 +34,18 @@ const options = readOptions(USAGE, {
 });
 const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`);
 const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
+const jobs = options.jobs === undefined ? undefined : Number(options.jobs);
+const [scenario] = options.positionals;
 
-if (options.positionals[0] === "nodes") {
+function refuse(message: string): never {
+  console.error(`${message}\n\n${USAGE}`);
+  process.exit(64);
+}
+
+if (!Number.isSafeInteger(first)) refuse("--seed takes a whole number.");
+if (jobs !== undefined && !(Number.isSafeInteger(jobs) && jobs > 0)) refuse("--jobs takes a whole number above 0.");
+
+if (scenario === "nodes") {
   const { runEndpointTrials } = await import("./nodes/nodes.ts");
   const nodes = await runEndpointTrials(options.only?.split(","), options.full === true, Number(options.port), say);
   console.log(
@@ -43,35 +53,36 @@ if (options.positionals[0] === "nodes") {
   );
   // The app's pages would keep the process alive.
   process.exit(nodes.failed === 0 ? 0 : 1);
-} else if (options.positionals[0] === "presets") {
+} else if (scenario === "presets") {
   const presets = await (await import("./presets.ts")).runPresetTrials(options.only?.split(","), say);
   const failed = presets.filter(({ passed }) => !passed).length;
   console.log(options.json ? JSON.stringify({ presets }) : `${presets.length - failed} passed, ${failed} failed`);
   process.exitCode = failed === 0 ? 0 : 1;
-} else if (options.positionals[0] === "idle") {
+} else if (scenario === "idle") {
   const { reportUsage } = await import("./nodes/nodes.ts");
   const usage = await reportUsage(options.only ?? "polygon", Number(options.port), say);
   const idle = Object.fromEntries(usage.map(({ plan, share }) => [plan, share.idleDay]));
   if (options.json) console.log(JSON.stringify({ idle, usage }));
   process.exit(usage.every(({ share }) => share.idleDay > 0 && share.idleDay < 0.5 && share.tenJobDay < 1) ? 0 : 1);
-} else if (options.positionals[0] === "cluster") {
+} else if (scenario === "cluster") {
   requirePrograms("postgresql", "seaweedfs");
   const { runClusterTrial } = await import("./cluster/cluster.ts");
-  const cluster = await runClusterTrial(Number(options.jobs ?? 200), first, say);
+  const cluster = await runClusterTrial(jobs ?? 200, first, say);
   console.log(JSON.stringify({ cluster }));
   process.exitCode = cluster.paid === cluster.jobs && cluster.doubleVotes === 0 && cluster.speedup8over1 >= 6 ? 0 : 1;
-} else if (options.positionals[0] === "standby") {
+} else if (scenario === "standby") {
   requirePrograms("postgresql");
   const standby = await (await import("./cluster/standby.ts")).runStandbyTrial(options.only?.split(","));
   console.log(JSON.stringify({ standby }));
   process.exitCode = Object.values(standby).includes(false) ? 1 : 0;
-} else if (options.positionals[0] === "upgrade")
+} else if (scenario === "upgrade")
   console.log(JSON.stringify({ upgrade: await (await import("./upgrade.ts")).runUpgradeTrial(options.from) }));
+else if (scenario !== undefined) refuse(`There is no scenario "${scenario}".`);
 else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
 else {
   const { chaos, hasHeld } = await (await import("./faults.ts")).runFaultTrials({
     seeds: Array.from({ length: options.full ? 5 : 1 }, (_, n) => first + n),
-    jobs: options.jobs === undefined ? undefined : Number(options.jobs),
+    jobs,
     only: options.only?.split(","),
     port: Number(options.port),
     say,

@@ -9,6 +9,9 @@ import { failureModes } from "../../../test/integration/agent/machines.ts";
 export async function runStandbyTrial(
   only: readonly string[] = failureModes,
 ): Promise<Readonly<Record<string, boolean>>> {
+  const unknown = only.find((name) => !failureModes.some((mode) => mode === name));
+  if (unknown !== undefined) throw new Error(`There is no failure mode "${unknown}". Use ${failureModes.join(", ")}.`);
+
   await using postgres = await startPostgres();
   const stories = join(import.meta.dirname, "../../../test/integration/agent/kill.test.ts");
   const held: Record<string, boolean> = {};

@@ -17,5 +17,25 @@ test("two concurrent jobs survive two faults at a time, with correct results and
     { timeout: 1_200_000 },
   );
   const { chaos } = JSON.parse(stdout) as { chaos: object };
-  assert.deepEqual(chaos, { faults: 4, jobs: 4, settled: 4, wrongAccepted: 0, honestBondsLost: 0, stuck: 0 });
+  assert.deepEqual(chaos, {
+    faults: 4,
+    jobs: 4,
+    settled: 4,
+    noResult: 0,
+    wrongAccepted: 0,
+    honestBondsLost: 0,
+    stuck: 0,
+    failedSeeds: 0,
+  });
+});
+
+test("a mistyped scenario or number is refused instead of running something else", async () => {
+  for (const [args, stderr] of [
+    [["clustr"], /^There is no scenario "clustr"/],
+    [["--jobs", "0"], /^--jobs takes/],
+    [["--jobs", "all"], /^--jobs takes/],
+    [["--seed", "x"], /^--seed takes/],
+  ] as const) {
+    await assert.rejects(promisify(execFile)(process.execPath, [script, ...args]), { code: 64, stderr });
+  }
 });
