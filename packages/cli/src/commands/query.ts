@@ -319,7 +319,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
           if (stage === "overdue") clearTimeout(timer);
           const until = new Date(deadline * 1_000).toISOString();
           output.progress(
-            stage === "pending" ? `waiting for the provider's proof, until ${until} at the latest` : stage,
+            stage === "pending" ? `waiting for the data provider's proof, until ${until} at the latest` : stage,
           );
         },
       }),

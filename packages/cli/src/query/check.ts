@@ -60,9 +60,9 @@ export async function check(context: Context, given: string | undefined, options
   const hooks: RunQueryOptions = {
     confirm: ({ quote }) => confirmQuote(context, quote, yes, context.next(`query ${resume}`)),
     onEvent({ type }) {
-      if (type === "quoting") output.step("the person agreed");
+      if (type === "quoting") output.step("the person consented");
       if (type === "paying") showSending(context, "asking: the contract will hold your payment");
-      if (type === "asked") output.progress("waiting for the provider's proof");
+      if (type === "asked") output.progress("waiting for the data provider's proof");
     },
   };
   const result = await withResumeHint(context, resume, () => finishCheck(client, started.id, { signal }, hooks));

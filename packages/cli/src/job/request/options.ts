@@ -80,7 +80,11 @@ export function withRequestOptions(
       "time for providers to reveal their results",
       toDurationFlag(JOB_DEFAULTS.revealWindow),
     )
-    .option("--offer-window <duration>", "time to wait for offers and pay", toDurationFlag(JOB_DEFAULTS.offerWindow))
+    .option(
+      "--offer-window <duration>",
+      "how long the request stays valid for offers and payment",
+      toDurationFlag(JOB_DEFAULTS.offerWindow),
+    )
     .option("--accept-probation", "let providers on probation vote")
     .option("--set-votes", "let providers sign all commitments as one set, which saves gas (default: where it's safe)")
     .option("--no-set-votes", "have each provider sign its own commitment")
@@ -99,7 +103,7 @@ export function withDrawOptions(command: Command): Command {
   return command
     .option(
       "--announce <name>",
-      "public name of a draw, as announced to its participants. Your account can use it once",
+      "public name of a draw, as announced to its participants. Repeating it gives the same winners",
     )
     .addOption(
       new Option(

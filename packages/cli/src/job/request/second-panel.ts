@@ -20,7 +20,7 @@ export function withSecondPanelOptions(command: Command): Command {
     )
     .option("--no-second-panel", "pay for one panel only")
     .addOption(
-      new Option("--two-first", "pay two providers, and ask three only if they disagree").conflicts([
+      new Option("--two-first", "pay two providers, and hire three more only if they disagree").conflicts([
         "seats",
         "quorum",
       ]),

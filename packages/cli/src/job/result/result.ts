@@ -50,9 +50,7 @@ export async function previewJob(
   for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
     out.warn(text);
   if (pkg.isRehearsal) {
-    out.warn(
-      "This is a rehearsal, and its winners mean nothing. The number that decides comes once the list is fixed.",
-    );
+    out.warn("This preview's winners don't count. The real seed comes after the list is locked.");
   }
   out.progress(`running ${program} here`);
   const defaultCost = describeCost(context, pkg);

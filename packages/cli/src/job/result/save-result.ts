@@ -13,7 +13,7 @@ type Files = ReadonlyMap<string, Uint8Array>;
 export function withOutOptions(command: Command): Command {
   return command
     .option("--out <path>", "file for the result, which is replaced, or folder for the files the program wrote")
-    .option("--overwrite", "replace files that are already in that folder");
+    .option("--overwrite", "replace files that are already in the --out folder");
 }
 
 /**
