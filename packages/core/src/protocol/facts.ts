@@ -149,6 +149,7 @@ function foldOpenJob(
         lastCommitAt: timestamp,
       };
     }
+
     case "SeatDeclined": {
       const { place } = event.args;
       if (facts.declined.includes(place)) return outOfOrder(event, `place ${place} has declined`);
@@ -159,6 +160,7 @@ function foldOpenJob(
         ...(isShadow ? { lastCommitAt: timestamp } : { lastDeclineAt: timestamp }),
       };
     }
+
     case "SparePromoted": {
       const { spare, seat } = event.args;
       if (facts.promotions.some((promotion) => promotion.spare === spare)) {
@@ -166,8 +168,10 @@ function foldOpenJob(
       }
       return { ...facts, promotions: [...facts.promotions, { spare, seat, promotedAt: timestamp }] };
     }
+
     case "CommitmentSetPlaced": {
       if (facts.bySet) return outOfOrder(event, "a set was placed");
+
       const { status, revealAt } = statusAt(facts, timestamp);
       const commitments = event.args.commitments.flatMap((commitment, place) =>
         commitment === ZERO_HASH ? [] : [{ place, commitment }],
@@ -176,6 +180,7 @@ function foldOpenJob(
       const members = event.args.commitments.flatMap((commitment, place) =>
         commitment !== ZERO_HASH || voided(place) ? [place] : [],
       );
+
       return {
         ...facts,
         bySet: true,
@@ -186,6 +191,7 @@ function foldOpenJob(
         lastCommitAt: status === JobStatus.Committing ? timestamp : revealAt,
       };
     }
+
     case "CommitmentOpened": {
       const { place, outcome, resultHash } = event.args;
       if (facts.openings.some((opening) => opening.place === place)) {
@@ -193,6 +199,7 @@ function foldOpenJob(
       }
       return { ...facts, openings: [...facts.openings, { place, outcome, resultHash }] };
     }
+
     case "JobSettled": {
       const { status, outcome, resultHash, carrier, refunded, burnt, results } = event.args;
       return {
@@ -209,6 +216,7 @@ function foldOpenJob(
         },
       };
     }
+
     case "CommitmentSkipped":
     case "OpeningSkipped":
       return facts;
