@@ -8,7 +8,7 @@ import { measurePrograms } from "./lib/programs.ts";
 
 const USAGE = `usage: npm run bench -- programs [--json]
 
-Runs examples, ready programs and those of the local market's stories, in nine languages, each as a job of three providers.`;
+Runs the examples, ready programs and demo programs, each as a job of three providers. The Go example runs only once it's built.`;
 
 const { json } = readOptions(USAGE, { json: { type: "boolean" } });
 const programs = await measurePrograms({
