@@ -132,6 +132,37 @@ describe("agents on a chain", { concurrency: true }, () => {
     }
   });
 
+  it("keep their bond and are paid when one loses its state after sharing its commitment for a set", async () => {
+    // This test moves the clock, so it needs its own chain.
+    await using market = await TestMarket.start();
+    const [victim, ...peers] = await Promise.all([market.provider(), market.provider(), market.provider()]);
+    const policy = { carrying: { mode: "rotate", patienceSeconds: 4 } };
+    const wait = { timeoutMs: 120_000, everyMs: 500 };
+    await using stack = new AsyncDisposableStack();
+    for (const peer of peers) stack.use(startLocalAgent(market, peer, { policy }));
+
+    const job = await market.request({ commitWindow: 1_200, revealWindow: 600, flags: Flag.SetVotes });
+    {
+      await using _original = startLocalAgent(market, victim, { policy, lacks: ["set-signature", "opening"] });
+      await market.open(job, [victim, ...peers]);
+      await until(async () => (await market.relays.list(job.jobId)).some(({ kind }) => kind === "set-signature"), wait);
+    }
+    const { agent } = stack.use(startLocalAgent(market, victim, { policy }));
+    await until(() => agent.explain(job.jobId), wait);
+
+    // The peers give up on the set at half time. A report would be due at three quarters.
+    const openedAt = (await market.facts(job.jobId))?.openedAt ?? 0;
+    await market.anvil.rpc("evm_increaseTime", openedAt + 750 - (await market.now()));
+    await until(async () => (await market.facts(job.jobId))?.committed.length === 2, wait);
+    await market.anvil.rpc("evm_increaseTime", openedAt + 895 - (await market.now()));
+
+    const { settled } = await market.settled(job.jobId, wait.timeoutMs);
+    assert.deepEqual(
+      settled.results.map(({ verdict }) => verdict),
+      [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned],
+    );
+  });
+
   it("don't wait for a set when a seat commits on chain by itself", async () => {
     const withAgents = await Promise.all([0, 1].map(() => market.provider()));
     const byHand = await market.provider();

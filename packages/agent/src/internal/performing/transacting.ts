@@ -50,7 +50,8 @@ async function encodeCall(
     case "decline":
       return encodeDeclineSeat({ market, jobId, terms, place: call.place });
     case "commit": {
-      const { commitment } = fixedVote(ports, jobId);
+      const known = ports.guard.get(jobId)?.commitment ?? call.published;
+      const commitment = known ?? fixedVote(ports, jobId).commitment;
       return encodeCommitJob({ market, jobId, terms, place: call.place, commitment });
     }
     case "commitBySig": {

@@ -32,12 +32,26 @@ export function planAnswer(view: JobView): Effect[] {
   if (now >= current.deadline) return [];
 
   if (now >= reportTime(current.startedAt, facts.terms.commitWindow))
-    return [{ type: "report", jobId, key: `${jobId}/report`, place: own, seen }];
+    return [
+      { type: "report", jobId, key: `${jobId}/report`, place: own, seen },
+      ...planPublishedCommitment(view, seen, current.deadline),
+    ];
 
   if (canDecline(view) && now < declineDeadline(facts, own)) return [];
   // There is no key without the offer, but another machine may have it. Give that one time to answer.
   if (job.offer === undefined) return [];
   return [{ type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
+}
+
+/**
+ * Submits a commitment that this provider published before it lost the vote. The vote guard refuses a report in its
+ * place, and no one else can submit an unsigned one. Once it's on chain, {@link planVoteRecovery} finds the vote.
+ */
+function planPublishedCommitment(view: JobView, [published]: readonly Hex[], deadline: number): Effect[] {
+  const { own, terms } = view;
+  // A shadow only risks its bond by committing.
+  if (published === undefined || roleOfPlace(terms, own) === "shadow") return [];
+  return transact(view, "commit", deadline, { name: "commit", place: own, published, terms });
 }
 
 /** This provider's vote is on chain but not in the journal, so the journal is outdated. Recovers the answer. */

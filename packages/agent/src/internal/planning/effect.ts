@@ -60,7 +60,12 @@ type EffectOf<Type extends string, Body = object> = Body & {
 /** A call to the market. The agent's own signatures, reveals and salts are only added when the call is encoded. */
 export type MarketCall = { readonly terms: Terms } & (
   | { readonly name: "decline"; readonly place: number }
-  | { readonly name: "commit"; readonly place: number }
+  | {
+      readonly name: "commit";
+      readonly place: number;
+      /** This provider's commitment as found on a relay, if the journal lacks the vote. */
+      readonly published?: Hex;
+    }
   | { readonly name: "commitBySig"; readonly others: readonly CarriedCommitment[]; readonly ownPlace?: number }
   | { readonly name: "promote" }
   | {

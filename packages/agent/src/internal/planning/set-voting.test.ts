@@ -91,6 +91,44 @@ function findCall(subject: TestAgent) {
   return call?.name === "revealSet" ? call : undefined;
 }
 
+describe("an agent that lost its vote after publishing the commitment", () => {
+  const REPORT_AT = (WINDOW * 3) / 4;
+
+  for (const [form, publish] of Object.entries({ unsigned: shares, signed: commits, "in a signed set": signs })) {
+    it(`submits it once a report is due, and then recovers the vote (${form})`, () => {
+      const world = createWorld({ own: 0 });
+      const restored = seated(world);
+      publish(restored, 0);
+
+      restored.mine([], openedAt(restored) + REPORT_AT - 1);
+      assert.equal(restored.transaction("commit"), undefined, "its opening may still need the holdback");
+
+      restored.mine([], openedAt(restored) + REPORT_AT);
+      assert.partialDeepStrictEqual(restored.transaction("commit"), {
+        validUntil: openedAt(restored) + WINDOW,
+        call: { place: 0, published: world.commitmentOf(0) },
+      });
+
+      restored.mine([world.committed(0)]);
+      assert.equal(restored.transaction("commit"), undefined);
+      assert.ok(restored.find("recall-vote"));
+    });
+  }
+
+  it("submits neither another seat's commitment nor a shadow's own", () => {
+    const seat = seated(createWorld({ own: 0 }));
+    shares(seat, 1, 2);
+    const shadow = seated(new World({ own: 3, shadows: 1 }));
+    commits(shadow, 3);
+
+    for (const subject of [seat, shadow]) {
+      subject.mine([], openedAt(subject) + REPORT_AT);
+      assert.ok(subject.find("report"));
+      assert.equal(subject.transaction("commit"), undefined);
+    }
+  });
+});
+
 describe("a set", () => {
   it("is proposed by one place at a time, once every seat's commitment is there", () => {
     const first = firstFor("set");
