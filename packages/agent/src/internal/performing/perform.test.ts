@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { deriveSalt, Outcome, ZERO_HASH } from "@quorate/core";
+import { deriveSalt, type Hex, Outcome, ZERO_HASH } from "@quorate/core";
 import { recordingLogger, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { buildPolicy, fakeReader, memoryDb } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";
@@ -40,6 +40,20 @@ test("recovers a vote that a restored backup lacks from another provider's revea
     entries.map((entry) => entry.kind === "vote-fixed" && entry.commitment),
     [lost.commitment],
   );
+});
+
+test("recovers a vote from the guard if only the journal is outdated, although nobody revealed the same", async () => {
+  const saltOf = (id: Hex) => deriveSalt(new Uint8Array(32), id);
+  const guard = createVoteGuard(memoryDb(), { provider: testAddress(5), domain: testDomain, saltOf });
+  const { commitment } = guard.fix(jobId, { outcome: Outcome.Ok, resultHash: testHash(2) });
+  const entries: Unstamped[] = [];
+  const ports = { guard, logger: recordingLogger(), record: (entry: Unstamped) => void entries.push(entry) };
+  const state = () => ({ jobs: new Map([[jobId, emptyJob(jobId)]]) });
+  const perform = createPerformer({ ...ports, state } as unknown as PerformPorts);
+
+  await perform({ type: "recall-vote", jobId, key: "recall", seen: [commitment], answers: [] }, signal);
+
+  assert.deepEqual(entries, [{ kind: "vote-fixed", jobId, outcome: Outcome.Ok, resultHash: testHash(2), commitment }]);
 });
 
 test("reports a job opened with another folder copy's offer, whether or not this copy offered too", async () => {

@@ -34,7 +34,8 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
       case "answer":
         return answer(ports, job, effect, phases, signal);
       case "recall-vote": {
-        const found = effect.answers.find((known) => ports.guard.recognizes(job.jobId, known, effect.seen));
+        const stored = ports.guard.get(job.jobId);
+        const found = stored ?? effect.answers.find((known) => ports.guard.recognizes(job.jobId, known, effect.seen));
         return found === undefined ? undefined : fixVote(ports, job.jobId, found, effect.seen);
       }
       case "report": {
