@@ -11,7 +11,7 @@ function cacheLookups(table: WebAssembly.Table): void {
   const entries = new Array<unknown>(table.length);
 
   table.get = (index) => (entries[index] ??= get(index));
-  // Each compilation registers its callback in a slot that an earlier one may have used.
+  // Emscripten writes to the table to register a callback.
   table.set = (index, value) => {
     set(index, value);
     entries[index] = undefined;
