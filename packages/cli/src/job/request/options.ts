@@ -103,7 +103,7 @@ export function withDrawOptions(command: Command): Command {
   return command
     .option(
       "--announce <name>",
-      "public name of a draw, as announced to its participants. Repeating it gives the same winners",
+      "public name of a draw, as announced to its participants. Your account gets one draw per name",
     )
     .addOption(
       new Option(
