@@ -1,11 +1,10 @@
 // Circuits and their keys for development, kept in .cache/circuits under a hash of all that they depend on.
-import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { promisify } from "node:util";
 import { type VerificationKey, zKey } from "snarkjs";
 import { readManifest, root } from "../lib/workspace.ts";
+import { runCircom } from "./circom.ts";
 import type { DevelopmentSetup } from "./config.ts";
 
 /** Paths of a compiled circuit. */
@@ -56,7 +55,7 @@ function includedSources(text: string, seen: Map<string, string> = new Map()): R
   return seen;
 }
 
-/** Compiles a source with `component main` by circom, which npm has as WebAssembly. Circuits are deployed with level 2 of optimisation. */
+/** Compiles a source with `component main`. Deployed circuits use optimization level 2. */
 export async function compileCircuit(main: string, level: 0 | 1 | 2 = 2): Promise<Compiled> {
   const parts = [...includedSources(main)].sort(([a], [b]) => (a < b ? -1 : 1)).flat();
   const inputs = [main, level === 0 ? "O0 sym" : `O${level}`, versionOf("circom2"), versionOf("circomlib"), ...parts];
@@ -64,10 +63,7 @@ export async function compileCircuit(main: string, level: 0 | 1 | 2 = 2): Promis
     writeFileSync(join(into, "main.circom"), main);
     const paths = ["-l", "circuits/src", "-l", "node_modules"];
     const options = ["--r1cs", "--wasm", `--O${level}`, ...(level === 0 ? ["--sym"] : []), "-o", relative(root, into)];
-    const argv = ["node_modules/circom2/cli.js", relative(root, join(into, "main.circom")), ...options, ...paths];
-    await promisify(execFile)(process.execPath, argv, { cwd: root }).catch(({ stdout, stderr }) => {
-      throw new Error(`circom failed:\n${stdout}${stderr}`);
-    });
+    await runCircom([relative(root, join(into, "main.circom")), ...options, ...paths], join(into, "circom.log"));
   });
   const [r1cs, symbols] = [join(folder, "main.r1cs"), join(folder, "main.sym")];
   const [wasm, calculator] = [join(folder, "main_js/main.wasm"), join(folder, "main_js/witness_calculator.js")];
