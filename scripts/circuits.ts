@@ -1,6 +1,7 @@
 // Builds the circuits and their keys for development, and writes what follows from them: circuits/keys, contracts/generated, the
 // verification keys and the artifacts of packages/proofs.
 import { readFileSync } from "node:fs";
+import { loadCurve } from "../packages/proofs/src/prover/curve.ts";
 import {
   beaconTextOf,
   type Compiled,
@@ -31,6 +32,9 @@ type Built = { readonly instance: Instance; readonly compiled: Compiled; readonl
 
 async function buildAll({ instances, setup }: Config): Promise<readonly Built[]> {
   console.error(`circuits and their keys for development: ${instances.map(({ name }) => name).join(", ")}`);
+  // snarkjs then uses the prover's faster field arithmetic, as it does in a ceremony.
+  await loadCurve();
+
   const compiling = instances.map(async (instance) => ({ instance, compiled: await compileCircuit(mainOf(instance)) }));
   const circuits: Built[] = [];
   // Keys one after the other: snarkjs takes all cores, and two at a time would leave workers behind.
