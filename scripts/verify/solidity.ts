@@ -56,7 +56,7 @@ export function readSources(entries: readonly string[], folder: string = root): 
 type Compiler = { compile(input: string, callbacks?: object): string };
 
 /** Loading takes seconds, so it waits for the first use. */
-function loadCompiler(): Compiler {
+export function loadCompiler(): Compiler {
   const require = createRequire(import.meta.url);
   return require("solc/wrapper")(require("../build/soljson.ts").default);
 }

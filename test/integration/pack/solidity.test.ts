@@ -2,23 +2,16 @@
 // compiler takes from there.
 import assert from "node:assert/strict";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { jobMarketAbi, jobOrdersAbi, queryMarketAbi } from "@quorate/abi";
 import { root } from "../../../scripts/lib/workspace.ts";
+import { loadCompiler } from "../../../scripts/verify/solidity.ts";
 import { madeOnce } from "../../made-once.ts";
 import { install } from "./install.ts";
 import { packOnce } from "./packed.ts";
 
-/** The parts of solc-js that are used here. */
-type Solc = {
-  compile(
-    input: string,
-    callbacks: { readonly import: (path: string) => { contents: string } | { error: string } },
-  ): string;
-};
 type AbiItem = { readonly type: string; readonly name?: string; readonly inputs?: readonly AbiParameter[] };
 type AbiParameter = { readonly type: string; readonly components?: readonly AbiParameter[] };
 type Output = {
@@ -52,8 +45,8 @@ async function compile(
     .sort()
     .flatMap((file) => [file, readFileSync(join(folder, file))]);
   const printed = await madeOnce([JSON.stringify(input), ...ours], () =>
-    (createRequire(import.meta.url)("solc") as Solc).compile(JSON.stringify(input), {
-      import: (path) => {
+    loadCompiler().compile(JSON.stringify(input), {
+      import: (path: string) => {
         const file = join(path.startsWith(OURS) ? project : root, "node_modules", path);
         return existsSync(file) ? { contents: readFileSync(file, "utf8") } : { error: `there is no ${path}` };
       },
