@@ -14,16 +14,16 @@ import { getPayButton } from "./support/request-form.ts";
 import { type Employee, seedEmployee, seedRequester, seedSubject } from "./support/seed.ts";
 import { startWalletApp, type WalletApp } from "./support/wallet-app.ts";
 
+/** With a predicate instead of a pattern, Playwright would hand every request to the test, uploads included. */
+const REMOTE_URL = /^(?!\w+:\/\/(127\.0\.0\.1|localhost)[:/])/;
+
 /** Stops and lists the requests of a browser that would leave this machine. */
 async function stopOutgoing(context: BrowserContext): Promise<readonly string[]> {
   const stopped: string[] = [];
-  await context.route(
-    ({ hostname }) => !["127.0.0.1", "localhost"].includes(hostname),
-    (route) => {
-      stopped.push(route.request().url());
-      return route.abort();
-    },
-  );
+  await context.route(REMOTE_URL, (route) => {
+    stopped.push(route.request().url());
+    return route.abort();
+  });
   return stopped;
 }
 

@@ -27,8 +27,8 @@ export default defineConfig({
     locale: "en-GB",
     timezoneId: "UTC",
     permissions: ["clipboard-read", "clipboard-write"],
-    // A screencast of every test would cost more than the test.
-    trace: { mode: "retain-on-failure", screenshots: false },
+    // Passing tests are traced too. A screencast would cost more than the test, and snapshots copy every download.
+    trace: { mode: "retain-on-failure", screenshots: false, snapshots: false },
     screenshot: "only-on-failure",
   },
 });
