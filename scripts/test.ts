@@ -64,6 +64,12 @@ function formatStep(result: StepResult): string {
   return `${counts.failed === 0 ? "✔" : "✘"} ${result.step.padEnd(26)} ${summary.join(", ").padEnd(22)} ${times}`;
 }
 
+function printFailures(results: readonly StepResult[]): void {
+  for (const { step, failures } of results) {
+    for (const { name, file, detail } of failures) print(`\n✘ ${step}: ${name}\n  ${file}\n${detail}`);
+  }
+}
+
 /** Prefers a large tmpfs that allows executables, since waiting for disk syncs proves nothing. */
 function chooseScratchParent(): string {
   const mounts = existsSync("/proc/mounts") ? readFileSync("/proc/mounts", "utf8") : "";
@@ -95,19 +101,24 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
     killAll();
     rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
   });
+
+  const finished: StepResult[] = [];
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.once(signal, () => {
+      printFailures(finished);
       console.error(`${signal}: stopped before all steps were done`);
       process.exit(130);
     });
   }
 
-  // More steps than cores, because they also wait. The maximum bounds the load when they all wake up at once.
+  // More steps than cores only while they wait: a starved market runs longer, and polls all that time. The maximum
+  // bounds the load when they all wake up at once.
   const cores = availableParallelism();
-  const concurrency = { min: cores + 1, max: cores + 3, waitForRoom: waitForIdleCore };
+  const concurrency = { min: cores, max: cores + 3, waitForRoom: waitForIdleCore };
   print(steps.length === 1 ? "1 step" : `${steps.length} steps, ${concurrency.min} to ${concurrency.max} at a time`);
   return await schedule(steps, concurrency, async (step) => {
     const result = await runStep(step, { scratch, seed: options.shuffle });
+    finished.push(result);
     print(formatStep(result));
     return result;
   });
@@ -122,9 +133,7 @@ function printSummary(results: readonly StepResult[], cpuMs: number): boolean {
     .slice(0, Number(options.slowest));
   if (slow.length > 0) print("\nSlowest");
   for (const { ms, name, file } of slow) print(`  ${formatDuration(ms).padStart(10)}  ${name}  (${file})`);
-  for (const result of results) {
-    for (const { name, file, detail } of result.failures) print(`\n✘ ${result.step}: ${name}\n  ${file}\n${detail}`);
-  }
+  printFailures(results);
 
   const { passed, cached, failed } = sumResults(results);
   const ms = Math.round(performance.now());

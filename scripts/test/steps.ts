@@ -38,32 +38,34 @@ export type Step = {
 type Folder = Partial<Pick<Step, "tier" | "after">> & { readonly isolation?: "process" };
 
 /**
- * Test folders that need something special or take long. The longest come first, so that they don't finish alone.
+ * Test folders that need something special or take long. Long ones come first, so that they don't finish alone.
  * `folder/name` makes `name.test.ts` a separate step, which runs beside the rest of its folder.
  */
 const FOLDERS: Readonly<Record<string, Folder>> = {
   // A check's link leads to the web app, which `npm start` builds too.
   "e2e smoke": { tier: "quick", after: ["web build"] },
   "e2e launch": { after: ["packed"] },
+  "integration cluster": {},
+  "integration agent/unfair-orders": {},
+  "integration agent/orders": {},
+  "integration sdk": {},
+  "e2e cli/cli": {},
+  // Presets and acceptance run dozens of processes at once, which would starve the browser tests on two cores.
   "e2e presets": { after: ["packed"] },
+  "integration pack": { after: ["packed"], isolation: "process" },
   "e2e acceptance": { after: ["packed"] },
   "e2e start": { after: ["packed"], isolation: "process" },
-  "integration pack": { after: ["packed"], isolation: "process" },
-  "e2e cli/cli": {},
+  "e2e queries": { after: ["web build"] },
   "e2e cli": { after: ["compile"] },
-  "integration agent/orders": {},
-  "integration agent/unfair-orders": {},
   "integration agent/kill": {},
   "integration agent": {},
   "integration chain": { isolation: "process" },
-  "integration sdk": {},
   "integration workflows": {},
   // The money rules: confirmation, budgets, paying once, and wrong quorums.
   "integration sdk/run-job": { tier: "quick" },
   "integration sdk/run-batch": { tier: "quick" },
   "integration circuits": { after: ["keys"] },
   "e2e chaos": {},
-  "e2e queries": { after: ["web build"] },
   "integration attacks": { after: ["compile"] },
   "integration contracts": { after: ["compile"] },
   "integration queries": { after: ["compile"] },
