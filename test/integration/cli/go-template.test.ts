@@ -13,7 +13,7 @@ test("the Go template builds, and gives its expected result", (t) => {
   t.after(() => rmSync(folder, { recursive: true, force: true }));
 
   const PATH = [dirname(getCondaProgram("go-nocgo")), process.env.PATH].join(delimiter);
-  const env = { ...process.env, PATH, GOCACHE: join(root, ".cache", "go-build") };
+  const env = { ...process.env, PATH };
   const quorate = (...args: readonly string[]): string => {
     const argv = [join(root, "packages/cli/bin/quorate.mjs"), "--home", join(folder, "home"), "package", ...args];
     const { status, stdout, stderr } = spawnSync(process.execPath, argv, { cwd: folder, env, encoding: "utf8" });

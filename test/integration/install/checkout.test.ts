@@ -11,7 +11,7 @@ import type { Lockfile } from "../../../scripts/lib/lockfile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getInstallCommand } from "../../../scripts/setup/install.mjs";
 import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
-import { getOldestNode, install, NPM_VERSIONS, run } from "../pack/install.ts";
+import { getOldestNode, installTool, NPM_VERSIONS, run } from "../pack/install.ts";
 
 function createFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-checkout-"));
@@ -29,17 +29,8 @@ function createClone(t: TestContext): string {
   return folder;
 }
 
-/** The script of an npm release, which is kept in `.cache`. */
-function installNpm(version: string): string {
-  const place = join(root, ".cache", "npm", version);
-  // npm writes this file last.
-  if (!existsSync(join(place, "node_modules", ".package-lock.json"))) {
-    mkdirSync(place, { recursive: true });
-    writeFileSync(join(place, "package.json"), "{}");
-    install(place, `npm@${version}`);
-  }
-  return join(place, "node_modules", "npm", "bin", "npm-cli.js");
-}
+/** Installs an npm release, and returns its script. */
+const installNpm = (version: string): string => join(installTool("npm", version), "bin", "npm-cli.js");
 
 /** Runs setup's install command in a folder, and returns what npm prints. */
 async function npmCi(version: string, cwd: string, flags: readonly string[], preload = ""): Promise<string> {
