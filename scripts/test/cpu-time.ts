@@ -30,7 +30,7 @@ export function watchCpuTime(shell: number | undefined): { stop(times: string): 
   const roots: ProcessTree[] = [];
 
   const timer = setInterval(() => {
-    const samples = listProcesses();
+    const samples = getSamples();
     const byParent = Map.groupBy(samples, ({ parent }) => parent);
     const adopt = (sample: Sample, siblings: ProcessTree[]): void => {
       const tree = seen.get(sample.id) ?? { sample, children: [] };
@@ -63,6 +63,15 @@ function sumTrees(trees: readonly ProcessTree[]): number {
 function parseTimes(text: string): number {
   const durations = [...text.replaceAll(",", ".").matchAll(/(\d+)m([\d.]+)s/g)];
   return durations.reduce((ms, [, minutes, seconds]) => ms + Number(minutes) * 60_000 + Number(seconds) * 1_000, 0);
+}
+
+let latest: { readonly at: number; readonly samples: readonly Sample[] } | undefined;
+
+/** Steps that run side by side share one reading of /proc. */
+function getSamples(): readonly Sample[] {
+  const now = performance.now();
+  if (latest === undefined || now - latest.at >= SAMPLE_INTERVAL_MS) latest = { at: now, samples: listProcesses() };
+  return latest.samples;
 }
 
 function listProcesses(): readonly Sample[] {

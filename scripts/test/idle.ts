@@ -3,10 +3,10 @@ import { availableParallelism, cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Long enough that the pause between two tests doesn't count as idle. */
-const WINDOW_MS = 10_000;
-const MIN_IDLE_CORES = 0.5;
+const WINDOW_MS = 5_000;
+const MIN_IDLE_CORES = 1 / 3;
 
-/** Resolves once half a core has been idle for ten seconds. Other programs' load counts too. */
+/** Resolves once a third of a core has been idle for five seconds. Other programs' load counts too. */
 export async function waitForIdleCore(signal: AbortSignal): Promise<void> {
   while (true) {
     const before = cpus();
