@@ -6,6 +6,7 @@ import hardhatNodeTestRunner from "@nomicfoundation/hardhat-node-test-runner";
 import hardhatTypechain from "@nomicfoundation/hardhat-typechain";
 import hardhatVerify from "@nomicfoundation/hardhat-verify";
 import { configVariable, defineConfig } from "hardhat/config";
+import solcCache from "./scripts/build/solc-cache.ts";
 import solidityTests from "./scripts/build/solidity-tests.ts";
 
 /** The compiler comes from npm, so that builds need no download. */
@@ -34,6 +35,8 @@ export default defineConfig({
     hardhatNodeTestRunner,
     hardhatKeystore,
     hardhatVerify,
+    // Later plugins wrap earlier ones, so this caches the compiler's own output.
+    solcCache,
     // Tests are compiled apart from what is deployed, see there.
     solidityTests,
   ],

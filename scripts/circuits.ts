@@ -21,7 +21,7 @@ import { keepFiles, prettyJson, readOptions, reportFindings } from "./lib/check.
 const USAGE = `usage: node scripts/circuits.ts [--check | --write | --artifacts]
 
 Compiles the circuits of circuits/circuits.json and makes their keys for development, once for each state of the sources;
-the results stay in .cache/circuits. Prints the path of each proving key as JSON.
+the results stay in ~/.cache/quorate-build. Prints the path of each proving key as JSON.
 
   --check      exit with 1 and name the generated files that are not current: circuits/keys, contracts/generated,
                packages/receipt-check/src/generated

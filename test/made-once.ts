@@ -1,10 +1,9 @@
-// Caches compiler and prover output for tests in .cache/made, keyed by a hash of the inputs.
+// Keeps the output of solc and snarkjs for tests in the build cache.
 import { hash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildCached } from "../scripts/build/cache.ts";
 import { root } from "../scripts/lib/workspace.ts";
-
-const folder = join(root, ".cache", "made");
 
 /**
  * Runs `make`, unless it already ran with the same inputs and dependencies.
@@ -16,11 +15,8 @@ export async function madeOnce<T>(inputs: readonly (string | Uint8Array)[], make
   const hashes = [readFileSync(join(root, "package-lock.json")), String(make), ...inputs].map((each) =>
     hash("sha256", each),
   );
-  const file = join(folder, `${hash("sha256", hashes.join())}.json`);
-  if (!existsSync(file)) {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(`${file}.${process.pid}`, JSON.stringify(await make()));
-    renameSync(`${file}.${process.pid}`, file);
-  }
-  return JSON.parse(readFileSync(file, "utf8")) as T;
+  const entry = await buildCached("fixture", hashes, async (folder) => {
+    writeFileSync(join(folder, "value.json"), JSON.stringify(await make()));
+  });
+  return JSON.parse(readFileSync(join(entry, "value.json"), "utf8")) as T;
 }

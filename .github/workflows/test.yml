@@ -97,9 +97,9 @@ jobs:
       # Each entry is named after the hash of its own inputs, so an older cache is safe to restore.
       - uses: actions/cache@v5
         with:
-          path: .cache/circuits
-          key: circuits-${{ matrix.shard }}-${{ hashFiles('circuits/**', 'package-lock.json') }}
-          restore-keys: circuits-${{ matrix.shard }}-
+          path: ~/.cache/quorate-build
+          key: build-${{ matrix.shard }}-${{ hashFiles('circuits/**', 'contracts/**', 'test/contracts/**', 'scripts/circuits/**', 'package-lock.json') }}
+          restore-keys: build-${{ matrix.shard }}-
       - run: npm run test:full -- --shard ${{ matrix.shard }}/4
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -6,14 +6,14 @@ import { workerData } from "node:worker_threads";
 export type CircomRun = {
   readonly compiler: WebAssembly.Module;
   readonly args: readonly string[];
-  /** The compiler's working directory. */
-  readonly root: string;
+  /** The folders that it can open, by the names that it sees. */
+  readonly preopens: Readonly<Record<string, string>>;
   /** The file descriptor for its messages. */
   readonly log: number;
 };
 
 const { bindings, CircomRunner } = createRequire(import.meta.url)("circom2");
-const { compiler, args, root, log }: CircomRun = workerData;
+const { compiler, args, preopens, log }: CircomRun = workerData;
 
 function writeSync(
   descriptor: number,
@@ -26,6 +26,6 @@ function writeSync(
   return fs.writeSync(isMessage ? log : descriptor, bytes, offset, length, position);
 }
 
-const runner = new CircomRunner({ args, preopens: { ".": root }, bindings: { ...bindings, fs: { ...fs, writeSync } } });
+const runner = new CircomRunner({ args, preopens, bindings: { ...bindings, fs: { ...fs, writeSync } } });
 runner.compile = () => compiler;
 await runner.execute();

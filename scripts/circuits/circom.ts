@@ -9,17 +9,18 @@ import type { CircomRun } from "./circom-thread.ts";
 let compiler: WebAssembly.Module | undefined;
 
 /**
- * Runs the compiler, and writes its messages to `logFile`. Paths in `args` are relative to the repository's root.
+ * Runs the compiler. Paths in `args` are relative to the repository's root, except that `work` is the given folder.
  *
- * @throws Error with those messages if it fails.
+ * @throws Error with its messages if it fails.
  */
-export async function runCircom(args: readonly string[], logFile: string): Promise<void> {
+export async function runCircom(args: readonly string[], work: string): Promise<void> {
   compiler ??= new WebAssembly.Module(readFileSync(join(root, "node_modules/circom2/circom.wasm")));
+  const logFile = join(work, "circom.log");
   const log = openSync(logFile, "w");
 
   try {
     const thread = new Worker(new URL("./circom-thread.ts", import.meta.url), {
-      workerData: { compiler, args, root, log } satisfies CircomRun,
+      workerData: { compiler, args, preopens: { ".": root, work }, log } satisfies CircomRun,
       execArgv: ["--disable-warning=ExperimentalWarning"],
     });
     await once(thread, "exit");

@@ -1,8 +1,9 @@
-// Circuits and their keys for development, kept in .cache/circuits under a hash of all that they depend on.
+// Circuits and their keys for development, kept in the build cache.
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { type VerificationKey, zKey } from "snarkjs";
+import { buildCached } from "../build/cache.ts";
 import { readManifest, root } from "../lib/workspace.ts";
 import { runCircom } from "./circom.ts";
 import type { DevelopmentSetup } from "./config.ts";
@@ -26,23 +27,8 @@ export const sha256 = (content: Uint8Array | string): string => createHash("sha2
 /** Version of an installed package. */
 export const versionOf = (name: string): string => readManifest(join(root, "node_modules", name)).version;
 
-/** A folder by what it is made from. It appears whole or not at all, so two that make the same one at a time do no harm. */
-async function cached(label: string, inputs: readonly string[], make: (into: string) => Promise<void>) {
-  const folder = join(root, ".cache/circuits");
-  const path = join(folder, `${label}-${sha256(JSON.stringify(inputs)).slice(0, 32)}`);
-  if (existsSync(path)) return path;
-  mkdirSync(folder, { recursive: true });
-  const draft = mkdtempSync(join(folder, "draft-"));
-  try {
-    await make(draft);
-    renameSync(draft, path);
-  } catch (error) {
-    if (!existsSync(path)) throw error;
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
-  return path;
-}
+/** This file has the tools' arguments, so it's an input of every build. */
+const readOwnSource = (): string => readFileSync(import.meta.filename, "utf8");
 
 /** The sources that a text includes, followed, with their names; those of circomlib stand under its version. */
 function includedSources(text: string, seen: Map<string, string> = new Map()): ReadonlyMap<string, string> {
@@ -59,11 +45,11 @@ function includedSources(text: string, seen: Map<string, string> = new Map()): R
 export async function compileCircuit(main: string, level: 0 | 1 | 2 = 2): Promise<Compiled> {
   const parts = [...includedSources(main)].sort(([a], [b]) => (a < b ? -1 : 1)).flat();
   const inputs = [main, level === 0 ? "O0 sym" : `O${level}`, versionOf("circom2"), versionOf("circomlib"), ...parts];
-  const folder = await cached("compiled", inputs, async (into) => {
+  const folder = await buildCached("circom", [readOwnSource(), ...inputs], async (into) => {
     writeFileSync(join(into, "main.circom"), main);
     const paths = ["-l", "circuits/src", "-l", "node_modules"];
-    const options = ["--r1cs", "--wasm", `--O${level}`, ...(level === 0 ? ["--sym"] : []), "-o", relative(root, into)];
-    await runCircom([relative(root, join(into, "main.circom")), ...options, ...paths], join(into, "circom.log"));
+    const options = ["--r1cs", "--wasm", `--O${level}`, ...(level === 0 ? ["--sym"] : []), "-o", "work"];
+    await runCircom(["work/main.circom", ...options, ...paths], into);
   });
   const [r1cs, symbols] = [join(folder, "main.r1cs"), join(folder, "main.sym")];
   const [wasm, calculator] = [join(folder, "main_js/main.wasm"), join(folder, "main_js/witness_calculator.js")];
@@ -91,7 +77,7 @@ export async function makeDevelopmentKeys(circuit: Compiled, setup: DevelopmentS
   const { phase1, phase2 } = setup;
   const beaconText = beaconTextOf(circuit, setup);
   const inputs = [phase1.sha256, beaconText, `${phase2.iterationsExponent}`, versionOf("snarkjs")];
-  const folder = await cached("keys", inputs, async (into) => {
+  const folder = await buildCached("keys", [readOwnSource(), ...inputs], async (into) => {
     const powers = join(root, "node_modules", phase1.package, phase1.path);
     if (sha256(readFileSync(powers)) !== phase1.sha256)
       throw new Error(`${powers} does not have the SHA-256 of circuits.json: install the packages again`);

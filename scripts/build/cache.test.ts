@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, rmSync, utimesSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { buildCached } from "./cache.ts";
+import { compileCached } from "./solc-cache.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-build-"));
+process.env.XDG_CACHE_HOME = folder;
+after(() => rmSync(folder, { recursive: true }));
+
+function compile(version: string, input: object, output: object) {
+  return compileCached(version, input as never, async () => output as never);
+}
+
+test("solc's output is reused only for the same version, sources and settings", async () => {
+  const input = { sources: { "A.sol": { content: "a" } }, settings: { viaIR: true } };
+  await compile("1", input, { run: 1 });
+
+  assert.deepEqual(await compile("1", input, { run: 2 }), { run: 1 });
+  assert.deepEqual(await compile("2", input, { run: 3 }), { run: 3 });
+  assert.deepEqual(await compile("1", { ...input, sources: { "A.sol": { content: "b" } } }, { run: 4 }), { run: 4 });
+  assert.deepEqual(await compile("1", { ...input, settings: { viaIR: false } }, { run: 5 }), { run: 5 });
+});
+
+test("a compilation that crashes or has errors is reported, and isn't kept", async () => {
+  const failed = { errors: [{ severity: "error" }] };
+  await assert.rejects(
+    compileCached("1", {} as never, () => Promise.reject(new Error("killed"))),
+    /killed/,
+  );
+
+  assert.deepEqual(await compile("1", {}, failed), failed);
+  assert.deepEqual(await compile("1", {}, { run: 1 }), { run: 1 });
+});
+
+test("a build removes old entries, unless they were used since", async () => {
+  const build = (input: string) => buildCached("test", [input], async () => {});
+  const entries = [await build("used"), await build("unused")];
+  for (const entry of entries) utimesSync(entry, 0, 0);
+
+  await build("used");
+  await build("new");
+
+  assert.deepEqual(entries.map(existsSync), [true, false]);
+});
