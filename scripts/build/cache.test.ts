@@ -1,5 +1,14 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, rmSync, utimesSync } from "node:fs";
+import {
+  existsSync,
+  globSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -33,6 +42,25 @@ test("a compilation that crashes or has errors is reported, and isn't kept", asy
 
   assert.deepEqual(await compile("1", {}, failed), failed);
   assert.deepEqual(await compile("1", {}, { run: 1 }), { run: 1 });
+});
+
+test("a damaged entry is compiled again", async () => {
+  await compile("damaged", {}, { run: 1 });
+  for (const file of globSync("**/*.gz", { cwd: folder })) writeFileSync(join(folder, file), "");
+
+  assert.deepEqual(await compile("damaged", {}, { run: 2 }), { run: 2 });
+});
+
+test("an entry has a real path, also if the cache folder is a link or can't be created", async (t) => {
+  t.after(() => Object.assign(process.env, { XDG_CACHE_HOME: folder }));
+  symlinkSync(mkdtempSync(join(folder, "target-")), join(folder, "link"));
+  writeFileSync(join(folder, "file"), "");
+
+  for (const name of ["link", "file"]) {
+    process.env.XDG_CACHE_HOME = join(folder, name);
+    const entry = await buildCached("test", [name], async () => {});
+    assert.equal(entry, realpathSync(entry));
+  }
 });
 
 test("a build removes old entries, unless they were used since", async () => {

@@ -1,5 +1,5 @@
 // A plugin for hardhat.config.ts that keeps solc's output in the build cache.
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { HardhatPlugin } from "hardhat/types/plugins";
@@ -23,11 +23,21 @@ export async function compileCached(
       if (compiled.errors?.some(({ severity }) => severity === "error")) throw new Error("solc reported errors");
       writeFileSync(join(folder, OUTPUT), gzipSync(JSON.stringify(compiled), { level: 1 }));
     });
-    return compiled ?? JSON.parse(gunzipSync(readFileSync(join(entry, OUTPUT))).toString());
+    return compiled ?? readOutput(entry) ?? (await compile());
   } catch (error) {
     // Hardhat prints the errors in an output.
     if (compiled !== undefined) return compiled;
     throw error;
+  }
+}
+
+/** Deletes the entry if it's damaged. */
+function readOutput(entry: string): CompilerOutput | undefined {
+  try {
+    return JSON.parse(gunzipSync(readFileSync(join(entry, OUTPUT))).toString());
+  } catch {
+    rmSync(entry, { recursive: true, force: true });
+    return undefined;
   }
 }
 

@@ -1,7 +1,8 @@
 // Circuits and their keys for development, kept in the build cache.
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { type VerificationKey, zKey } from "snarkjs";
 import { buildCached } from "../build/cache.ts";
 import { readManifest, root } from "../lib/workspace.ts";
@@ -27,8 +28,13 @@ export const sha256 = (content: Uint8Array | string): string => createHash("sha2
 /** Version of an installed package. */
 export const versionOf = (name: string): string => readManifest(join(root, "node_modules", name)).version;
 
-/** This file has the tools' arguments, so it's an input of every build. */
-const readOwnSource = (): string => readFileSync(import.meta.filename, "utf8");
+/** The code that runs the tools, and the arithmetic that snarkjs may be patched with, are inputs of every build. */
+const BUILD_CODE: readonly string[] = [
+  "scripts/circuits/{compile,circom,circom-thread}.ts",
+  "packages/proofs/src/prover/{curve,wasm/*}.ts",
+]
+  .flatMap((pattern) => globSync(pattern, { cwd: root }).sort())
+  .map((file) => readFileSync(join(root, file), "utf8"));
 
 /** The sources that a text includes, followed, with their names; those of circomlib stand under its version. */
 function includedSources(text: string, seen: Map<string, string> = new Map()): ReadonlyMap<string, string> {
@@ -43,13 +49,16 @@ function includedSources(text: string, seen: Map<string, string> = new Map()): R
 
 /** Compiles a source with `component main`. Deployed circuits use optimization level 2. */
 export async function compileCircuit(main: string, level: 0 | 1 | 2 = 2): Promise<Compiled> {
-  const parts = [...includedSources(main)].sort(([a], [b]) => (a < b ? -1 : 1)).flat();
+  const sources = includedSources(main);
+  const parts = [...sources].sort(([a], [b]) => (a < b ? -1 : 1)).flat();
   const inputs = [main, level === 0 ? "O0 sym" : `O${level}`, versionOf("circom2"), versionOf("circomlib"), ...parts];
-  const folder = await buildCached("circom", [readOwnSource(), ...inputs], async (into) => {
+  const folder = await buildCached("circom", [...BUILD_CODE, ...inputs], async (into) => {
     writeFileSync(join(into, "main.circom"), main);
     const paths = ["-l", "circuits/src", "-l", "node_modules"];
     const options = ["--r1cs", "--wasm", `--O${level}`, ...(level === 0 ? ["--sym"] : []), "-o", "work"];
     await runCircom(["work/main.circom", ...options, ...paths], into);
+    if (!isDeepStrictEqual(includedSources(main), sources))
+      throw new Error("A circuit changed while it was being compiled. Try again.");
   });
   const [r1cs, symbols] = [join(folder, "main.r1cs"), join(folder, "main.sym")];
   const [wasm, calculator] = [join(folder, "main_js/main.wasm"), join(folder, "main_js/witness_calculator.js")];
@@ -76,8 +85,14 @@ export const exportVerifier = (zkey: string): Promise<string> =>
 export async function makeDevelopmentKeys(circuit: Compiled, setup: DevelopmentSetup): Promise<Keys> {
   const { phase1, phase2 } = setup;
   const beaconText = beaconTextOf(circuit, setup);
-  const inputs = [phase1.sha256, beaconText, `${phase2.iterationsExponent}`, versionOf("snarkjs")];
-  const folder = await buildCached("keys", [readOwnSource(), ...inputs], async (into) => {
+  const inputs = [
+    phase1.sha256,
+    beaconText,
+    `${phase2.iterationsExponent}`,
+    versionOf("snarkjs"),
+    versionOf("ffjavascript"),
+  ];
+  const folder = await buildCached("keys", [...BUILD_CODE, ...inputs], async (into) => {
     const powers = join(root, "node_modules", phase1.package, phase1.path);
     if (sha256(readFileSync(powers)) !== phase1.sha256)
       throw new Error(`${powers} does not have the SHA-256 of circuits.json: install the packages again`);

@@ -35,7 +35,7 @@ export class Circuit {
   /** Compiles a main component. */
   static async of(main: string, level: 0 | 1 | 2 = 2): Promise<Circuit> {
     const compiled = await compileCircuit(main, level);
-    // The calculator is CommonJS inside an ES module package, so evaluate it by hand.
+    // The calculator is CommonJS, and the cache may be inside an ES module package, so evaluate it by hand.
     const source = readFileSync(compiled.calculator, "utf8");
     const module = { exports: undefined as unknown };
     new Function("module", "require", source)(module, createRequire(import.meta.url));

@@ -38,7 +38,7 @@ export async function placeTokens(url: string, tokens: readonly KnownToken[]): P
     optimizer: { enabled: true },
     outputSelection: { [SOURCE]: { "*": ["evm.deployedBytecode.object"] } },
   };
-  const { contracts, errors } = await madeOnce([JSON.stringify([settings, ...sources])], () =>
+  const { contracts, errors } = await madeOnce([String(runCompiler), JSON.stringify([settings, ...sources])], () =>
     runCompiler(sources, settings),
   );
   for (const { address, symbol } of tokens) {
