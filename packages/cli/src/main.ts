@@ -34,6 +34,8 @@ export let missing: Part | undefined;
 try {
   const code = await run(process.argv.slice(2), createProcessOutput);
   process.exitCode = isOutputLost && code === ExitCode.Ok ? ExitCode.Usage : code;
+  // A stopped command still ignores a repeated signal, but Node's usual teardown would remove that handler.
+  if (process.listenerCount("SIGINT") > 0) process.once("beforeExit", () => process.exit());
 } catch (error) {
   if (!(error instanceof PartMissing)) throw error;
   missing = error.part;

@@ -97,11 +97,21 @@ export function action<Arguments extends readonly unknown[]>(
       throw await (await import("../chain/token.ts")).formatBalanceError(context, error, options.token, command.name());
     } finally {
       abortRpcCalls(controller.signal);
+      if (controller.signal.aborted) ignoreRepeatedSignals();
       process.removeListener("SIGINT", stop);
       process.removeListener("SIGTERM", stop);
       for (const stream of watched) stream.removeListener("error", onClosed);
     }
   };
+}
+
+/** The launcher's copy of a signal may arrive after the command has stopped, and would replace its exit code. */
+function ignoreRepeatedSignals(): void {
+  const ignore = (): void => {};
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    process.on(signal, ignore);
+    setTimeout(() => process.removeListener(signal, ignore), SIGNAL_DEBOUNCE_MS).unref();
+  }
 }
 
 /** An {@link action} that loads its code on demand, so that the other commands in its group start faster. */
