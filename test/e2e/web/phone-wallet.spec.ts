@@ -15,7 +15,7 @@ import { type Employee, seedEmployee, seedRequester, seedSubject } from "./suppo
 import { startWalletApp, type WalletApp } from "./support/wallet-app.ts";
 
 /** With a predicate instead of a pattern, Playwright would hand every request to the test, uploads included. */
-const REMOTE_URL = /^(?!\w+:\/\/(127\.0\.0\.1|localhost)[:/])/;
+const REMOTE_URL = /^(?!\w+:\/\/(127\.0\.0\.1|localhost)(:\d+)?\/)/;
 
 /** Stops and lists the requests of a browser that would leave this machine. */
 async function stopOutgoing(context: BrowserContext): Promise<readonly string[]> {
