@@ -1,5 +1,6 @@
 // A press on "Ask for consent" always ends in a request or in a reason that stays.
 import type { Page } from "@playwright/test";
+import { reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { holdRequests } from "./support/network.ts";
@@ -29,7 +30,7 @@ async function openLoadingForm(visit: Visit, market: WebMarket): Promise<{ page:
   await open("#/ask?demo=yes");
   await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("100000");
   const release = await holdProviders(page, market);
-  await page.reload();
+  await reloadWhenSaved(page);
   return { page, release };
 }
 

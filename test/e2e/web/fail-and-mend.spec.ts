@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { toDenseLinkPart } from "@quorate/core";
 import { readTable } from "@quorate/tables";
+import { reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { savePicture } from "./support/looks.ts";
 import { selectProviders } from "./support/request-form.ts";
@@ -32,7 +33,7 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await second.getByRole("textbox", { name: "Source of other.lua" }).pressSequentially("io.li");
   await second.getByRole("option", { name: /^io\.lines/ }).click();
   await expect(second.getByRole("textbox").getByText('io.lines("table.csv")')).toBeVisible();
-  await page.reload();
+  await reloadWhenSaved(page);
   await expect(page.getByRole("textbox", { name: "Source of rate.js" })).toBeVisible();
 
   await selectProviders(page);

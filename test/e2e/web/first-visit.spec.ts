@@ -4,6 +4,7 @@ import type { Page } from "@playwright/test";
 import { publishProgram, signProgram } from "@quorate/sdk";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { writeWorkbook } from "../../../packages/web/app/parts/workbook.ts";
+import { reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { arrive, looks } from "./support/newcomer.ts";
@@ -89,7 +90,7 @@ test("a program says what's wrong with a table, and a stranger's program runs to
   await page.getByRole("button", { name: "Find" }).click();
   await page.getByRole("button", { name: "Take it" }).click();
   await expect(page.getByText("Nobody else has looked at it")).toBeVisible();
-  await page.reload();
+  await reloadWhenSaved(page);
   await page.getByRole("textbox", { name: "side" }).fill("12");
   await expect(page.getByText("144").first()).toBeVisible();
 });

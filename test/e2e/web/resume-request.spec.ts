@@ -1,5 +1,6 @@
 import type { Page } from "@playwright/test";
 import { parseAbiItem } from "viem";
+import { reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { AGREED, CHOSEN, chooseOffers, setPriceLimit, takeExample } from "./support/request-form.ts";
 import { setWalletMode } from "./support/wallet.ts";
@@ -12,7 +13,7 @@ test("a request that is interrupted at each step continues, and is paid once", a
   const visitor = await visit({ wallet: "funded" });
   const { page } = visitor;
   const reload = async (): Promise<void> => {
-    await page.reload();
+    await reloadWhenSaved(page);
     await expect(page.getByRole("heading", { level: 1 }).first()).toBeVisible();
   };
   await visitor.open("#/request");

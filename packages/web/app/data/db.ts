@@ -72,27 +72,33 @@ export function unavailable(cause: unknown): FatalError {
   );
 }
 
+type DurableStore = "jobs" | "queries" | "subjects" | "drafts" | "settings";
+
 /**
  * Writes one entry, durable when the promise resolves.
  *
  * @param value - Undefined deletes the entry.
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
-export async function putDurably(
-  store: "jobs" | "queries" | "subjects" | "drafts" | "settings",
-  key: string,
-  value: unknown,
-): Promise<void> {
+export async function putDurably(store: DurableStore, key: string, value: unknown): Promise<void> {
+  await putAllDurably(store, { [key]: value });
+}
+
+/** Like {@link putDurably}, for several entries in one transaction. */
+export async function putAllDurably(store: DurableStore, entries: Readonly<Record<string, unknown>>): Promise<void> {
   const database = await openDatabase();
+
   try {
     const transaction = database.transaction(store, "readwrite", { durability: "strict" });
-    if (value === undefined) await transaction.store.delete(key);
-    else await transaction.store.put(value as never, key);
-    await transaction.done;
+    const writes = Object.entries(entries).map(([key, value]) =>
+      value === undefined ? transaction.store.delete(key) : transaction.store.put(value as never, key),
+    );
+    await Promise.all([...writes, transaction.done]);
   } catch (cause) {
     throw unavailable(cause);
   }
-  notify(store, key);
+
+  for (const key of Object.keys(entries)) notify(store, key);
 }
 
 /** A change that another tab, or this one, made. */

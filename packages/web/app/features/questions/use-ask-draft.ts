@@ -1,9 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from "react";
-import { openDatabase, putDurably } from "../../data/db.ts";
+import { readDrafts, writeDrafts } from "../../data/drafts.ts";
 import { ownForm } from "../../data/tab-forms.ts";
 import { type AskDraft, emptyDraft } from "./ask-draft.ts";
-
-const WRITE_AFTER_MS = 200;
 
 /**
  * Reads this tab's draft of a question.
@@ -12,8 +10,8 @@ const WRITE_AFTER_MS = 200;
  */
 async function readAskDraft(): Promise<AskDraft> {
   const form = await ownForm("ask");
-  const stored = (await (await openDatabase()).get("drafts", form)) as Partial<AskDraft> | undefined;
-  return { ...emptyDraft, ...stored };
+  const [stored] = await readDrafts([form]);
+  return { ...emptyDraft, ...(stored as Partial<AskDraft> | undefined) };
 }
 
 /**
@@ -22,7 +20,8 @@ async function readAskDraft(): Promise<AskDraft> {
  * @param draft - Undefined forgets it.
  */
 export async function writeAskDraft(draft: AskDraft | undefined): Promise<void> {
-  await putDurably("drafts", await ownForm("ask"), draft);
+  const form = await ownForm("ask");
+  await writeDrafts({ [form]: draft });
 }
 
 /** The draft of a question as a form uses it; it survives a reload. */
@@ -37,52 +36,39 @@ export type AskDraftState = {
 /** The draft of a question. */
 export function useAskDraft(): AskDraftState {
   const [draft, setDraft] = useState<AskDraft>();
-  const latest = useRef<AskDraft>(undefined);
-  const timer = useRef<number>(undefined);
+  const latest = useRef(emptyDraft);
 
-  const write = useCallback(() => {
-    clearTimeout(timer.current);
-    if (timer.current === undefined) return;
-    timer.current = undefined;
-    // The form still works if the draft can't be saved.
-    void writeAskDraft(latest.current).catch(() => {});
+  const show = useCallback((next: AskDraft) => {
+    latest.current = next;
+    setDraft(next);
   }, []);
 
   useEffect(() => {
-    let isHere = true;
+    let isMounted = true;
     void readAskDraft()
       .catch(() => emptyDraft)
       .then((stored) => {
-        if (!isHere) return;
-        latest.current = stored;
-        setDraft(stored);
+        if (isMounted) show(stored);
       });
-    addEventListener("pagehide", write);
     return () => {
-      isHere = false;
-      removeEventListener("pagehide", write);
-      write();
+      isMounted = false;
     };
-  }, [write]);
+  }, [show]);
 
   const update = useCallback(
     (change: Partial<AskDraft>) => {
-      const next = { ...(latest.current ?? emptyDraft), ...change };
-      latest.current = next;
-      setDraft(next);
-      clearTimeout(timer.current);
-      timer.current = setTimeout(write, WRITE_AFTER_MS) as unknown as number;
+      const next = { ...latest.current, ...change };
+      show(next);
+      // The form still works if the draft can't be saved.
+      void writeAskDraft(next).catch(() => {});
     },
-    [write],
+    [show],
   );
 
   const discard = useCallback(async () => {
-    clearTimeout(timer.current);
-    timer.current = undefined;
-    latest.current = emptyDraft;
-    setDraft(emptyDraft);
+    show(emptyDraft);
     await writeAskDraft(undefined);
-  }, []);
+  }, [show]);
 
   return { draft, update, discard };
 }

@@ -2,8 +2,8 @@ import { type Package, programFileOf } from "@quorate/core";
 import { programOfHash, settingsOf } from "@quorate/programs";
 import { identifyProgram } from "@quorate/sdk";
 import { emptyDraft } from "./draft.ts";
+import type { Draft } from "./draft-store.ts";
 import { isSource } from "./files.ts";
-import type { Draft } from "./use-draft.ts";
 
 const MIB = 1024 * 1024;
 

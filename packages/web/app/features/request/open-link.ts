@@ -4,9 +4,10 @@ import { readProgram } from "@quorate/sdk";
 import { readShared } from "../../lib/share.ts";
 import { stories } from "../../parts/story.ts";
 import { type DraftFile, emptyDraft, noFiles, once, type RequestDraft } from "./draft.ts";
+import type { Draft } from "./draft-store.ts";
 import { getExampleSettings } from "./fixed-list.ts";
 import { getDefaultLimits } from "./limits.ts";
-import type { Draft, StoredDraft } from "./use-draft.ts";
+import type { StoredDraft } from "./use-draft.ts";
 
 /**
  * Puts a ready program into the form and keeps the data.

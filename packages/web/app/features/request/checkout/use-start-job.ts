@@ -4,10 +4,10 @@ import { chooseFor, useJobClient, useSession } from "../../../connection/index.t
 import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { routes } from "../../../routes.ts";
 import { getJobName, MAX_NAME_LENGTH, type Parts } from "../draft.ts";
+import { deleteDraft, saveJobForm } from "../draft-store.ts";
 import { hasMatchingSeed } from "../fixed-list.ts";
 import { forgetUnsent } from "../job/forget-unsent.ts";
 import type { Quote } from "../terms/quote.ts";
-import { deleteDraft, saveJobForm } from "../use-draft.ts";
 import type { Order } from "./order.ts";
 import { showPurchase } from "./use-submission.ts";
 

@@ -5,7 +5,7 @@ import type { ReactNode } from "react";
 import type { Hex } from "viem";
 import { routes } from "../../../routes.ts";
 import { Button, ButtonLink, ErrorNote, Wait } from "../../../ui/index.ts";
-import { storeDraft } from "../use-draft.ts";
+import { storeDraft } from "../draft-store.ts";
 import { useForm } from "./use-form.ts";
 
 /** Fills in the form as it was for this job, to run it with other data. */

@@ -3,8 +3,8 @@ import type { Hex } from "viem";
 import { useRequester, useSession } from "../../../connection/index.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { readRuns, readWork } from "../../../data/task-runs.ts";
+import { type Draft, loadJobForm, saveJobForm } from "../draft-store.ts";
 import { restoreBatchForm } from "../tasks/form-of-run.ts";
-import { type Draft, loadJobForm, saveJobForm } from "../use-draft.ts";
 
 /**
  * Finds the form that a job was made of: as this browser kept it, or made again from program and data on the relays.

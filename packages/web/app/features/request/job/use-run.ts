@@ -19,7 +19,7 @@ import { type Task, useTask } from "../../../lib/use-task.ts";
 import { spending } from "../../../market/index.ts";
 import { useOwnRuns } from "../../../parts/own-runs.ts";
 import { isExample, type RequestDraft } from "../draft.ts";
-import { loadJobForm } from "../use-draft.ts";
+import { loadJobForm } from "../draft-store.ts";
 import { forgetUnsent } from "./forget-unsent.ts";
 import { type KnownJob, useKnownJob } from "./use-job.ts";
 

@@ -3,8 +3,8 @@ import { type ColumnChoice, writeTable } from "@quorate/tables";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
+import type { Draft } from "../draft-store.ts";
 import { isTable, plainText } from "../files.ts";
-import type { Draft } from "../use-draft.ts";
 import type { Sheet } from "./sheet.ts";
 
 /** The files of a form as they are sent. */

@@ -1,6 +1,6 @@
 import type { TaskWork } from "../../../data/task-runs.ts";
 import { type DraftFile, readDraft } from "../draft.ts";
-import type { Draft } from "../use-draft.ts";
+import type { Draft } from "../draft-store.ts";
 
 /** The form of a program that ran for many inputs, waiting for new ones. */
 export function restoreBatchForm({ form, manifest, files }: TaskWork): Draft {

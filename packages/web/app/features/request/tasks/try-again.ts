@@ -2,7 +2,7 @@ import type { MapTask } from "@quorate/sdk";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { TaskRun } from "../../../data/task-runs.ts";
 import type { DraftFile } from "../draft.ts";
-import { storeDraft } from "../use-draft.ts";
+import { storeDraft } from "../draft-store.ts";
 import type { TaskResults } from "./all-results.ts";
 import { restoreBatchForm } from "./form-of-run.ts";
 

@@ -7,8 +7,9 @@ import { count } from "../../../lib/format.ts";
 import { routes } from "../../../routes.ts";
 import { showPurchase } from "../checkout/use-submission.ts";
 import type { Parts } from "../draft.ts";
+import { deleteDraft } from "../draft-store.ts";
 import type { Quote } from "../terms/quote.ts";
-import { deleteDraft, type StoredDraft } from "../use-draft.ts";
+import type { StoredDraft } from "../use-draft.ts";
 import { useNeedsPayingAccount } from "./paying.ts";
 
 type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob: number };
