@@ -58,3 +58,29 @@ test("a job's settings are never saved without its files", async ({ visit }) => 
   await page.getByRole("button", { name: "Advanced" }).click();
   await expect(price).toHaveValue("145");
 });
+
+test("a form that a link has replaced can be taken back, edited and cleared", async ({ visit }) => {
+  const { page, open } = await visit();
+  const drop = (name: string) =>
+    page
+      .locator("input[type=file]")
+      .first()
+      .setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from("a,b\n1,2\n") });
+  await open("#/request");
+  await drop("may.csv");
+  await expect(getFiles(page)).toContainText("may.csv");
+
+  await open("#/request?program=totals");
+  await page.getByRole("button", { name: "Go back to it" }).click();
+  await expect(getFiles(page)).toContainText("may.csv");
+  await drop("june.csv");
+  await expect(getFiles(page)).toContainText("june.csv");
+  await reloadWhenSaved(page);
+  await expect(getFiles(page)).toContainText("june.csv");
+
+  await page.getByRole("button", { name: "Start over" }).click();
+  await expect(getFiles(page)).toHaveCount(0);
+  await page.reload();
+  await expect(page.getByText("Your files", { exact: true })).toBeVisible();
+  await expect(getFiles(page)).toHaveCount(0);
+});

@@ -9,6 +9,12 @@ export type Draft = { readonly draft: RequestDraft; readonly files: DraftFiles }
 /** The form before anything was typed or dropped. */
 export const emptyForm: Draft = { draft: emptyDraft, files: noFiles };
 
+/** Saves an edited form. */
+export type SaveDraft = (form: Draft) => Promise<void>;
+
+/** The only function that may save edits of this tab's form. */
+let editor: SaveDraft | undefined;
+
 const getFilesKey = (key: string): string => `${key}/files`;
 /** What a link, or another job, has put aside. */
 const getAsideKey = (key: string): string => `aside/${key}`;
@@ -30,18 +36,48 @@ async function load(key: string): Promise<Draft> {
 /** Reads this tab's form, and the one that was put aside. */
 export async function loadDrafts(): Promise<{ readonly current: Draft; readonly aside: Draft }> {
   const key = await ownForm("request");
+  editor = undefined;
+
   const [current, aside] = await Promise.all([load(key), load(getAsideKey(key))]);
   return { current, aside };
 }
 
 /**
- * Saves a change to this tab's form.
+ * Returns a function that saves edits, until this tab's form is read, replaced or deleted again. After that it ignores
+ * them, so that a preview that finishes late can't bring back a form that was paid for.
  *
- * @param files - Undefined keeps the stored files.
+ * @param storedFiles - The files in storage, if they're known.
  */
-export async function updateDraft(draft: RequestDraft, files: DraftFiles | undefined): Promise<void> {
-  const key = await ownForm("request");
-  await writeDrafts(files === undefined ? { [key]: draft } : toEntries(key, { draft, files }));
+export function startEditing(storedFiles: DraftFiles | undefined): SaveDraft {
+  let written = { files: storedFiles, isDurable: true };
+
+  const save: SaveDraft = async (form) => {
+    const key = await ownForm("request");
+    if (editor !== save) return;
+    if (written.files === form.files && written.isDurable) return await writeDrafts({ [key]: form.draft });
+
+    // Until the files are durable, every write includes them, so settings never end up beside older files.
+    const attempt = { files: form.files, isDurable: false };
+    written = attempt;
+    await writeDrafts(toEntries(key, form));
+    attempt.isDurable = true;
+  };
+
+  editor = save;
+  return save;
+}
+
+/** Writes over this tab's form. Its editor stops, unless the write fails. */
+async function overwrite(entries: DraftEntries): Promise<void> {
+  const previous = editor;
+  editor = undefined;
+
+  try {
+    await writeDrafts(entries);
+  } catch (error) {
+    editor ??= previous;
+    throw error;
+  }
 }
 
 /** Replaces the form of this tab, for the next page that opens it. One that has something in it is put aside. */
@@ -50,13 +86,13 @@ export async function storeDraft(next: Draft): Promise<void> {
   const before = await load(key);
 
   const aside = isDisposable(before) ? {} : toEntries(getAsideKey(key), before);
-  await writeDrafts({ ...aside, ...toEntries(key, next) });
+  await overwrite({ ...aside, ...toEntries(key, next) });
 }
 
 /** Forgets the form of this tab. */
 export async function deleteDraft(): Promise<void> {
   const key = await ownForm("request");
-  await writeDrafts(toEntries(key, undefined));
+  await overwrite(toEntries(key, undefined));
 }
 
 /** Replaces this tab's form with the one that was put aside, and returns that. */
@@ -66,7 +102,7 @@ export async function restoreAside(): Promise<Draft> {
   // A second press finds nothing left to restore.
   if (isDisposable(aside)) return await load(key);
 
-  await writeDrafts({ ...toEntries(key, aside), ...toEntries(getAsideKey(key), undefined) });
+  await overwrite({ ...toEntries(key, aside), ...toEntries(getAsideKey(key), undefined) });
   return aside;
 }
 

@@ -42,15 +42,22 @@ function useLinked(stored: StoredDraft | undefined): { readonly isOpening: boole
   useEffect(() => {
     if (!isRead || wanted === undefined) return;
     setError(undefined);
+
+    // A link can finish loading after its page was left, when another page may be editing the form.
+    let isCurrent = true;
     const open = async (): Promise<void> => {
       const { stored: now } = latest.current;
       const form = await parseLink(new URLSearchParams(wanted));
+      if (!isCurrent) return;
       if (form !== undefined) await now?.replace(form);
       else if (now !== undefined && isDisposable(now)) await now.clear();
     };
     open()
       .catch(setError)
-      .finally(() => latest.current.setQuery(new URLSearchParams()));
+      .finally(() => isCurrent && latest.current.setQuery(new URLSearchParams()));
+    return () => {
+      isCurrent = false;
+    };
   }, [isRead, wanted]);
   return { isOpening: wanted !== undefined, error };
 }

@@ -7,8 +7,9 @@ import {
   emptyForm,
   loadDrafts,
   restoreAside,
+  type SaveDraft,
+  startEditing,
   storeDraft,
-  updateDraft,
 } from "./draft-store.ts";
 
 /** The form that is being filled in, as this browser keeps it. */
@@ -33,98 +34,73 @@ export type StoredDraft = Draft & {
 export function useDraft(): StoredDraft | undefined {
   const [state, setState] = useState<Draft>();
   const [hasAside, setAside] = useState(false);
+  const [error, setError] = useState<unknown>();
+  const isMounted = useRef(false);
   const shown = useRef(emptyForm);
-  const { save, flush, error, setError } = useAutosave();
+  const save = useRef<SaveDraft>(undefined);
+  const lastWrite = useRef<Promise<void>>(undefined);
 
-  const show = useCallback((next: Draft) => {
-    shown.current = next;
-    setState(next);
+  /** Shows the form that's in storage, or an empty one if that's unknown. */
+  const open = useCallback((stored: Draft | undefined) => {
+    if (!isMounted.current) return;
+
+    shown.current = stored ?? emptyForm;
+    save.current = startEditing(stored?.files);
+    lastWrite.current = undefined;
+    setState(shown.current);
+    setError(undefined);
   }, []);
 
-  // Also for a form that was just stored: an edit of the previous one may have been written after it.
-  const edit = useCallback(
-    (next: Draft) => {
-      show(next);
-      save(next);
-    },
-    [show, save],
-  );
-
   useEffect(() => {
-    let isMounted = true;
+    isMounted.current = true;
     loadDrafts().then(
       (loaded) => {
-        if (!isMounted) return;
+        open(loaded.current);
         setAside(!isDisposable(loaded.aside));
-        show(loaded.current);
       },
       (thrown: unknown) => {
-        if (!isMounted) return;
+        open(undefined);
         setError(thrown);
-        show(emptyForm);
       },
     );
     return () => {
-      isMounted = false;
+      isMounted.current = false;
     };
-  }, [show, setError]);
+  }, [open]);
 
   const actions = useMemo(() => {
     const latest = (): Draft => shown.current;
+    const edit = (next: Draft): void => {
+      shown.current = next;
+      setState(next);
+
+      lastWrite.current = save.current?.(next);
+      lastWrite.current?.then(() => setError(undefined), setError);
+    };
+
     return {
       latest,
       change: (change: Partial<RequestDraft>) => edit({ ...latest(), draft: { ...latest().draft, ...change } }),
       changeFiles: (files: DraftFiles) => edit({ ...latest(), files }),
+      flush: async () => await lastWrite.current,
+      clear: () => deleteDraft().then(() => open(emptyForm), setError),
       async replace(next: Draft) {
-        const before = latest();
         await storeDraft(next);
-        if (!isDisposable(before)) setAside(true);
-        edit(next);
-      },
-      async clear() {
-        show(emptyForm);
-        await deleteDraft();
+        if (!isDisposable(latest())) setAside(true);
+        open(next);
       },
     };
-  }, [show, edit]);
+  }, [open]);
 
   const aside = useMemo(() => {
     if (!hasAside) return undefined;
+
+    const hide = (): void => setAside(false);
     return {
-      async takeBack() {
-        edit(await restoreAside());
-        setAside(false);
-      },
-      async forget() {
-        await deleteAside();
-        setAside(false);
-      },
+      takeBack: () => restoreAside().then(open).then(hide, setError),
+      forget: () => deleteAside().then(hide, setError),
     };
-  }, [hasAside, edit]);
+  }, [hasAside, open]);
 
-  return useMemo(() => state && { ...state, ...actions, aside, flush, error }, [state, actions, aside, flush, error]);
-}
-
-type Autosave = Pick<StoredDraft, "flush" | "error"> & {
-  readonly save: (form: Draft) => void;
-  readonly setError: (error: unknown) => void;
-};
-
-/** Every write includes the files until they're known to be stored, so settings never end up beside older files. */
-function useAutosave(): Autosave {
-  const [error, setError] = useState<unknown>();
-  const storedFiles = useRef<DraftFiles>(undefined);
-  const lastWrite = useRef<Promise<void>>(undefined);
-
-  const save = useCallback(({ draft, files }: Draft) => {
-    lastWrite.current = updateDraft(draft, files === storedFiles.current ? undefined : files);
-    lastWrite.current.then(() => {
-      storedFiles.current = files;
-      setError(undefined);
-    }, setError);
-  }, []);
-
-  const flush = useCallback(async () => await lastWrite.current, []);
-
-  return { save, flush, error, setError };
+  return useMemo(() => state && { ...state, ...actions, aside, error }, [state, actions, aside, error]);
 }
