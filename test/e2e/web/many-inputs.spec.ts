@@ -145,7 +145,7 @@ async function balanceOf({ client, token: address }: WebMarket, account: Address
 }
 
 async function fillIn(page: Page): Promise<void> {
-  await fillBatch(page);
+  await fillBatch(page, "analysis.py");
   // The requester trusts them already.
   await openDetails(page);
   const selected = page.getByRole("list", { name: "Selected providers" }).getByRole("listitem");

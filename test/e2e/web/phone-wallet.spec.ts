@@ -180,14 +180,13 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
 
   const { page, open, leave } = await openAccount();
   await open(`${site.url}#/request`);
-  await fillBatch(page);
+  await fillBatch(page, "analysis.js");
   await page.getByRole("button", { name: "Trust the founding providers" }).click();
   wallet.isRejecting = true;
   await getPayButton(page).click();
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
   wallet.isRejecting = false;
   await page.getByRole("button", { name: "Try again" }).click();
-  // Uploading the interpreter and running the jobs are two long steps.
   await expect(page.getByText(/Everything is paid for|What was left/).first()).toBeVisible();
   await expect(page.getByText("What was left is back in your wallet.")).toBeVisible();
   expect(wallet.listExposed(), "the relay does get signatures").toStrictEqual(["Permit"]);

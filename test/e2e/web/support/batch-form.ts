@@ -1,12 +1,20 @@
 import { expect, type Page } from "@playwright/test";
 
-const PROGRAM = `import csv, sys
+const PYTHON = `import csv, sys
 
 rate = float(sys.argv[1].removeprefix("rate="))
 with open("readings.csv", newline="") as file:
     print(round(sum(float(row["value"]) for row in csv.DictReader(file)) * rate, 2))
 `;
 const TABLE = "rate;name\r\n0.5;half\r\nmuch;typo\r\n2;double\r\n10;ten\r\n";
+
+/** A program, and a limit at which two of its tasks fit into a job. A job has room for four times what a task uses. */
+const PROGRAMS = {
+  // A task takes nearly 8 million steps, and one task fails.
+  "analysis.py": { source: PYTHON, limit: "Compute limit", value: "76" },
+  // Much faster, with no interpreter to upload. A result takes about 1.8 KiB of the archive.
+  "analysis.js": { source: 'print("x".repeat(1_000));', limit: "Output", value: "18" },
+} as const;
 
 /** A text file to upload. */
 export const file = (name: string, text: string): { name: string; mimeType: string; buffer: Buffer } => ({
@@ -15,23 +23,19 @@ export const file = (name: string, text: string): { name: string; mimeType: stri
   buffer: Buffer.from(text),
 });
 
-/** Fills in the request form for four tasks in two jobs. One task fails. */
-export async function fillBatch(page: Page): Promise<void> {
+/** Fills in the request form for four tasks in two jobs. */
+export async function fillBatch(page: Page, program: keyof typeof PROGRAMS): Promise<void> {
+  const { source, limit, value } = PROGRAMS[program];
   await page
     .locator("input[type=file]")
     .first()
-    .setInputFiles([
-      file("params.csv", TABLE),
-      file("analysis.py", PROGRAM),
-      file("readings.csv", "day,value\n1,2.5\n2,4\n"),
-    ]);
+    .setInputFiles([file("params.csv", TABLE), file(program, source), file("readings.csv", "day,value\n1,2.5\n2,4\n")]);
   await page.getByRole("button", { name: "Run it for each line or file" }).click();
   await page.getByText("For each line of a table").click();
   await page.getByRole("button", { name: "params.csv", exact: true }).click();
-  await expect(page.getByText("analysis.py rate=0.5 name=half")).toBeVisible();
-  // A task takes nearly 8 million steps, and a job has room for four times that: two fit into one.
+  await expect(page.getByText(`${program} rate=0.5 name=half`)).toBeVisible();
   await page.getByRole("button", { name: "Arguments, input and limits" }).click();
-  await page.getByLabel("Compute limit").fill("76");
+  await page.getByRole("textbox", { name: limit }).fill(value);
   await page.getByRole("button", { name: "Run it here" }).click();
   await expect(page.getByText("It runs.")).toBeVisible();
   await page.getByRole("button", { name: "Advanced" }).click();
