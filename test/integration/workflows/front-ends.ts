@@ -162,7 +162,9 @@ async function runInProcess(args: readonly string[]): Promise<string> {
 const STEP = /^requested job|likely pay|contract holds|settled:|second panel of|fetching the result/;
 
 async function runUntilKilled(args: readonly string[], { hasOlderEngine, shouldKill }: Call): Promise<string> {
-  const main = fileURLToPath(import.meta.resolve("../../../packages/cli/src/main.ts"));
+  // The bundle starts faster, but only the sources can be patched.
+  const entry = hasOlderEngine ? "packages/cli/src/main.ts" : "scripts/quorate.ts";
+  const main = fileURLToPath(import.meta.resolve(`../../../${entry}`));
   const preload = hasOlderEngine ? ["--import", import.meta.resolve("./older-engine.ts")] : [];
   const child = spawn(process.execPath, [...preload, main, ...args]);
 
