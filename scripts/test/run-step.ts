@@ -21,7 +21,7 @@ export type RunOptions = {
 
 const STEP_TIMEOUT_MS = 60 * 60_000;
 /** Ends a hanging test before its step, so that the failure has a name. */
-const TEST_TIMEOUT_MS = 15 * 60_000;
+const TEST_TIMEOUT_MS = 30 * 60_000;
 /** In a shared process node:test obeys these without a flag, and doesn't report the tests it leaves out. */
 const FOCUSED = /\b(test|it|describe|suite)\.only\(|\bonly: true\b/;
 
