@@ -32,6 +32,11 @@ describe("a stored form", () => {
   beforeEach(() => Promise.all([deleteDraft(), deleteAside()]));
 
   it("is read with the edits that are still being written", async () => {
+    void startEditing(undefined)(june);
+    assert.deepEqual((await loadDrafts()).current, june);
+  });
+
+  it("gets its files back when an edit is undone before it's written", async () => {
     const save = startEditing(undefined);
     await save(may);
 
