@@ -1,5 +1,6 @@
 // Unsent forms on a slow or full disk.
 import type { Page } from "@playwright/test";
+import { file } from "./support/batch-form.ts";
 import { failWritesOf, holdDraftWrites, reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { takeExample } from "./support/request-form.ts";
@@ -61,11 +62,7 @@ test("a job's settings are never saved without its files", async ({ visit }) => 
 
 test("a form that a link has replaced can be taken back, edited and cleared", async ({ visit }) => {
   const { page, open } = await visit();
-  const drop = (name: string) =>
-    page
-      .locator("input[type=file]")
-      .first()
-      .setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from("a,b\n1,2\n") });
+  const drop = (name: string) => page.locator("input[type=file]").first().setInputFiles(file(name, "a,b\n1,2\n"));
   await open("#/request");
   await drop("may.csv");
   await expect(getFiles(page)).toContainText("may.csv");
