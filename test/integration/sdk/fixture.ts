@@ -75,8 +75,9 @@ async function startHardhat(): Promise<Server> {
     allowBlocksWithSameTimestamp: true,
     throwOnTransactionFailures: false,
   } as const;
-  // With this folder as its project, Hardhat has no artifacts to load.
-  const hre = await createHardhatRuntimeEnvironment({ networks: { network } }, {}, import.meta.dirname);
+  // With no artifacts in that folder, Hardhat doesn't load the project's large build info for stack traces.
+  const paths = { artifacts: `${import.meta.dirname}/artifacts` };
+  const hre = await createHardhatRuntimeEnvironment({ networks: { network }, paths }, {}, import.meta.dirname);
   const server = await hre.network.createServer("network", "127.0.0.1", 0);
   const { port } = await server.listen();
   return { url: `http://127.0.0.1:${port}`, stop: () => server.close() };
