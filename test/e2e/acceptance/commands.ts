@@ -1,0 +1,38 @@
+// Every requester command has to run with the installed package, in the tutorials' test or in the acceptance test.
+import assert from "node:assert/strict";
+import { createProgram, getRequiredPart } from "../../../packages/cli/src/program.ts";
+import { readExample, readTutorial } from "../support/examples.ts";
+import type { User } from "../support/user.ts";
+import { readHistory } from "./terminal.ts";
+
+type Command = Awaited<ReturnType<typeof createProgram>>;
+type Suite = "tutorials" | "acceptance";
+
+/** What the tutorials' test runs besides the commands on their pages. */
+const TUTORIAL_EXTRAS = ["query status", "subject audit", "subject key", "subject recovery-keys", "subject recover"];
+
+/** The commands that need no other Node, except those that install an operator's service. */
+function listRequesterCommands(command: Command, path: readonly string[] = []): readonly string[] {
+  if (command.commands.length > 0)
+    return command.commands.flatMap((child) => listRequesterCommands(child, [...path, child.name()]));
+
+  const [group = "", name = ""] = path;
+  return getRequiredPart(group, name) === undefined && name !== "install" ? [path.join(" ")] : [];
+}
+
+function getSuite(command: string): Suite {
+  const pages = [readTutorial("first-job"), readTutorial("first-query"), readExample("job"), readExample("question")];
+  const isShown = new RegExp(`quorate ${command}(?![\\w-])`).test(pages.join(""));
+  return isShown || TUTORIAL_EXTRAS.includes(command) ? "tutorials" : "acceptance";
+}
+
+/** Asserts that the user ran all of a suite's commands. */
+export async function assertCommandsRan(user: User, suite: Suite): Promise<void> {
+  const all = listRequesterCommands(await createProgram(() => {}));
+  assert.ok(all.includes("job run"));
+
+  const history = readHistory(user);
+  const commands = all.filter((command) => getSuite(command) === suite);
+  const missed = commands.filter((command) => !history.some((line) => `${line} `.startsWith(`${command} `)));
+  assert.deepEqual(missed, [], `No scenario ran: ${missed.join(", ")}`);
+}

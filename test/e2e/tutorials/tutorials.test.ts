@@ -1,0 +1,54 @@
+// The commands of the README and the tutorials, read from those pages, with the installed package.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertCommandsRan } from "../acceptance/commands.ts";
+import { installAndStartMarket } from "../acceptance/install.ts";
+import { openTerminal, type Terminal } from "../acceptance/terminal.ts";
+import { readExample, readTutorial } from "../support/examples.ts";
+
+const VERIFIED_ANSWER =
+  /^(True|False): (annual income is at least 100[^\n]*)\n.*^\1\nThe receipt is good(?:\. Yes:|, and its answer is no\. No: it is not true that) \2\. As registered by/ms;
+
+const parseWinners = (json: string): string[] => JSON.parse(json).winners.map(({ name }: { name: string }) => name);
+
+async function followJobGuides({ run, read }: Terminal): Promise<void> {
+  const printed = await run(readTutorial("first-job"));
+  assert.match(printed, /^Accepted by [23] of 3 providers .* as the result of Fair draw/m);
+  assert.match(printed, /^North: 160\nSouth: 80$/m);
+
+  const winners = parseWinners(read("winners.json"));
+  const entrants = read("names.csv").split("\n").slice(1);
+  assert.equal(new Set(winners).size, 3);
+  for (const name of winners) assert.ok(entrants.includes(name), name);
+
+  // The README announces the same list under the same name.
+  assert.deepEqual(parseWinners(await run(readExample("job"))), winners);
+}
+
+async function followQueryGuides({ run }: Terminal): Promise<void> {
+  assert.match(await run(readExample("question")), /^True: annual income is at least 100.*\nThe proof is verified/m);
+
+  const tutorial = readTutorial("first-query");
+  const [enroll] = /^quorate subject enroll .*\n/m.exec(tutorial) ?? assert.fail(tutorial);
+  const more = 'quorate query status\nquorate subject audit\nquorate subject key "$(visitor provider)"';
+  assert.match(await run(tutorial + more), VERIFIED_ANSWER);
+
+  // The only code is used, so the data provider doesn't take a new key.
+  const replace = `${tutorial.slice(0, tutorial.indexOf(enroll))}! ${enroll.trim()} --new-key 2>&1`;
+  assert.match(await run(replace), /^CANNOT_ANSWER/m);
+  const home = "--home .quorate/devnet/requester --passphrase-file .quorate/devnet/requester/passphrase";
+  const { pending } = JSON.parse(await run(`quorate subject recovery-keys ${home} --json`));
+  assert.match(await run(`! quorate subject recover ${home} <<< ${pending} 2>&1`), /^CANNOT_ANSWER/m);
+}
+
+test("a newcomer on the oldest supported Node", { concurrency: true }, async (t) => {
+  const user = await installAndStartMarket(t);
+  const terminal = openTerminal(user);
+
+  await Promise.all([
+    t.test("runs the jobs of the tutorial and the README", () => followJobGuides(terminal)),
+    t.test("runs the queries of the README and the tutorial", () => followQueryGuides(terminal)),
+  ]);
+
+  await assertCommandsRan(user, "tutorials");
+});
