@@ -1,14 +1,14 @@
 // `npm run bench -- history`: the overhead of finished jobs for an agent.
 
-import { readOptions } from "../scripts/lib/check.ts";
 import { measureHistory } from "./lib/history.ts";
+import { pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- history [--json]
 
 Starts an agent that has settled 10, 1,000 and 10,000 jobs and still keeps their results, and lets it read blocks. All figures are processor time.`;
 
-const { json } = readOptions(USAGE, { json: { type: "boolean" } });
-const jobs = [10, 1_000, 10_000];
+const { json } = readBenchOptions(USAGE, { json: { type: "boolean" } });
+const jobs = pickSize([10, 1_000, 10_000], [10]);
 const startSeconds: number[] = [];
 const cpuMsPerBlock: number[] = [];
 for (const count of jobs) {

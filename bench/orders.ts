@@ -1,7 +1,7 @@
 // `npm run bench -- orders`: whether contracts get what they order when keepers or providers misbehave.
 
-import { readOptions } from "../scripts/lib/check.ts";
 import { Site } from "../test/integration/agent/order-site.ts";
+import { pickCases, pickSize, readBenchOptions } from "./lib/options.ts";
 import { MIN_ORDERS, measureOrders } from "./lib/orders.ts";
 import { setUpStage, UNFAIR_KINDS } from "./lib/unfair-orders.ts";
 
@@ -20,9 +20,10 @@ async function measureUnfairKinds(): Promise<Record<"unfairKinds" | "blocked" | 
   const stage = await setUpStage(site);
 
   const figures = { unfairKinds: 0, blocked: 0, keeperFrozen: 0 };
-  for (const [kind, play] of Object.entries(UNFAIR_KINDS)) {
+  const kinds = Object.entries(UNFAIR_KINDS).map(([name, play]) => ({ name, play }));
+  for (const { name, play } of pickCases(kinds, ["the market's callback always fails"])) {
     const { isBlocked, isFrozen } = await play(stage);
-    console.error(`${kind}: ${isBlocked || isFrozen ? "FAILED" : "held"}`);
+    console.error(`${name}: ${isBlocked || isFrozen ? "FAILED" : "held"}`);
     figures.unfairKinds += 1;
     figures.blocked += Number(isBlocked);
     figures.keeperFrozen += Number(isFrozen);
@@ -30,8 +31,8 @@ async function measureUnfairKinds(): Promise<Record<"unfairKinds" | "blocked" | 
   return figures;
 }
 
-const options = readOptions(USAGE, { json: { type: "boolean" }, orders: { type: "string" } });
-const count = Number(options.orders ?? 50);
+const options = readBenchOptions(USAGE, { json: { type: "boolean" }, orders: { type: "string" } });
+const count = Number(options.orders ?? pickSize(50, MIN_ORDERS));
 if (!Number.isSafeInteger(count) || count < MIN_ORDERS) {
   console.error(USAGE);
   process.exit(64);

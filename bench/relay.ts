@@ -1,20 +1,21 @@
 // `npm run bench -- relay`: throughput and memory of a relay.
 
+import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { blocksOf, systemClock, unixSeconds } from "@quorate/core";
 import { testDomain, testHash } from "@quorate/testkit";
 import { createRelayClient, signEnvelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";
-import { readOptions } from "../scripts/lib/check.ts";
 import { startRelayProcess, stopAll } from "../test/integration/relay/processes.ts";
+import { isSmoke, pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- relay [--messages 2000] [--blocks 200] [--json]
 
 Measures one relay process on loopback, on Linux: messages, 64 KiB blocks and reads per second, processor time and memory.`;
 
-const { json, ...counts } = readOptions(USAGE, {
-  messages: { type: "string", default: "2000" },
-  blocks: { type: "string", default: "200" },
+const { json, ...counts } = readBenchOptions(USAGE, {
+  messages: { type: "string", default: pickSize("2000", "20") },
+  blocks: { type: "string", default: pickSize("200", "2") },
   json: { type: "boolean" },
 });
 const [messageCount, blockCount] = [Number(counts.messages), Number(counts.blocks)];
@@ -91,11 +92,19 @@ try {
   const downloadsPerSecond = await measure(blockCount, (index) =>
     client.getBlock((blocks[index] as (typeof blocks)[0]).cid),
   );
-  const pagesPerSecond = await measure(500, async (index) => {
+  const pagesPerSecond = await measure(pickSize(500, 5), async (index) => {
     const response = await fetch(`${relay.url}/v1/topics/${testHash(index % 50)}/messages`);
     await response.arrayBuffer();
+    if (isSmoke) assert.equal(response.status, 200);
   });
   const afterAll = await rssMiB(relay.pid);
+  if (isSmoke) {
+    const topics = new Set(envelopes.map(({ topic }) => topic));
+    const stored = (await Promise.all([...topics].map((topic) => client.list(topic)))).flat();
+    assert.ok(stored.length > 0 && blocks.length > 0, "nothing was stored");
+    assert.deepEqual(new Set(stored), new Set(envelopes));
+    for (const { cid, bytes } of blocks) assert.deepEqual(await client.getBlock(cid), bytes);
+  }
   const rates = { messagesPerSecond, uploadsPerSecond, downloadsPerSecond, pagesPerSecond };
   const cpuMsEach = {
     message: (cpuAfterMessages - cpuBefore) / messageCount,

@@ -15,6 +15,7 @@ const usage = `usage: npm run bench [-- <name>] [options]
 Runs one benchmark, or without a name all of them: ${names.join(", ")}. Writes nothing into git but with --write.
 
   --json    one line of JSON last; of several benchmarks merged into one object
+  --smoke   run at the smallest size, and check only results
   --help    print this, or with a name that benchmark's own options`;
 
 /** Runs a benchmark in a child process. With `keeps`, its output is captured rather than passed through. */

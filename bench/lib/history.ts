@@ -8,8 +8,9 @@ import { createAgentStore } from "../../packages/agent/src/internal/journal/stor
 import { createTestAgent, settledJob, subscribeTo } from "../../packages/agent/src/testing/agent.ts";
 import { FakeRelays, fakeSource } from "../../packages/agent/src/testing/ports.ts";
 import { World } from "../../packages/agent/src/testing/world.ts";
+import { pickSize } from "./options.ts";
 
-const BLOCKS = 100;
+const BLOCKS = pickSize(100, 3);
 /** CPU time in milliseconds. */
 const spent = (): number => {
   const { user, system } = process.cpuUsage();
@@ -59,7 +60,7 @@ export async function measureHistory(
     const started = spent();
     for (const last = height + BLOCKS; height < last; ) {
       height += 1;
-      await until(() => second.head() === height);
+      await until(() => second.head() === height, { timeoutMs: 300_000 });
     }
     const read = spent();
     await second.stop();

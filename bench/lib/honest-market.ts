@@ -9,6 +9,7 @@ import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
+import { freePorts } from "../../test/e2e/support/free-ports.ts";
 
 export type HonestMarket = {
   readonly market: LocalMarket;
@@ -29,11 +30,9 @@ export async function withHonestMarket<T>(
   const { startLocalMarket, createFaucet, connectRequester } = await bundledDevnet();
   const above = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const folder = join(above, "market");
-  // Outside the ephemeral port range.
-  const port = 20_000 + (process.pid % 4_000) * 3;
   const market = await startLocalMarket({
     folder,
-    port,
+    port: await freePorts(3),
     blockTimeMs,
     isEverybodyHonest: true,
     rig: {

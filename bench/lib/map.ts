@@ -4,6 +4,7 @@ import { endedWithoutResult } from "@quorate/sdk/tasks";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { withHonestMarket } from "./honest-market.ts";
 import { computeExpected, sumPackage } from "./job.ts";
+import { pickSize } from "./options.ts";
 
 export type MapFigures = {
   readonly tasks: number;
@@ -15,8 +16,8 @@ export type MapFigures = {
   readonly seconds: number;
 };
 
-const TASKS = 1_000;
-const PER_JOB = 100;
+const TASKS = pickSize(1_000, 4);
+const PER_JOB = pickSize(100, 2);
 /** Maximum calls to `map`. Each retries the tasks that the previous one missed. */
 const MAX_CALLS = 3;
 

@@ -23,7 +23,9 @@ import { dollars } from "../../packages/devnet/src/organizations.ts";
 import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
 import { readSources, runCompiler } from "../../scripts/verify/solidity.ts";
+import { freePorts } from "../../test/e2e/support/free-ports.ts";
 import { CHEATS, type Cheat, cheat } from "./cheating-keeper.ts";
+import { isSmoke, pickSize } from "./options.ts";
 import { encodeNumber, findTimeout, getSumOfSquares, squares } from "./order-samples.ts";
 
 export type OrderFigures = {
@@ -46,8 +48,10 @@ const FAULTS: readonly (Fault | undefined)[] = [
   ...[undefined, "kill", "input", "revert", "keys", undefined, "result", "fail"],
   ...Array<undefined>(12).fill(undefined),
 ] as const;
+/** Whether a kill, a cheat or a lie takes place depends on who is faster, so a smoke run requires none. */
+const SMOKE_FAULTS: typeof FAULTS = [undefined, "revert"];
 /** Enough to have every fault, and for nine in ten to be deliverable. */
-export const MIN_ORDERS = 10;
+export const MIN_ORDERS: number = pickSize(10, SMOKE_FAULTS.length);
 const CONCURRENCY = 6;
 const ORDER_TIMEOUT_MS = 900_000;
 /** Longer than a turn, so that the other keepers step in. */
@@ -74,8 +78,7 @@ export async function measureOrders(count: number): Promise<OrderFigures> {
   const above = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const market = await startLocalMarket({
     folder: join(above, "market"),
-    // Outside the ephemeral port range.
-    port: 20_000 + (process.pid % 4_000) * 3,
+    port: await freePorts(3),
     blockTimeMs: 1_000,
     corruptRuns: { [LIAR]: 1_000_000 },
     onStep: (step) => console.error(step),
@@ -86,10 +89,11 @@ export async function measureOrders(count: number): Promise<OrderFigures> {
     const placed: PlacedOrder[] = [];
     const faults: Promise<string>[] = [];
     let placing: Promise<unknown> = Promise.resolve();
+    const plan = pickSize(FAULTS, SMOKE_FAULTS);
     const indexes = Array.from({ length: count }).keys();
     const work = async (): Promise<void> => {
       for (const index of indexes) {
-        const fault = FAULTS[index % FAULTS.length];
+        const fault = plan[index % plan.length];
         // One at a time, since the consumer's nonce is part of the ID that decides the first keeper.
         const next = placing.then(() => place(site, index, fault));
         placing = next;
@@ -220,9 +224,9 @@ async function readFigures(site: Site, placed: readonly PlacedOrder[], faults: s
   }
   const tally = Object.entries(Object.groupBy(faults, (fault) => fault));
   console.error(`faults: ${tally.map(([fault, all]) => `${fault} (${all?.length})`).join(", ")}`);
-  const required = ["kill: killed", "consumer: reverted", "provider: caught lying"];
+  const required = pickSize(["kill: killed", "consumer: reverted", "provider: caught lying"], ["consumer: reverted"]);
   const missing = required.filter((fault) => !faults.includes(fault));
-  if (!faults.some((fault) => /Mismatch$|opened$/.test(fault))) missing.push("a keeper's cheating");
+  if (!isSmoke && !faults.some((fault) => /Mismatch$|opened$/.test(fault))) missing.push("a keeper's cheating");
   if (missing.length > 0) throw new Error(`These faults never took place: ${missing.join(", ")}`);
 
   const counts = { delivered: 0, refunded: 0, wrong: 0, stuck: 0 };
