@@ -1,12 +1,13 @@
-// Runs test/e2e/presets on the chains that the full tier leaves out.
+// Runs test/e2e/presets once per chain.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { chainOf, chains } from "@quorate/chain";
 import { root } from "../../scripts/lib/workspace.ts";
 import { packOnce } from "../../test/integration/pack/packed.ts";
+import { hasPassedAll } from "./test-report.ts";
 
-/** One chain for each other kind of timing. */
+/** One chain for each kind of timing that the smoke run leaves out. */
 const DEFAULT_CHAINS = ["sepolia", "polygon-amoy", "gnosis", "base-sepolia", "arbitrum-sepolia"];
 /** A market mostly waits for blocks. */
 const CONCURRENCY = 2;
@@ -46,7 +47,7 @@ async function runTrial(chain: string, say: (line: string) => void): Promise<Pre
   });
   const [report, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
 
-  const passed = code === 0;
+  const passed = code === 0 && hasPassedAll(report);
   const seconds = Math.round((performance.now() - startedAt) / 1_000);
   say(passed ? `✔ ${chain}, ${seconds} s` : `✘ ${chain}, ${seconds} s\n${report}`);
   return { chain, passed, seconds };

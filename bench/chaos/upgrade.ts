@@ -1,9 +1,17 @@
 // An earlier version begins three jobs as provider, relay and requester. This one finishes them, on the same folders.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type CliOptions, ok, type Running, startCommand } from "../../test/e2e/cli/quorate.ts";
 import { type HonestMarket, withHonestMarket } from "../lib/honest-market.ts";
+
+/** What to upgrade from. */
+export type UpgradeOptions = {
+  /** The command `quorate` of a version with the same contracts. Defaults to this checkout's. */
+  readonly from: string | undefined;
+  /** Waits long enough for offers on a busy machine. */
+  readonly isSmoke: boolean;
+};
 
 /** The outcome of the jobs. */
 export type Upgrade = { readonly jobs: number; readonly paid: number; readonly secondsAway: number };
@@ -11,15 +19,13 @@ export type Upgrade = { readonly jobs: number; readonly paid: number; readonly s
 /**
  * Upgrades while the provider has voted in one job, has just been seated in another, and has offered for a third.
  *
- * @param from - The command `quorate` of a version with the same contracts.
  * @throws AssertionError when a result, a payment or a bond is missing afterwards.
  */
-export async function runUpgradeTrial(from = ""): Promise<Upgrade> {
-  assert.ok(existsSync(from), "Give the whole path of an earlier quorate after --from.");
+export async function runUpgradeTrial(options: UpgradeOptions): Promise<Upgrade> {
   return withHonestMarket(async (site) => {
     const servers: Running[] = [];
     try {
-      return await upgrade(site, resolve(from), servers);
+      return await upgrade(site, options, servers);
     } finally {
       for (const { child } of servers) child.kill("SIGTERM");
       await Promise.allSettled(servers.map((server) => server.ended()));
@@ -27,10 +33,16 @@ export async function runUpgradeTrial(from = ""): Promise<Upgrade> {
   });
 }
 
-async function upgrade({ market }: HonestMarket, program: string, servers: Running[]): Promise<Upgrade> {
+async function upgrade(
+  { market }: HonestMarket,
+  { from, isSmoke }: UpgradeOptions,
+  servers: Running[],
+): Promise<Upgrade> {
+  const old: CliOptions = from === undefined ? {} : { program: resolve(from), cwd: market.folder };
   const party = (name: string) => ({ home: join(market.folder, name), env: { QUORATE_PASSPHRASE: "correct horse" } });
   const [provider, customer] = [party("upgraded"), party("customer")];
-  const earlier = (words: string, who: CliOptions) => ok(words.split(" "), { ...who, program, cwd: market.folder });
+  const earlier = (words: string, who: CliOptions, ...paths: readonly string[]) =>
+    ok([...words.split(" "), ...paths], { ...who, ...old });
   const serve = async (words: string, version: CliOptions): Promise<Running> => {
     const server = startCommand([...words.split(" "), "--json"], { ...provider, ...version });
     servers.push(server);
@@ -40,7 +52,7 @@ async function upgrade({ market }: HonestMarket, program: string, servers: Runni
   const { deployment, rpc, relays, providers } = market;
   const network = `network add local --rpc ${rpc} --market ${deployment.market} --token ${deployment.token} --confirmations 1`;
   await earlier(network, provider);
-  const relay = await serve("relay start --port 0", { program });
+  const relay = await serve("relay start --port 0", old);
   const { url } = JSON.parse(relay.stdout()) as { url: string };
   for (const who of [provider, customer])
     for (const words of [
@@ -54,16 +66,17 @@ async function upgrade({ market }: HonestMarket, program: string, servers: Runni
   writeFileSync(made.policy as string, JSON.stringify({ ...policy, panel: { unknown: "accept" } }));
   for (const words of ["provider deposit 1000", "provider agent add --max-bond 100", `devnet fund ${made.agent}`])
     await earlier(words, provider);
-  const agent = await serve("provider start", { program });
+  const agent = await serve("provider start", old);
 
   const peers = providers.slice(0, 2);
   for (const [n, each] of [made, ...peers].entries())
     await earlier(`trust allow ${each.provider} --organization company-${n}`, customer);
-  writeFileSync(join(market.folder, "answer.js"), "export default () => 6 * 7;");
+  const script = join(market.folder, "answer.js");
+  writeFileSync(script, "export default () => 6 * 7;");
   const jobs: string[] = [];
   while (jobs.length < 3) {
-    const { jobId } = await earlier("job request answer.js --price 150 --bond 100 --spares 0", customer);
-    await earlier(`job offers ${jobId} --wait 10s`, customer);
+    const { jobId } = await earlier("job request --price 150 --bond 100 --spares 0", customer, script);
+    await earlier(`job offers ${jobId} --wait ${isSmoke ? "2m" : "10s"}`, customer);
     jobs.push(jobId as string);
   }
   // No job can finish while another seat is offline.

@@ -1,5 +1,4 @@
-// One organization on many machines: 8 workers, 2 agents and 3 relay processes behind one address, killed at random
-// while jobs run.
+// One organization on many machines: workers, 2 agents and 3 relay processes behind one address, killed while jobs run.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, cpSync, mkdtempSync } from "node:fs";
@@ -19,10 +18,18 @@ import { kill, Machines } from "../../../test/integration/agent/machines.ts";
 import { type TestJob, TestMarket } from "../../../test/integration/agent/market.ts";
 import { startBucket } from "../../../test/integration/cluster/bucket.ts";
 
-const WORKERS = 8;
+/** How much a trial runs and kills. */
+export type ClusterSize = {
+  readonly workers: number;
+  /** Number of jobs used to time one worker against all workers. */
+  readonly timedJobs: number;
+  /** Number of jobs that run while processes are killed. */
+  readonly jobs: number;
+  /** A short run could end before the first random kill. `one-of-each` needs a job for every worker. */
+  readonly kills: "random" | "one-of-each";
+};
+
 const RUN_MS = 8_000;
-/** Number of jobs used to time one worker against all workers. */
-const TIMED_JOBS = 2 * WORKERS;
 const waitOptions = { timeoutMs: 900_000, everyMs: 500 };
 
 type Started = { readonly child: ChildProcess; readonly firstLine: string };
@@ -68,7 +75,11 @@ async function startRelays(url: string, config: RelayConfigInput) {
 }
 
 /** Runs the jobs, and counts what the chain, the relays and the agents' logs show of them. */
-export async function runClusterTrial(count: number, seed: number, say: (line: string) => void) {
+export async function runClusterTrial(
+  { workers: workerCount, timedJobs, jobs: count, kills }: ClusterSize,
+  seed: number,
+  say: (line: string) => void,
+) {
   await using stack = new AsyncDisposableStack();
   const logs = mkdtempSync(join(tmpdir(), "quorate-cluster-"));
   const log = (name: string, line: string): void =>
@@ -106,7 +117,7 @@ export async function runClusterTrial(count: number, seed: number, say: (line: s
     }),
   );
   const workers: ChildProcess[] = [];
-  let firstTaskAt: number | undefined;
+  let taskStarts: number[] = [];
   const restartWorker = async (index: number): Promise<void> => {
     await kill(workers[index]);
     const argv = [
@@ -117,7 +128,7 @@ export async function runClusterTrial(count: number, seed: number, say: (line: s
     ];
     const { child } = await start(stack, argv, (line) => {
       log("workers", line);
-      if (line.includes("task_started")) firstTaskAt ??= performance.now();
+      if (line.includes("task_started")) taskStarts.push(performance.now());
     });
     workers[index] = child;
   };
@@ -146,14 +157,14 @@ export async function runClusterTrial(count: number, seed: number, say: (line: s
     });
 
   const seconds: number[] = [];
-  for (const size of [1, WORKERS]) {
+  for (const size of [1, workerCount]) {
     while (workers.length < size) await restartWorker(workers.length);
-    firstTaskAt = undefined;
-    const timed = await open(TIMED_JOBS);
+    taskStarts = [];
+    const timed = await open(timedJobs);
     await until(() => timed.every(({ jobId }) => voted.has(jobId)), { ...waitOptions, everyMs: 50, what: "votes" });
-    seconds.push((performance.now() - (firstTaskAt ?? 0)) / 1_000);
+    seconds.push((performance.now() - (taskStarts[0] ?? 0)) / 1_000);
     say(
-      `${size} of ${WORKERS} workers: ${TIMED_JOBS} jobs from the first run to the last vote in ${seconds.at(-1)?.toFixed(1)} s`,
+      `${size} of ${workerCount} workers: ${timedJobs} jobs from the first run to the last vote in ${seconds.at(-1)?.toFixed(1)} s`,
     );
     await untilSettled(timed);
   }
@@ -161,25 +172,36 @@ export async function runClusterTrial(count: number, seed: number, say: (line: s
   const random = seededRandom(seed).next;
   const killed = { workers: 0, leaders: 0, relays: 0 };
   const strikes = {
-    workers: () => restartWorker(Math.floor(random() * WORKERS)),
+    workers: () => restartWorker(Math.floor(random() * workerCount)),
     leaders: () => agents.strike("kill", "random"),
     relays: () => restartRelay(Math.floor(random() * 3)),
   };
   let isOver = false;
-  const striking = (async () => {
+  const strike = async (whom: keyof typeof strikes): Promise<void> => {
+    await strikes[whom]();
+    killed[whom] += 1;
+  };
+  const strikeAtRandom = async (): Promise<void> => {
     for (await pause(RUN_MS); !isOver; await pause(5_000 + random() * 20_000)) {
       const whom =
         (["workers", "workers", "workers", "leaders", "leaders", "relays"] as const)[Math.floor(random() * 6)] ??
         "workers";
-      await strikes[whom]();
-      killed[whom] += 1;
+      await strike(whom);
     }
-  })();
+  };
+  const strikeOneOfEach = async (): Promise<void> => {
+    taskStarts = [];
+    await until(() => isOver || taskStarts.length >= workerCount, { ...waitOptions, what: "busy workers" });
+    if (!isOver) await Promise.all([strike("workers"), strike("leaders"), strike("relays")]);
+  };
+  const striking = kills === "random" ? strikeAtRandom() : strikeOneOfEach();
+  // It's awaited below. An unhandled rejection would end this process and leave its servers running.
+  striking.catch(() => {});
   const jobs: TestJob[] = [];
   try {
     while (jobs.length < count) {
-      jobs.push(...(await open(Math.min(WORKERS, count - jobs.length))));
-      await untilSettled(jobs, jobs.length < count ? 3 * WORKERS : 0);
+      jobs.push(...(await open(Math.min(workerCount, count - jobs.length))));
+      await untilSettled(jobs, jobs.length < count ? 3 * workerCount : 0);
       say(`${jobs.length} jobs opened, killed so far: ${JSON.stringify(killed)}`);
     }
   } finally {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ChainProfile, chainOf, chains, keepsUp } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
+import type { ScenarioOptions } from "../scenario.ts";
 import { type Endpoint, endpoints } from "./endpoints.ts";
 import { runJobTrials, sampleEndpoints } from "./jobs.ts";
 import { type Trial, testEndpoints } from "./trials.ts";
@@ -13,22 +14,25 @@ import { measureUsage, type Usage } from "./usage.ts";
 const CONCURRENCY = { followers: 5, markets: 2 } as const;
 /** Ports reserved per market. */
 const PORTS = 10;
+/** The smoke run's job has one seat behind each: a limit on batches, on calls and on credits. */
+const SMOKE_ENDPOINTS = ["three calls a request", "15 calls a second, 5 blocks", "500 units a second, 10 blocks"];
 
 type Log = (line: string) => void;
 
 /**
  * Tests followers, first visits to the web app, and agents against realistic RPC endpoints.
- *
- * @param only - Chain names. Defaults to all.
- * @param isFull - Runs jobs with every endpoint on every chain.
- * @param port - The first port that markets may use.
+ * `only` names chains, and `isFull` runs jobs with every endpoint on each of them.
  */
-export async function runEndpointTrials(
-  only: readonly string[] | undefined,
-  isFull: boolean,
-  port: number,
-  say: Log,
-): Promise<Readonly<Record<"endpoints" | "chains" | "held" | "failed" | "tooSlow" | "blocksBehindMax", number>>> {
+export async function runEndpointTrials({
+  only,
+  isFull,
+  isSmoke,
+  seed,
+  port,
+  say,
+}: ScenarioOptions): Promise<
+  Readonly<Record<"endpoints" | "chains" | "held" | "failed" | "tooSlow" | "blocksBehindMax", number>>
+> {
   const unknown = only?.find((name) => chainOf(name) === undefined);
   if (unknown !== undefined) throw new QuorateError("CHAOS_NODE", `There is no chain "${unknown}".`);
   const chosen = chains.filter(({ name }) => only?.includes(name) ?? true);
@@ -55,14 +59,16 @@ export async function runEndpointTrials(
       await testEndpoints(
         chain,
         endpoints.filter((endpoint) => !slow.includes(endpoint)),
+        isSmoke ? { isTimed: false, seed } : { isTimed: true },
       ),
     );
   });
+  const chooseJobEndpoints = (chain: ChainProfile): readonly Endpoint[] => {
+    if (isSmoke) return endpoints.filter(({ name }) => SMOKE_ENDPOINTS.includes(name));
+    return isFull ? endpoints : sampleEndpoints(chain, endpoints, (each) => !isTooSlow(each, chain));
+  };
   const markets = chosen
-    .map((chain) => ({
-      chain,
-      tried: isFull ? endpoints : sampleEndpoints(chain, endpoints, (each) => !isTooSlow(each, chain)),
-    }))
+    .map((chain) => ({ chain, tried: chooseJobEndpoints(chain) }))
     .filter(({ tried }) => tried.length > 0)
     // The longest first, so that the lanes end together.
     .sort((a, b) => b.tried.length - a.tried.length);
@@ -73,11 +79,11 @@ export async function runEndpointTrials(
 }
 
 /** Counts the RPC calls of an agent on each free plan, on the chain with this name. */
-export async function reportUsage(name: string, port: number, say: Log): Promise<readonly Usage[]> {
+export async function reportUsage(name: string, { isSmoke, port, say }: ScenarioOptions): Promise<readonly Usage[]> {
   const chain = chainOf(name);
   if (chain === undefined) throw new QuorateError("CHAOS_NODE", `There is no chain "${name}".`);
 
-  const usage = await measureUsage(chain, getTrialOptions(chain, port, say));
+  const usage = await measureUsage(chain, { ...getTrialOptions(chain, port, say), isTimed: !isSmoke });
   const percent = (share: number): string => `${Math.round(share * 100)}% of the plan`;
   for (const { plan, calls, share } of usage) {
     const ratio = (calls.tenJobDay / calls.idleDay).toFixed(2);

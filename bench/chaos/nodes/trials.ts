@@ -3,7 +3,7 @@ import "fake-indexeddb/auto";
 import { setTimeout as wait } from "node:timers/promises";
 import { type ChainProfile, createFollower, getPollIntervalMs, memoryStore, viemBlockSource } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
-import { type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
+import { type LimitedNode, type NodeRules, seededRandom, startLimitedNode } from "@quorate/testkit";
 import { holdAttention } from "../../../packages/web/app/lib/attention.ts";
 import { MarketHub } from "../../../packages/web/app/market/hub.ts";
 import { type Endpoint, getEndpointRules } from "./endpoints.ts";
@@ -19,21 +19,36 @@ export type Trial = {
   readonly seconds: number;
 };
 
+export type TrialOptions = {
+  /** An untimed trial checks only what was read, and neither the pace nor the lag. */
+  readonly isTimed: boolean;
+  /** Decides which responses are late, empty or cut off. Random if absent. */
+  readonly seed?: number;
+};
+
 /** How many blocks behind the head a follower starts. */
 const CATCH_UP_BLOCKS = 500;
 /** Time to catch up in. */
 const TIMEOUT_MS = 90_000;
+/** Only ends a trial that hangs. */
+const UNTIMED_TIMEOUT_MS = 600_000;
+/** New blocks that an untimed follower must read after catching up. */
+const UNTIMED_BLOCKS = 3;
 /** Time allowed for a follower to discover an undisclosed rate limit from rejections. */
 const RATE_DISCOVERY_MS = 5_000;
 /** Maximum follower lag, or one block on slower chains. */
 const MAX_LAG_MS = 10_000;
 
 /** Tests a chain's endpoints in parallel. */
-export async function testEndpoints(profile: ChainProfile, endpoints: readonly Endpoint[]): Promise<readonly Trial[]> {
+export async function testEndpoints(
+  profile: ChainProfile,
+  endpoints: readonly Endpoint[],
+  options: TrialOptions,
+): Promise<readonly Trial[]> {
   const chain = simulateChain(profile, 2 * CATCH_UP_BLOCKS);
   const second = await startLimitedNode({}, chain.ask);
   try {
-    return await Promise.all(endpoints.map((endpoint) => testEndpoint(profile, chain, endpoint, second.url)));
+    return await Promise.all(endpoints.map((endpoint) => testEndpoint(profile, chain, endpoint, second.url, options)));
   } finally {
     await second.close();
   }
@@ -44,19 +59,21 @@ async function testEndpoint(
   chain: SimulatedChain,
   endpoint: Endpoint,
   second: string,
+  options: TrialOptions,
 ): Promise<Trial> {
   const { name, needsSecond } = endpoint;
   const rules = getEndpointRules(endpoint, profile.blockMs);
-  const node = await startLimitedNode(rules, chain.ask);
+  const random = options.seed === undefined ? Math.random : seededRandom(options.seed).next;
+  const node = await startLimitedNode(rules, chain.ask, random);
   const urls = needsSecond === true ? [node.url, second] : [node.url];
   const begun = performance.now();
   let behind = 0;
   let problem: string | undefined;
   try {
-    behind = await follow(profile, chain, urls, rules.late ?? 0, () =>
+    behind = await follow(profile, chain, urls, rules.late ?? 0, options, () =>
       requirePace(rules, node.counts, performance.now() - begun),
     );
-    await visit(profile, chain, urls);
+    await visit(profile, chain, urls, options);
   } catch (error) {
     problem = (error as Error).message;
   } finally {
@@ -85,7 +102,8 @@ async function follow(
   chain: SimulatedChain,
   urls: readonly string[],
   late: number,
-  onCaughtUp: () => void,
+  options: TrialOptions,
+  checkPace: () => void,
 ): Promise<number> {
   const fromBlock = chain.head() - CATCH_UP_BLOCKS;
   const found: number[] = [];
@@ -105,25 +123,34 @@ async function follow(
   });
   const running = follower.run(end.signal);
   running.catch(() => {});
+  const getCursor = (): number => follower.status().cursor?.number ?? 0;
+  const describe = (): string =>
+    `the follower is at ${follower.status().cursor?.number} of ${chain.head()}: ${follower.status().lastError?.message}`;
   try {
-    await until(
-      () => follower.status().caughtUp,
-      running,
-      () =>
-        `the follower is at ${follower.status().cursor?.number} of ${chain.head()}: ${follower.status().lastError?.message}`,
-    );
-    onCaughtUp();
-    // The endpoint's own lag doesn't count against the follower.
-    const most = late + Math.max(1, Math.ceil(MAX_LAG_MS / profile.blockMs));
-    // The chain grows by more than the allowed lag, so a follower fails if it stalls or runs at half speed.
-    const last = chain.head() + 2 * most + 1;
+    await until(() => follower.status().caughtUp, running, describe, options);
+
     let behind = 0;
-    for (let head = 0; head < last && behind <= most; await wait(250)) {
-      head = chain.head();
-      behind = Math.max(behind, head - (follower.status().cursor?.number ?? 0));
+    if (options.isTimed) {
+      checkPace();
+      // The endpoint's own lag doesn't count against the follower.
+      const most = late + Math.max(1, Math.ceil(MAX_LAG_MS / profile.blockMs));
+      // The chain grows by more than the allowed lag, so a follower fails if it stalls or runs at half speed.
+      const last = chain.head() + 2 * most + 1;
+      for (let head = 0; head < last && behind <= most; await wait(250)) {
+        head = chain.head();
+        behind = Math.max(behind, head - getCursor());
+      }
+      if (behind > most) throw failed(`the follower was ${behind} blocks behind, ${most} are allowed`);
+    } else {
+      const last = chain.head() + UNTIMED_BLOCKS;
+      const hasReadLast = (): boolean => {
+        behind = Math.max(behind, chain.head() - getCursor());
+        return getCursor() >= last;
+      };
+      await until(hasReadLast, running, describe, options);
     }
-    if (behind > most) throw failed(`the follower was ${behind} blocks behind, ${most} are allowed`);
-    const expected = chain.deposits(fromBlock, follower.status().cursor?.number ?? 0);
+
+    const expected = chain.deposits(fromBlock, getCursor());
     if (found.join() !== expected.join())
       throw failed(`the follower found ${found.length} of ${expected.length} deposits`);
     return behind;
@@ -140,6 +167,7 @@ async function visit(
   { chainId, confirmations }: ChainProfile,
   chain: SimulatedChain,
   urls: readonly string[],
+  options: TrialOptions,
 ): Promise<void> {
   visits += 1;
   const hub = new MarketHub({
@@ -158,6 +186,7 @@ async function visit(
       () => hub.state().isCurrent && hub.state().cursor >= (hub.state().head?.number ?? Number.POSITIVE_INFINITY),
       new Promise(() => {}),
       () => `the first visit is at ${hub.state().cursor} of ${chain.head()}: ${hub.state().problem?.message}`,
+      options,
     );
     const { since = 0, cursor, model } = hub.state();
     const expected = chain.deposits(since, cursor).length;
@@ -169,8 +198,13 @@ async function visit(
   }
 }
 
-async function until(holds: () => boolean, running: Promise<unknown>, say: () => string): Promise<void> {
-  for (const end = performance.now() + TIMEOUT_MS; !holds(); ) {
+async function until(
+  holds: () => boolean,
+  running: Promise<unknown>,
+  say: () => string,
+  { isTimed }: TrialOptions,
+): Promise<void> {
+  for (const end = performance.now() + (isTimed ? TIMEOUT_MS : UNTIMED_TIMEOUT_MS); !holds(); ) {
     if (performance.now() > end) throw failed(say());
     await Promise.race([wait(50), running]);
   }

@@ -1,10 +1,11 @@
 // Counts the RPC calls of real agents on free plans, and extrapolates them to a day.
+import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ChainProfile } from "@quorate/chain";
 import { type Hex, QuorateError } from "@quorate/core";
 import { makePackage } from "@quorate/sdk";
-import type { LimitedNode } from "@quorate/testkit";
-import { sumPackage } from "../../lib/job.ts";
+import { type LimitedNode, until } from "@quorate/testkit";
+import { computeExpected, sumPackage } from "../../lib/job.ts";
 import type { Site } from "../site.ts";
 import { jobOptions, type Options, startMarket } from "./jobs.ts";
 import { type Plan, plans } from "./plans.ts";
@@ -37,10 +38,17 @@ const MIN_OFFER_LIFE_S = 60;
 const JOB_TIMEOUT_MS = 15 * MINUTE_MS;
 /** More than the requester has, so agents refuse the request for now. */
 const UNFUNDED_PRICE = 10n ** 13n;
+const SUM_STEPS = 1_000;
 
-/** Measures a job, the idle time after it, and requests that wait. Each agent has three endpoints on one plan. */
-export async function measureUsage(profile: ChainProfile, options: Options): Promise<readonly Usage[]> {
-  const { onStep } = options;
+/**
+ * Measures a job, the idle time after it, and requests that wait. Each agent has three endpoints on one plan. Without
+ * `isTimed` nothing warms up, and a period ends once every agent has been charged for a call.
+ */
+export async function measureUsage(
+  profile: ChainProfile,
+  options: Options & { readonly isTimed: boolean },
+): Promise<readonly Usage[]> {
+  const { onStep, isTimed } = options;
   const { confirmations, depth } = profile;
   const presets = { confirmations, finality: { depth }, carrying: undefined };
   const { site, nodes, stop } = await startMarket(profile, options, presets);
@@ -59,23 +67,34 @@ export async function measureUsage(profile: ChainProfile, options: Options): Pro
       return period;
     };
 
-    await wait(WARM_UP_MS);
+    const observe = async (ms: number): Promise<void> => {
+      if (isTimed) await wait(ms);
+      else await Promise.all(agents.map(({ own }) => waitForCall(own)));
+    };
+
+    if (isTimed) await wait(WARM_UP_MS);
     const job = await measure("a job", async () => {
       await finishJob(site, await requestJob(site));
-      await wait(AFTER_JOB_MS);
+      if (isTimed) await wait(AFTER_JOB_MS);
     });
-    const idle = await measure("idle", () => wait(IDLE_MS));
+    const idle = await measure("idle", () => observe(IDLE_MS));
 
     const unopened = await requestJob(site);
     await requestJob(site, UNFUNDED_PRICE);
-    await wait(WARM_UP_MS);
-    const waiting = await measure("an unopened and a refused request", () => wait(WAITING_MS));
+    if (isTimed) await wait(WARM_UP_MS);
+    const waiting = await measure("an unopened and a refused request", () => observe(WAITING_MS));
     await measure("a job that is opened late", () => finishJob(site, unopened));
 
     return agents.map(({ plan, own }) => extrapolate(plan, own, { idle, job, waiting }));
   } finally {
     await stop();
   }
+}
+
+async function waitForCall(nodes: readonly LimitedNode[]): Promise<void> {
+  const getCredits = (): number => sum(nodes.map(({ counts }) => counts.credits));
+  const before = getCredits();
+  await until(() => getCredits() > before, { timeoutMs: IDLE_MS, what: "an agent's next RPC call" });
 }
 
 async function count(nodes: readonly LimitedNode[], work: () => Promise<void>): Promise<Period> {
@@ -113,13 +132,13 @@ function extrapolate(
 /** Requests a job with the default windows. It needs every agent's vote. */
 async function requestJob({ requester, market }: Site, priceCeiling = jobOptions.priceCeiling): Promise<Hex> {
   const { commitWindow: _commit, revealWindow: _reveal, offerWindow: _offer, ...terms } = jobOptions;
-  const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: ["1000"] } });
+  const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: [String(SUM_STEPS)] } });
   const options = { ...terms, quorum: terms.seats, priceCeiling, token: market.deployment.token };
   const { jobId } = await requester.requestJob({ prepared, wishes: options, label: "usage" });
   return jobId;
 }
 
-/** Opens a job, and waits until the providers have delivered its result. */
+/** Opens a job, and checks the result that the providers deliver. */
 async function finishJob({ requester, market }: Site, jobId: Hex): Promise<void> {
   const { timestamp } = await market.client.getBlock();
   const offers = [];
@@ -137,7 +156,9 @@ async function finishJob({ requester, market }: Site, jobId: Hex): Promise<void>
 
   await requester.openJob(jobId, await requester.selectOffers(jobId, offers));
   for await (const _ of requester.watchJob(jobId, { signal: AbortSignal.timeout(JOB_TIMEOUT_MS) }));
-  await requester.fetchResult(jobId, { timeoutMs: JOB_TIMEOUT_MS });
+
+  const { bytes } = await requester.fetchResult(jobId, { timeoutMs: JOB_TIMEOUT_MS });
+  assert.equal(new TextDecoder().decode(bytes).trim(), computeExpected(SUM_STEPS));
 }
 
 function sum(values: readonly number[]): number {

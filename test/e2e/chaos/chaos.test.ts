@@ -3,30 +3,22 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { freePorts } from "../support/free-ports.ts";
+import { hasPassedAll } from "../../../bench/chaos/test-report.ts";
 
 const script = fileURLToPath(new URL("../../../bench/chaos/main.ts", import.meta.url));
 
-test("two concurrent jobs survive two faults at a time, with correct results and no lost bond", async () => {
-  const port = await freePorts(3);
-  // One fault each for the chain, a relay, a machine and its stored state.
-  const kinds = "reorganizations,killed-relay,killed-agent,restored-backup";
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    [script, "--json", "--seed", "4", "--port", String(port), "--only", kinds, "--jobs", "4"],
-    { timeout: 1_200_000 },
-  );
-  const { chaos } = JSON.parse(stdout) as { chaos: object };
-  assert.deepEqual(chaos, {
-    faults: 4,
-    jobs: 4,
-    settled: 4,
-    noResult: 0,
-    wrongAccepted: 0,
-    honestBondsLost: 0,
-    stuck: 0,
-    failedSeeds: 0,
-  });
+test("a test report passes only if tests ran and none was skipped", async () => {
+  const passes = async (pattern: string): Promise<boolean> => {
+    const source = 'const { test } = require("node:test"); test("runs", () => {}); test.skip("skips", () => {});';
+    const argv = ["--test-reporter=spec", `--test-name-pattern=${pattern}`, "--eval", source];
+    const { stdout } = await promisify(execFile)(process.execPath, argv, { env: {} });
+    return hasPassedAll(stdout);
+  };
+
+  assert.equal(await passes("runs"), true);
+  assert.equal(await passes("runs|skips"), false);
+  assert.equal(await passes("renamed"), false);
+  assert.equal(hasPassedAll(""), false);
 });
 
 test("a mistyped scenario or number is refused instead of running something else", async () => {
@@ -35,6 +27,7 @@ test("a mistyped scenario or number is refused instead of running something else
     [["--jobs", "0"], /^--jobs takes/],
     [["--jobs", "all"], /^--jobs takes/],
     [["--seed", "x"], /^--seed takes/],
+    [["--smoke", "--list"], /^--smoke .* leave out --list/],
   ] as const) {
     await assert.rejects(promisify(execFile)(process.execPath, [script, ...args]), { code: 64, stderr });
   }
