@@ -3,9 +3,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readOptions } from "../scripts/lib/check.ts";
 import { type DebianPackage, ensureDebianPackages, isCi } from "../scripts/test/debian.ts";
 import { type Comparison, compare, listPrograms } from "./lib/native.ts";
+import { isSmoke, readBenchOptions } from "./lib/options.ts";
 import { measureReadyPrograms, type ReadyRun } from "./lib/ready-sizes.ts";
 
 const USAGE = `usage: npm run bench -- native [options]
@@ -22,12 +22,12 @@ const PACKAGES: readonly DebianPackage[] = [
   { name: "libopenblas0", program: "/usr/share/doc/libopenblas0", why: "a native matrix product" },
 ];
 
-const { only, json } = readOptions(USAGE, {
+const { only, json } = readBenchOptions(USAGE, {
   only: { type: "string", multiple: true, default: [] },
   json: { type: "boolean" },
 });
 
-const missing = ensureDebianPackages(PACKAGES, isCi);
+const missing = ensureDebianPackages(isSmoke ? [] : PACKAGES, isCi);
 if (missing !== undefined) {
   console.error(missing);
   process.exit(1);
@@ -52,4 +52,4 @@ const ratios = Object.fromEntries(entries.map(([name, { ratio }]) => [name, rati
 console.table(comparisons);
 console.table(ready);
 if (json) console.log(JSON.stringify({ native: { mismatches, ratios, ready } }));
-if (mismatches > 0) process.exitCode = 1;
+if (mismatches > 0 || (isSmoke && entries.length + ready.length === 0)) process.exitCode = 1;

@@ -6,6 +6,7 @@ import type { RunResult } from "@quorate/sandbox";
 import { loadPackage } from "../../packages/cli/src/package/load-package.ts";
 import type { PackageOptions } from "../../packages/cli/src/package/package-options.ts";
 import { bundledSandbox } from "../../scripts/lib/programs.ts";
+import { isSmoke, pickSize } from "./options.ts";
 
 const SOURCES = join(import.meta.dirname, "..", "native");
 /** The unit of times in /proc. */
@@ -36,6 +37,9 @@ export function listPrograms(folder: string): readonly Program[] {
     return { name, argv: [runner, file, ...arg], file, options: { arg } };
   };
   const sql = join(SOURCES, "sales.sql");
+  const sha256 = script("sha256", process.execPath, "sha256.mjs", pickSize("1500", "1"));
+  // The others have a fixed size, and most need Debian packages.
+  if (isSmoke) return [sha256];
 
   return [
     compile("c", "heat.c", folder, []),
@@ -45,7 +49,7 @@ export function listPrograms(folder: string): readonly Program[] {
     script("pandas", PYTHON, "sales.py"),
     script("matmul", PYTHON, "matmul.py"),
     script("javascript", process.execPath, "walk.mjs"),
-    script("sha256", process.execPath, "sha256.mjs", "1500"),
+    sha256,
   ];
 }
 

@@ -1,14 +1,15 @@
 // Previews ready programs on large tables, and checks their results against independent ones.
-import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { currentPrograms } from "../../scripts/lib/programs.ts";
+import { pickSize } from "./options.ts";
 import { measureCommand, type Usage } from "./process-tree.ts";
 
-const QUORATE = join(import.meta.dirname, "..", "..", "scripts", "quorate.ts");
+/** This workspace also has OpenZeppelin's library. */
+const SCRIPTS = join(import.meta.dirname, "..", "..", "scripts");
+const QUORATE = join(SCRIPTS, "quorate.ts");
 const MERKLE_TREE = join(import.meta.dirname, "..", "native", "merkle-tree.mjs");
-const LIBRARY = "@openzeppelin/merkle-tree@1.0.8";
 const SEED = "5".repeat(64);
 
 export type ReadyRun = Usage & {
@@ -67,8 +68,8 @@ const CASES: Readonly<Record<string, Case>> = {
     heading: "account,amount",
     settings: [],
     getLine: (index) => `0x${hash("sha1", String(index))},${getCents(index) + 1}00000000000000`,
-    async check(output, { file, folder }) {
-      const { output: root, ...library } = await measureCommand([process.execPath, MERKLE_TREE, file], folder);
+    async check(output, { file }) {
+      const { output: root, ...library } = await measureCommand([process.execPath, MERKLE_TREE, file], SCRIPTS);
       return { matches: String(root).trim() === `0x${output.toString("hex", 0, 32)}`, library };
     },
   },
@@ -81,14 +82,12 @@ const CASES: Readonly<Record<string, Case>> = {
  */
 export async function measureReadyPrograms(folder: string, only: readonly string[]): Promise<readonly ReadyRun[]> {
   const cases = Object.entries(CASES).filter(([name]) => only.length === 0 || only.includes(name));
-  if (cases.some(([name]) => name === "reward-root"))
-    execFileSync("npm", ["install", "--prefix", folder, "--ignore-scripts", "--no-audit", LIBRARY], { cwd: folder });
   // Building the command's bundle mustn't count.
   await currentPrograms();
 
   const runs: ReadyRun[] = [];
   for (const [program, one] of cases) {
-    for (const lines of one.sizes)
+    for (const lines of pickSize(one.sizes, [100]))
       runs.push(await measure(program, one, { file: join(folder, "table.csv"), lines, folder }));
   }
   return runs;
