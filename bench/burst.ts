@@ -1,7 +1,7 @@
 // `npm run bench -- burst`: what many simultaneous `runJob` calls on one connection cost.
 
-import { readOptions } from "../scripts/lib/check.ts";
 import { measureBurst } from "./lib/burst.ts";
+import { pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- burst [options]
 
@@ -10,9 +10,9 @@ const USAGE = `usage: npm run bench -- burst [options]
   --methods       also count the RPC calls by method
   --json          one line of JSON last`;
 
-const options = readOptions(USAGE, {
-  jobs: { type: "string", default: "100" },
-  block: { type: "string", default: "12000" },
+const options = readBenchOptions(USAGE, {
+  jobs: { type: "string", default: pickSize("100", "2") },
+  block: { type: "string", default: pickSize("12000", "1000") },
   methods: { type: "boolean" },
   json: { type: "boolean" },
 });

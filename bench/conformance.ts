@@ -1,12 +1,14 @@
 // `npm run bench -- conformance`: whether packages give the same answers wherever they run.
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { conformancePackages } from "../packages/sandbox/src/testing/conformance.ts";
 import { runBatch, summarizeResult } from "../packages/sandbox/src/testing/run-batch.ts";
-import { keepFiles, prettyJson, readOptions } from "../scripts/lib/check.ts";
+import { keepFiles, prettyJson } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { requirePrograms } from "../scripts/test/requirements.ts";
 import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
+import { isSmoke, pickCases, pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- conformance [--only <text>] [--json] [--write]
 
@@ -18,8 +20,13 @@ test/vectors/answers.json. Where there is little room, and in a browser, a run m
   --write  write the record, from a child process`;
 
 const RECORD = "test/vectors/answers.json";
-const names = [...conformancePackages.keys()];
-const packages = [...conformancePackages.values()].map((make) => make());
+const cases = pickCases(
+  [...conformancePackages].map(([name, make]) => ({ name, make })),
+  ["wasi: f64.div", "wasi: a call of another type"],
+);
+const names = cases.map(({ name }) => name);
+const packages = cases.map(({ make }) => make());
+const REPEATS = pickSize(3, 1);
 const child = (isolation: "process" | "bubblewrap", ...flags: readonly string[]) => {
   return async () => (await runBatch(packages, isolation, flags)).map(summarizeResult);
 };
@@ -29,20 +36,21 @@ const LOW_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];
 /** A `small` environment has fewer resources than a provider, so a run there may end without an answer. */
 type Place = { readonly times: number; readonly small?: true; readonly run: () => Promise<readonly string[]> };
 const places: Readonly<Record<string, Place>> = {
-  "child process": { times: 3, run: child("process") },
-  bubblewrap: { times: 3, run: child("bubblewrap") },
-  "web app": { times: 3, small: true, run: () => runInPage(packages) },
+  "child process": { times: REPEATS, run: child("process") },
+  bubblewrap: { times: REPEATS, run: child("bubblewrap") },
+  "web app": { times: REPEATS, small: true, run: () => runInPage(packages) },
   ...Object.fromEntries(COMPILERS.map((flag) => [`V8 with ${flag}`, { times: 1, run: child("process", flag) }])),
   "little stack": { times: 1, small: true, run: child("process", "--stack-size=500") },
   "little memory": { times: 1, small: true, run: child("process", ...LOW_MEMORY) },
 };
 
-const { only, json, write } = readOptions(USAGE, {
+const { only, json, write } = readBenchOptions(USAGE, {
   only: { type: "string", default: "" },
   json: { type: "boolean" },
   write: { type: "boolean" },
 });
 if (write) {
+  assert.ok(!isSmoke, "--write needs all packages. Leave out --smoke.");
   const answers = await child("process")();
   keepFiles({ [RECORD]: prettyJson(Object.fromEntries(names.map((name, at) => [name, answers[at]]))) }, true);
 } else {
@@ -54,7 +62,8 @@ if (write) {
   for (const [place, { times, small, run }] of Object.entries(places)) {
     for (let time = 1; place.includes(only) && time <= times; time += 1) {
       const answers = await run();
-      const isUntold = (answer: string | undefined): boolean => small === true && answer === "report";
+      // A smoke run's packages fit everywhere, so a missing answer means that the place is broken.
+      const isUntold = (answer: string | undefined): boolean => small === true && !isSmoke && answer === "report";
       const wrong = names.filter((name, at) => answers[at] !== record[name] && !isUntold(answers[at]));
       runs += answers.length;
       differences += wrong.length;
@@ -64,5 +73,5 @@ if (write) {
     }
   }
   if (json) console.log(JSON.stringify({ conformance: { packages: names.length, runs, differences } }));
-  if (differences > 0) process.exitCode = 1;
+  if (differences > 0 || (isSmoke && runs === 0)) process.exitCode = 1;
 }

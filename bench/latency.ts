@@ -1,8 +1,9 @@
 // `npm run bench -- latency`: where the time goes between `quorate job run` and its result.
+import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import { readOptions } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { measureLatency } from "./lib/latency.ts";
+import { isSmoke, pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- latency [options] [-- options of job run]
 
@@ -16,8 +17,8 @@ of the command and of the market's processes. Needs Linux.
   --json           print one line of JSON last`;
 
 const [flag, text] = [{ type: "boolean" }, { type: "string" }] as const;
-const options = readOptions(USAGE, { runs: text, checkout: text, trace: flag, json: flag });
-const count = Number(options.runs ?? 5);
+const options = readBenchOptions(USAGE, { runs: text, checkout: text, trace: flag, json: flag });
+const count = Number(options.runs ?? pickSize(5, 1));
 if (!Number.isInteger(count) || count < 1) {
   console.error(`--runs takes a positive whole number.\n\n${USAGE}`);
   process.exit(64);
@@ -35,6 +36,12 @@ for (const { events } of options.trace ? runs : []) {
 }
 const median = runs.toSorted((a, b) => a.total.seconds - b.total.seconds)[Math.floor(count / 2)];
 if (median === undefined) throw new Error("No run was measured.");
+// The later events race with the command's exit.
+for (const name of isSmoke ? ["request", "offer", "JobOpened"] : [])
+  assert.ok(
+    median.events.some((event) => event.name === name),
+    `no ${name} was observed`,
+  );
 const seconds = runs.map(({ total }) => total.seconds);
 console.table({ ...median.phases, total: median.total });
 console.log(`All runs: ${seconds.join(", ")} s`);

@@ -5,11 +5,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type BuiltInputs, buildInputs } from "@quorate/proofs";
 import { circuitArtifacts, createProver } from "@quorate/proofs/node";
 import { buildProofParameters, CARD, NOW, TERMS } from "../packages/proofs/src/testing/fixture.ts";
-import { readOptions } from "../scripts/lib/check.ts";
+import { isSmoke, pickSize, readBenchOptions } from "./lib/options.ts";
 import { readResidentKb } from "./lib/resident-memory.ts";
 
 const USAGE = "usage: npm run bench -- prover [--executable <rapidsnark>] [--json]";
-const PROOFS = 9;
+const PROOFS = pickSize(9, 1);
 const SAMPLE_INTERVAL_MS = 100;
 
 type Figures = {
@@ -48,7 +48,7 @@ async function measure({ circuit, inputs, signals }: BuiltInputs, executable?: s
   const firstPeakKb = await samplePeakKb(first);
   const later = [];
   while (later.length < PROOFS) later.push(await prove());
-  const lastPeakKb = await samplePeakKb(prove());
+  const lastPeakKb = isSmoke ? 0 : await samplePeakKb(prove());
   await prover.close();
 
   return {
@@ -59,7 +59,7 @@ async function measure({ circuit, inputs, signals }: BuiltInputs, executable?: s
   };
 }
 
-const { json, executable } = readOptions(USAGE, { json: { type: "boolean" }, executable: { type: "string" } });
+const { json, executable } = readBenchOptions(USAGE, { json: { type: "boolean" }, executable: { type: "string" } });
 const clause = { coefficients: { score: "1" }, atLeast: "700", weight: 1 };
 const samples = [
   buildProofParameters(),

@@ -2,9 +2,9 @@
 import { cpus } from "node:os";
 import { resolve } from "node:path";
 import { startPostgres } from "@quorate/testkit";
-import { readOptions } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { requirePrograms } from "../scripts/test/requirements.ts";
+import { pickSize, readBenchOptions } from "./lib/options.ts";
 import { measureRelays, signMessages } from "./lib/relays.ts";
 
 const USAGE = `usage: npm run bench -- relays [--checkout DIR] [--messages 4000] [--delay 5] [--json]
@@ -19,9 +19,9 @@ everything that was acknowledged. It needs Linux.
   light               the same with two clients per process, so that waiting is the limit
   --checkout DIR      runs the relay of another checkout, whose dependencies are installed`;
 
-const options = readOptions(USAGE, {
+const options = readBenchOptions(USAGE, {
   checkout: { type: "string", default: root },
-  messages: { type: "string", default: "4000" },
+  messages: { type: "string", default: pickSize("4000", "24") },
   delay: { type: "string", default: "5" },
   json: { type: "boolean" },
 });
@@ -50,4 +50,4 @@ const figures = {
   light: compare("light"),
 };
 console.log(options.json ? JSON.stringify({ relays: figures }) : figures);
-if (figures.lost > 0) process.exitCode = 1;
+if (figures.lost > 0 || figures.acknowledged === 0) process.exitCode = 1;

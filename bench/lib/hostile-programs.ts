@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { listChildren, type Sandbox, startHost } from "../../test/integration/abuse/host.ts";
 import { hostilePrograms } from "../../test/integration/abuse/programs.ts";
+import { pickCases } from "./options.ts";
 
 /** The worst values measured across all programs. */
 export type HostileFigures = {
@@ -22,6 +23,7 @@ export const BOUNDS: Measured = { memoryOverMebibytes: 64, lateMs: 250, agentDel
 
 const MEASURES = Object.keys(BOUNDS) as readonly (keyof Measured)[];
 const TICK_MS = 10;
+const SMOKE_PROGRAMS = ["JavaScript: an endless loop", "JavaScript: memory in steps", "JavaScript: a search for files"];
 
 /**
  * Runs each hostile program whose name contains `only` once, and measures its memory and its effect on this process.
@@ -32,7 +34,7 @@ export async function runHostilePrograms(
   tell: (line: string) => void,
 ): Promise<HostileFigures> {
   await using host = await startHost(sandbox);
-  const programs = hostilePrograms.filter(({ name }) => name.includes(only));
+  const programs = pickCases(hostilePrograms, SMOKE_PROGRAMS).filter(({ name }) => name.includes(only));
   const worst = { memoryOverMebibytes: 0, lateMs: 0, agentDelayMs: 0 };
   let escapes = 0;
   for (const program of programs) {

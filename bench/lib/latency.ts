@@ -10,6 +10,8 @@ import { jobMarketAbi } from "@quorate/abi";
 import { type Hex, jobIdOf } from "@quorate/core";
 import { createRelayClient, REQUESTS_TOPIC } from "@quorate/wire";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
+import { freePorts } from "../../test/e2e/support/free-ports.ts";
+import { pickSize } from "./options.ts";
 
 /**
  * Elapsed time, mined blocks, and processor seconds of the command and of the market's processes, with their children.
@@ -30,6 +32,7 @@ export type TimedRun = {
 
 type Mark = Usage & { readonly name: string };
 
+const WARM_UPS = pickSize(1, 0);
 const SAMPLE_MS = 40;
 const TIMEOUT_MS = 1_800_000;
 const PROGRAM = "let sum = 0; for (let n = 1; n <= 1000; n += 1) sum += n; print(sum);\n";
@@ -65,7 +68,7 @@ export async function measureLatency(options: {
   try {
     const market = await startLocalMarket({
       folder: join(folder, "market"),
-      port: 20_000 + (process.pid % 4_000) * 3,
+      port: await freePorts(3),
       blockTimeMs: 1_000,
       isEverybodyHonest: true,
       onStep: (step) => console.error(step),
@@ -77,12 +80,12 @@ export async function measureLatency(options: {
       const wallet = ["--home", home, "--passphrase-file", join(home, "passphrase")];
       const command = [join(checkout, "scripts/quorate.ts"), ...wallet, "job", "run", program];
       const runs: TimedRun[] = [];
-      for (let run = 0; run <= count; run += 1) {
+      for (let run = 0; run < WARM_UPS + count; run += 1) {
         // A command ends just after a block. Starting the next one right then would hit the same moment every time.
         await delay(2_000 + (1_000 * run) / count);
         runs.push(summarize(await timeCommand(market, [...command, "--price", "150", "--yes", ...jobOptions])));
       }
-      return runs.slice(1);
+      return runs.slice(WARM_UPS);
     } finally {
       await market.stop();
     }

@@ -5,19 +5,20 @@ import { ProgramExit } from "../../packages/sandbox/src/internal/stops.ts";
 import { WasiHost } from "../../packages/sandbox/src/internal/wasi/host.ts";
 import { getMeteringPolicy } from "../../packages/sandbox/src/internal/wasi/run.ts";
 import { instrumentModule } from "../../packages/sandbox/src/internal/wasm/instrument.ts";
+import { pickSize } from "./options.ts";
 
 /**
  * V8 optimizes on background threads, which takes many seconds for an interpreter. Warm-up rounds of this length repeat
  * until those threads are idle.
  */
 const WARM_UP_MS = 400;
-const MAX_WARM_UPS = 40;
+const MAX_WARM_UPS = pickSize(40, 0);
 /**
  * A round's CPU time as a multiple of its duration. Garbage collection adds a third of a core, compilation a whole one.
  */
 const IDLE_CPU_RATIO = 1.5;
-const MEASURE_MS = 2_000;
-const MIN_PAIRS = 9;
+const MEASURE_MS = pickSize(2_000, 0);
+const MIN_PAIRS = pickSize(9, 1);
 
 /** Many packages share one interpreter. */
 const compiled = new WeakMap<Uint8Array, readonly WebAssembly.Module[]>();

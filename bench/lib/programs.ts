@@ -8,6 +8,7 @@ import { Mutex, type Package } from "@quorate/core";
 import { markTypedSeed } from "@quorate/programs";
 import { programs as demoPrograms } from "../../packages/devnet/src/programs/index.ts";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
+import { pickCases, pickSize } from "./options.ts";
 
 type Trial = {
   readonly name: string;
@@ -51,7 +52,7 @@ export type ProgramsFigures = {
 const EXAMPLES = fileURLToPath(new URL("../../packages/cli/examples/", import.meta.url));
 /** Jobs at a time. */
 const CONCURRENCY = 3;
-const STARTS = 5;
+const STARTS = pickSize(5, 1);
 
 /** Runs every program on a dedicated market, then without one. */
 export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFigures> {
@@ -95,12 +96,12 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
 }
 
 async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): Promise<readonly Trial[]> {
-  const examples = listBuiltExamples().map(async (name): Promise<Trial> => {
+  const examples = pickSize(listBuiltExamples(), ["countries"]).map(async (name): Promise<Trial> => {
     const path = join(EXAMPLES, name);
     const result = readFileSync(join(path, readProject(name).expected));
     return { name, pkg: await packageOf(path, {}, folder), isRight: (output) => result.equals(output) };
   });
-  const tables = ready.map(async ({ name, version, source, example }): Promise<Trial> => {
+  const tables = pickCases(ready, ["totals"]).map(async ({ name, version, source, example }): Promise<Trial> => {
     const table = join(folder, `${name}.csv`);
     writeFileSync(table, example.text);
     const set = toArguments(example.options);
@@ -111,7 +112,7 @@ async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): 
     const result = await runInNode(await source(), args, example);
     return { name, pkg, isRight: (output) => result.equals(output) };
   });
-  const demos = demoPrograms.map(async ({ name, build, check }): Promise<Trial> => {
+  const demos = pickCases(demoPrograms, ["stock-volatility"]).map(async ({ name, build, check }): Promise<Trial> => {
     return { name, pkg: await build(), isRight: async (output) => (await check(output)).ok };
   });
   return Promise.all([...examples, ...tables, ...demos]);

@@ -14,11 +14,12 @@ import { type Hex, pause, systemClock, unixSeconds } from "@quorate/core";
 import { startTcpLink, testDomain, testHash } from "@quorate/testkit";
 import { encodeEnvelope, type MessagePage, signEnvelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";
+import { pickSize } from "./options.ts";
 
-const CLIENTS = 96;
+const CLIENTS = pickSize(96, 6);
 const LIGHT_CLIENTS_PER_PROCESS = 2;
-const [TOPICS, SENDERS] = [200, 100];
-const KILLS = 3;
+const [TOPICS, SENDERS] = [pickSize(200, 4), pickSize(100, 4)];
+const KILLS = pickSize(3, 1);
 /** A measurement ends after this long, or when it runs out of messages. */
 const PHASE_MS = 4_000;
 /** All messages come from one address. The storage quotas keep their defaults. */

@@ -10,6 +10,7 @@ import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import { withHonestMarket } from "./honest-market.ts";
+import { pickSize } from "./options.ts";
 import { type Fault, startFaultyAgents } from "./repair-agents.ts";
 import type { RequesterLine, RequesterOrder } from "./repair-requester.ts";
 
@@ -35,11 +36,12 @@ const FAULTS: readonly Fault[] = ["split", "collusion", "reports", "withheld"];
 const STEPS = ["requested", "offer", "selected", "signed", "sent", "opened", "status", "settled"];
 const KILLS = [...STEPS.map((step) => `1 ${step}`), "2 secondPanel", ...STEPS.map((step) => `2 ${step}`), "2 result"];
 
-const CASES: readonly Case[] = [
+const ALL_CASES: readonly Case[] = [
   ...FAULTS.flatMap((fault) => [{ fault }, { fault }, { fault, twoFirst: true }]),
   ...KILLS.map((killAt, index) => ({ fault: FAULTS[index % 3] as Fault, killAt })),
   ...["1 localRun", "1 settled", "1 result"].map((killAt) => ({ fault: "withheld" as const, killAt })),
 ];
+const CASES = pickSize<readonly Case[]>(ALL_CASES, [{ fault: "split", killAt: "1 sent" }]);
 
 const CONCURRENCY = 3;
 const FUNDS = dollars(10_000);

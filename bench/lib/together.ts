@@ -5,6 +5,7 @@ import type { Hex } from "@quorate/core";
 import { makePackage, type ReceivedOffer } from "@quorate/sdk";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { computeExpected, sumPackage } from "./job.ts";
+import { isSmoke, pickSize } from "./options.ts";
 
 /** Seconds from opening the first job to receiving the last settled result. All offers are collected beforehand. */
 export type TogetherFigures = {
@@ -17,13 +18,14 @@ export type TogetherFigures = {
   readonly cpuMsPerJob: Readonly<Record<string, number>>;
 };
 
-const CONCURRENT_JOBS = 15;
+const MAX_JOBS = 15;
+const CONCURRENT_JOBS = pickSize(MAX_JOBS, 2);
 
 /** Runs a warm-up job, then one job, then fifteen at once. */
 export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
   return withHonestMarket(
     async (site) => {
-      await timeJobs(site, 1);
+      if (!isSmoke) await timeJobs(site, 1);
       const one = await timeJobs(site, 1);
       const before = readCpuMs(site);
       const many = await timeJobs(site, CONCURRENT_JOBS);
@@ -40,7 +42,7 @@ export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
       };
     },
     // A stranger gets half of them.
-    { policy: { maxLiveOffers: 2 * CONCURRENT_JOBS }, blockTimeMs },
+    { policy: { maxLiveOffers: 2 * MAX_JOBS }, blockTimeMs },
   );
 }
 
