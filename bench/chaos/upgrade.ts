@@ -82,7 +82,7 @@ async function upgrade(
   // No job can finish while another seat is offline.
   await peers[0]?.kill();
   await earlier(`job open ${jobs[0]} --yes`, customer);
-  await agent.says(/message_published.*"commitment"|"commitment".*message_published/);
+  await agent.says(/message_published.*"(set-)?commitment"|"(set-)?commitment".*message_published/);
   await earlier(`job open ${jobs[1]} --yes`, customer);
   const stoppedAt = performance.now();
   for (const { child } of [agent, relay]) child.kill("SIGTERM");
