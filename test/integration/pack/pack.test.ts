@@ -6,7 +6,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, describe, it, test } from "node:test";
+import { after, before, describe, it, type TestContext, test } from "node:test";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { listTransitiveDependencies, readLockfile } from "../../../scripts/lib/lockfile.ts";
@@ -224,16 +224,20 @@ describe("packed packages", () => {
     await runReleasedExample(t, built, oldestNode("sdk"), readFileSync(join(built, "request.js"), "utf8"));
   });
 
-  it("run a program that was built against release c8374195", async (t) => {
-    const cwd = buildPrograms(project, "c8374195", ["workflows.ts"]);
+  /** Builds a program against a release, runs it on a new market, and returns what it printed. */
+  async function runOnMarket(t: TestContext, release: string, name: string): Promise<unknown> {
+    const cwd = buildPrograms(project, release, [`${name}.ts`]);
     const { network, providers, privateKey, stop } = await startRelayMarket();
     t.after(stop);
     writeFileSync(join(cwd, "market.json"), JSON.stringify({ network, providers, privateKey }));
 
-    const { stdout } = await promisify(execFile)(oldestNode("sdk"), ["workflows.js"], { cwd, signal: t.signal });
+    const { stdout } = await promisify(execFile)(oldestNode("sdk"), [`${name}.js`], { cwd, signal: t.signal });
+    return JSON.parse(stdout);
+  }
 
+  it("run a program that was built against release c8374195", async (t) => {
     // As it printed with that release.
-    assert.partialDeepStrictEqual(JSON.parse(stdout), {
+    assert.partialDeepStrictEqual(await runOnMarket(t, "c8374195", "workflows"), {
       job: { text: "42\n", cost: "10200000", verified: true, isPaidOnce: true, runs: 1, verdict: "accepted" },
       events: ["localRun", "requested", "offer", "selected", "opened", "settled"],
       batch: ["4\n", "9\n"],
@@ -243,6 +247,22 @@ describe("packed packages", () => {
         input: "0x2a",
         status: "waiting",
       },
+    });
+  });
+
+  it("run a program that was built against release 9c138307", async (t) => {
+    // As it printed with that release.
+    assert.partialDeepStrictEqual(await runOnMarket(t, "9c138307", "checks"), {
+      check: {
+        statuses: ["pending", "yes", "no", "unanswered", "declined"],
+        returnUrl: "https://lender.example/result",
+        isYes: true,
+        changed: "CHECK_CHANGED",
+        unknown: "CHECK_UNKNOWN",
+      },
+      job: { text: "42\n", phase: "accepted", verdict: "accepted", isCanceled: true },
+      rules: { hash: "0x1b8672713053d7e5be1223ea92a2364b051f4364b17e65a99d0a94a48dab1c94" },
+      testAccount: "0xA4cCEF3A8c5fE636e196623F0d8A617170351fBb",
     });
   });
 

@@ -9,7 +9,7 @@ type Usage = { readonly commands: Record<string, readonly string[]>; readonly ro
 type Command = Awaited<ReturnType<typeof createProgram>>;
 
 /** Earlier releases had no generated references. */
-const RELEASES = ["c8374195"];
+const RELEASES = ["c8374195", "9c138307"];
 
 function readUsage(release: string): Usage {
   return JSON.parse(run("tar", ["xzOf", `released/${release}.tgz`, "./usage.json"], import.meta.dirname));

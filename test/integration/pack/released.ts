@@ -40,6 +40,7 @@ export const RELEASES: Readonly<Record<string, Exceptions>> = {
   },
   "01d8f3d9": { changed: {}, takeMore: [] },
   c8374195: { changed: {}, takeMore: [] },
+  "9c138307": { changed: {}, takeMore: [] },
 };
 
 /** The names that a Solidity source declares. */

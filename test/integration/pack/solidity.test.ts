@@ -146,6 +146,7 @@ describe("interfaces from npm", () => {
     ["the", "contracts/examples", "ResultPayout"],
     ["the first release's", "test/integration/pack/released", "ResultPayout"],
     ["release c8374195's", "test/integration/pack/released", "BatchAuction"],
+    ["release 9c138307's", "test/integration/pack/released", "Primes"],
   ] as const) {
     it(`${whose} worked example compiles against them`, async () => {
       const source = readFileSync(join(root, folder, `${name}.sol`), "utf8");
