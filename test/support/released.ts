@@ -1,21 +1,51 @@
+// Data that releases stored. All keys are throwaway keys, and all people are made up. Their markets are gone, and
+// something else may have their ports by now. Brotli stores a database and its copies only once, which gzip can't.
+//
+// Every archive has:
+// - `requester`, `data-provider`: state folders, each with its `passphrase`.
+// - `work`: that requester's programs, results and certificates.
+// - `commands.txt`: on each line, a file in `expected` and the arguments that printed it.
+// - `interrupted`: runs of `connect` that were stopped after they paid, with their relay and chain.
+//
+// c8374195 also has:
+// - `agent`: a provider's state folder.
+// - `leader`, `dump.sql`: the agent's data after a move to PostgreSQL and two more commits.
+// - `sqlite-4`, `postgres-4`, `postgres-4.sql`: a relay. `sqlite-4.json` has hashes of its answers.
+//
+// 9c138307 also has:
+// - `launcher`: launched a market, and ran a relay and a provider. `member` and `data-provider` joined it.
+// - `backend`: the `directory` of a `connect`, with a finished job and an open check.
+// - in `interrupted`: a check at each stage, and their data provider, which was stopped during a proof.
+// - `browser`: what the web app's storage code wrote for those jobs and queries under Node.js, and a backup of it.
+// - `ceremony`: a closed ceremony for a tiny circuit, without its phase 1 file and witness calculators.
+// - in `expected`: the records and keys that this release read from those folders, and hashes of the relay's answers.
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
 
+/** The releases that have an archive here. */
+export const STORED_RELEASES = ["c8374195", "9c138307"] as const;
+
+/** One of {@link STORED_RELEASES}. */
+export type StoredRelease = (typeof STORED_RELEASES)[number];
+
 /**
- * Unpacks data that release c8374195 stored. All keys are throwaway keys, and all people are made up. Brotli stores a
- * database and its copies only once, which gzip can't.
- *
- * - `requester`, `agent`, `data-provider`: state folders from a local market that is gone, each with its `passphrase`.
- * - `work`: that requester's programs, batch, series and certificates.
- * - `commands.txt`: on each line, a file in `expected` and the arguments that printed it.
- * - `leader`, `dump.sql`: the agent's data after a move to PostgreSQL and two more commits.
- * - `sqlite-4`, `postgres-4`, `postgres-4.sql`: a relay. `sqlite-4.json` has hashes of its answers.
- * - `interrupted`: runs of `connect` that were stopped after they paid, with their relay and chain.
+ * Unpacks data that a release stored.
  *
  * @param members - Default: all.
  */
-export function unpackReleasedData(folder: string, ...members: readonly string[]): void {
-  const input = brotliDecompressSync(readFileSync(new URL("released-c8374195.tar.br", import.meta.url)));
+export function unpackReleasedData(release: StoredRelease, folder: string, ...members: readonly string[]): void {
+  const input = brotliDecompressSync(readFileSync(new URL(`released-${release}.tar.br`, import.meta.url)));
   execFileSync("tar", ["-xf", "-", "--no-same-owner", "-C", folder, ...members], { input });
+}
+
+/** Like {@link unpackReleasedData}, into a new folder that is removed after the test. */
+export function unpackForTest(t: TestContext, release: StoredRelease, ...members: readonly string[]): string {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-released-"));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  unpackReleasedData(release, folder, ...members);
+  return folder;
 }

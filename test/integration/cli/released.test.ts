@@ -1,27 +1,65 @@
 import assert from "node:assert/strict";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describe, type TestContext, test } from "node:test";
-import { type Hex, jobIdOf } from "@quorate/core";
+import { describe, test } from "node:test";
+import { deserialize } from "node:v8";
+import { poseidon2Artifact } from "@quorate/abi/artifacts";
+import { createVoteGuard, policySchema, readAgentAddresses, readOpenWork } from "@quorate/agent";
+import { type Hex, jobIdOf, Outcome } from "@quorate/core";
+import { domainStatus, parseImportMapping, readDomainEarnings } from "@quorate/domain";
+import { developmentVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs";
+import { checkReceipt } from "@quorate/receipt-check";
 import { checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
+import { type CheckClient, getCheck } from "@quorate/sdk/internal/checks";
+import { fileCheckStore } from "@quorate/sdk/internal/node";
 import { listRuns } from "@quorate/sdk/jobs";
-import { fileRunStore } from "@quorate/sdk/node";
-import { loadKeystore } from "@quorate/service";
-import { startLimitedNode } from "@quorate/testkit";
+import { fileQueryStore, fileRunStore } from "@quorate/sdk/node";
+import { rowsToTasks } from "@quorate/sdk/tasks";
+import { isLeaving, loadKeystore, openDatabase } from "@quorate/service";
+import { startLimitedNode, testHash } from "@quorate/testkit";
 import { keyFile } from "../../../packages/cli/src/account/key-files.ts";
+import { getSavedDefinitionPath, readDefinition } from "../../../packages/cli/src/data-provider/create.ts";
+import { readDataProviderSettings } from "../../../packages/cli/src/data-provider/settings.ts";
+import { isAuthentic } from "../../../packages/cli/src/directory/deployment.ts";
+import { selectNews } from "../../../packages/cli/src/directory/directory.ts";
+import { getFingerprint } from "../../../packages/cli/src/directory/link.ts";
+import { readDirectory, readMembership } from "../../../packages/cli/src/directory/store.ts";
+import { type Context, createContext } from "../../../packages/cli/src/framework/context.ts";
+import { readLatest } from "../../../packages/cli/src/job/map/latest-map.ts";
+import { readMap, readTaskResults } from "../../../packages/cli/src/job/map/map-folder.ts";
 import { jobStore } from "../../../packages/cli/src/job/store/job-stores.ts";
+import { addKeys, describeKeys, readCeremony } from "../../../packages/cli/src/network/ceremony.ts";
+import { openDeployments } from "../../../packages/cli/src/network/deployments.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
-import { unpackReleasedData } from "../../support/released.ts";
+import { policyFile, readProvider } from "../../../packages/cli/src/provider/settings.ts";
+import { getFileSecrets, queryFolder } from "../../../packages/cli/src/query/queries.ts";
+import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
+import { STORED_RELEASES, unpackForTest } from "../../support/released.ts";
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
+const readJson = (...path: readonly string[]) => JSON.parse(read(...path));
 
-function unpack(t: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-released-"));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  unpackReleasedData(folder);
-  return folder;
+const SAMPLES = {
+  c8374195: {
+    commandCount: 6,
+    keyName: "me",
+    jobCount: 6,
+    certificates: ["draw.json", "holders-certificate.json", "site/2026-11.json"],
+  },
+  "9c138307": { commandCount: 7, keyName: "requester", jobCount: 3, certificates: ["draw.json"] },
+};
+
+/** Opens a state folder as a command does. */
+function openHome(folder: string, name: string): Context {
+  const home = join(folder, name);
+  const silent = { write: () => true };
+  const output = createOutput({ json: true, stdout: silent, stderr: silent });
+  return createContext(
+    { home, passphraseFile: join(home, "passphrase"), json: true },
+    output,
+    new AbortController().signal,
+  );
 }
 
 async function runJson(args: readonly string[]): Promise<unknown> {
@@ -32,57 +70,204 @@ async function runJson(args: readonly string[]): Promise<unknown> {
   return JSON.parse(printed);
 }
 
-describe("state folders of release c8374195", () => {
-  test("give everything that its commands printed", async (t) => {
-    const folder = unpack(t);
-    // Their market is gone, and something else may have its ports by now.
-    const gone = await startLimitedNode({}, () => Promise.reject({ code: -32_000, message: "no chain" }));
-    t.after(() => gone.close());
-    for (const file of globSync(["*/config.json", "expected/*"], { cwd: folder }))
-      writeFileSync(join(folder, file), read(folder, file).replaceAll("http://127.0.0.1:", `${gone.url}/`));
+for (const release of STORED_RELEASES)
+  describe(`state folders of release ${release}`, () => {
+    const { commandCount, keyName, jobCount, certificates } = SAMPLES[release];
 
-    const commands = read(folder, "commands.txt").trim().split("\n");
-    assert.equal(commands.length, 6);
-    for (const command of commands) {
-      const [name, ...words] = command.split(" ");
-      // Each option takes a path.
-      const args = words.map((word, index) => (words[index - 1]?.startsWith("--") ? join(folder, word) : word));
-      assert.partialDeepStrictEqual(await runJson(args), JSON.parse(read(folder, `expected/${name}.json`)));
-    }
+    test("give everything that its commands printed", async (t) => {
+      const folder = unpackForTest(t, release);
+      // Their market is gone, and something else may have its ports by now.
+      const gone = await startLimitedNode({}, () => Promise.reject({ code: -32_000, message: "no chain" }));
+      t.after(() => gone.close());
+
+      // A directory takes only bare origins. Elsewhere, the old port stays as a path.
+      const redirect = (file: string): string =>
+        read(folder, file).replaceAll(
+          /http:\/\/127\.0\.0\.1:(\d+)/g,
+          file.includes("markets") ? gone.url : `${gone.url}/$1`,
+        );
+      for (const file of globSync(["*/config.json", "*/markets/*/*.json", "expected/*.json"], { cwd: folder }))
+        writeFileSync(join(folder, file), redirect(file));
+
+      const commands = read(folder, "commands.txt").trim().split("\n");
+      assert.equal(commands.length, commandCount);
+      for (const command of commands) {
+        const [name, ...words] = command.split(" ");
+        // Each option takes a path.
+        const args = words.map((word, index) => (words[index - 1]?.startsWith("--") ? join(folder, word) : word));
+        assert.partialDeepStrictEqual(await runJson(args), readJson(folder, `expected/${name}.json`));
+      }
+    });
+
+    test("keep every job's keys and every run", async (t) => {
+      const home = join(unpackForTest(t, release), "requester");
+      const key = await loadKeystore(keyFile(home, keyName), read(home, "passphrase").trim());
+      const store = jobStore({ home, storageKey: async () => key });
+      const domain = readJson(home, "config.json").networks.local;
+
+      const jobIds = globSync("jobs/*.json", { cwd: home }).map((file) => basename(file, ".json") as Hex);
+      assert.equal(jobIds.length, jobCount);
+      for (const jobId of jobIds) {
+        const { request, packageKey } = (await store.get(jobId)) ?? assert.fail(jobId);
+        assert.equal(jobIdOf(request, domain), jobId);
+        assert.match(packageKey, /^0x[0-9a-f]{64}$/);
+      }
+
+      // One job is a batch's.
+      const runs = await listRuns(fileRunStore({ directory: join(home, "workflows") }));
+      assert.equal(runs.filter(({ attempts }) => jobIds.includes(attempts[0]?.jobId as Hex)).length, jobCount - 1);
+    });
+
+    test("have certificates that give the same results again, and are written back unchanged", async (t) => {
+      const folder = unpackForTest(t, release);
+      for (const file of certificates) {
+        const text = read(folder, "work", file);
+        const certificate = parseCertificate(text);
+        assert.deepEqual(JSON.parse(encodeCertificate(certificate)), JSON.parse(text));
+
+        const { chainId, market } = certificate;
+        const again = certificate.package !== undefined && "bytes" in certificate.package;
+        const { verdict, steps } = await checkCertificate(text, { accepts: { chainId, market }, again });
+        const passed = steps.filter(({ state }) => state === "passed").map(({ id }) => id);
+        assert.equal(verdict, "unanchored", file);
+        assert.partialDeepStrictEqual(passed, again ? ["here", "again"] : ["here"]);
+      }
+    });
   });
 
-  test("keep every job's keys and every run", async (t) => {
-    const home = join(unpack(t), "requester");
-    const key = await loadKeystore(keyFile(home, "me"), read(home, "passphrase").trim());
-    const store = jobStore({ home, storageKey: async () => key });
-    const domain = JSON.parse(read(home, "config.json")).networks.local;
+describe("what release 9c138307 stored", () => {
+  for (const name of ["requester", "member"])
+    test(`has every job, run, query and check as that release read it: ${name}`, async (t) => {
+      const folder = unpackForTest(t, "9c138307");
+      const context = openHome(folder, name);
+      const { jobs, runs, queries, checks } = deserialize(readFileSync(join(folder, `expected/${name}-records.v8`)));
 
-    const jobIds = globSync("jobs/*.json", { cwd: home }).map((file) => basename(file, ".json") as Hex);
-    assert.equal(jobIds.length, 6);
-    for (const jobId of jobIds) {
-      const { request, packageKey } = (await store.get(jobId)) ?? assert.fail(jobId);
-      assert.equal(jobIdOf(request, domain), jobId);
-      assert.match(packageKey, /^0x[0-9a-f]{64}$/);
-    }
+      assert.partialDeepStrictEqual(await jobStore(context).list(), jobs);
+      assert.partialDeepStrictEqual(await listRuns(fileRunStore({ directory: join(context.home, "workflows") })), runs);
 
-    // The sixth job is a batch's.
-    const runs = await listRuns(fileRunStore({ directory: join(home, "workflows") }));
-    assert.equal(runs.filter(({ attempts }) => jobIds.includes(attempts[0]?.jobId as Hex)).length, 5);
+      const directory = queryFolder(context);
+      const secrets = await getFileSecrets(context);
+      assert.partialDeepStrictEqual(await fileQueryStore({ directory, ...secrets }).list(), queries);
+
+      // Reading a check needs no chain and no relay.
+      const checkStore = fileCheckStore({ directory: join(directory, "checks"), ...secrets });
+      const client: Pick<CheckClient, "network" | "checkStore"> = { network: context.network().network, checkStore };
+      for (const check of checks) assert.partialDeepStrictEqual(await getCheck(client as CheckClient, check.id), check);
+    });
+
+  for (const name of ["launcher", "member", "data-provider"])
+    test(`has a directory with the same link and valid signatures: ${name}`, async (t) => {
+      const context = openHome(unpackForTest(t, "9c138307", name), name);
+      const stored = readJson(context.home, "markets/base-sepolia/directory.json");
+      const { version: _, ...membership } = readJson(context.home, "markets/base-sepolia/membership.json");
+
+      const directory = readDirectory(context);
+      const { deployment } = directory;
+      assert.equal(getFingerprint(deployment), "80c193b1aa675d7bfeb8b8dc99c99400a91df7e2");
+      assert.equal(await isAuthentic(deployment), true);
+      assert.partialDeepStrictEqual(readMembership(context), membership);
+
+      const verified = await selectNews({ version: 1, deployment, entries: [] }, directory);
+      assert.partialDeepStrictEqual(verified, { roster: stored.roster, entries: stored.entries });
+    });
+
+  test("has the launcher's keys, deployments and settings", async (t) => {
+    const context = openHome(unpackForTest(t, "9c138307", "launcher"), "launcher");
+    const { home } = context;
+    const { version: _, ...settings } = readJson(home, "provider/provider.json");
+    const { limits, finality } = readJson(home, "provider/policy.json");
+
+    assert.partialDeepStrictEqual(readProvider(home), settings);
+    assert.partialDeepStrictEqual(policySchema.parse(readJson(policyFile(home))), {
+      tokens: { "0xc14073ed5fade609781f26a6d9befad45462add4": { prices: { base: 100_000n, perSecond: 200n } } },
+      panel: { known: [{ organization: "Borealis" }, { organization: "Cirrus" }], unknown: "no-veto" },
+      limits,
+      finality,
+    });
+    assert.partialDeepStrictEqual(readRelaySettings(home, undefined), { port: 21_113, trustProxy: 0 });
+    assert.equal(openDeployments(context).find(poseidon2Artifact.bytecode)?.block, 276);
+
+    assert.equal((await context.storageKey()).address, settings.provider);
+    const agent = await context.storageKey(settings.agentKey);
+    assert.deepEqual(readAgentAddresses(join(home, "provider/data")), [agent.address]);
   });
 
-  test("have certificates that give the same results again, and are written back unchanged", async (t) => {
-    const folder = unpack(t);
-    for (const file of ["draw.json", "holders-certificate.json", "site/2026-11.json"]) {
-      const text = read(folder, "work", file);
-      const certificate = parseCertificate(text);
-      assert.deepEqual(JSON.parse(encodeCertificate(certificate)), JSON.parse(text));
+  test("has the agent's open offer, and a vote that it can't change", (t) => {
+    const context = openHome(unpackForTest(t, "9c138307", "launcher"), "launcher");
+    const dataDir = join(context.home, "provider/data");
+    assert.partialDeepStrictEqual(readOpenWork(dataDir, 1_798_749_200), [
+      { kind: "offer", id: "0xe6876d779accb735cb008f0780abbc30dde15c7cf36f699dd4947925093d8bea", until: 1_798_749_263 },
+    ]);
 
-      const { chainId, market } = certificate;
-      const again = certificate.package !== undefined && "bytes" in certificate.package;
-      const { verdict, steps } = await checkCertificate(text, { accepts: { chainId, market }, again });
-      const passed = steps.filter(({ state }) => state === "passed").map(({ id }) => id);
-      assert.equal(verdict, "unanchored", file);
-      assert.partialDeepStrictEqual(passed, again ? ["here", "again"] : ["here"]);
-    }
+    const votes = openDatabase(join(dataDir, "votes.db"));
+    t.after(() => votes.close());
+    const { provider } = readProvider(context.home);
+    const guard = createVoteGuard(votes, { provider, domain: context.network().network, saltOf: () => testHash(1) });
+    const jobId = "0x885bae5749438d88559a0e6073cff58ebeae5ece8b259a75e35b384909581d72";
+    const commitment = "0x98fe044ed48ac7ef771f5836368d8927925bb1582afe995beb023f6f5c0ef344";
+    assert.partialDeepStrictEqual(guard.get(jobId), { commitment });
+    assert.partialDeepStrictEqual(guard.setOf(jobId), { commitments: [commitment] });
+    assert.throws(() => guard.fix(jobId, { outcome: Outcome.Ok, resultHash: testHash(2) }), { code: "VOTE_CONFLICT" });
+  });
+
+  test("has the data provider's settings, records and earnings, and that it left", async (t) => {
+    const context = openHome(unpackForTest(t, "9c138307", "data-provider"), "data-provider");
+    const { home } = context;
+    const { version: _, ...settings } = readJson(home, "domain/domain.json");
+    assert.partialDeepStrictEqual(readDataProviderSettings(home), settings);
+    assert.equal((await context.storageKey()).address, settings.provider);
+    assert.partialDeepStrictEqual(parseImportMapping(readJson(home, "domain/mapping-4293c72c.jsonc")), {
+      records: [{ attribute: "income", budget: 20 }],
+    });
+
+    const access = { dataDir: join(home, "domain/data"), account: await context.storageKey(settings.agentKey) };
+    const definition = await readDefinition(getSavedDefinitionPath(home));
+    const root = 13421042700481378886019217713194981041043601402062978978956073265659274147819n;
+    assert.partialDeepStrictEqual(await domainStatus(access), {
+      datasets: [{ definition, root, records: 2, pending: 0 }],
+      subjects: 2,
+      enrolled: 1,
+      questions: { answered: 1 },
+    });
+    assert.partialDeepStrictEqual(await readDomainEarnings(access), [
+      { week: "2026-12-28", tokens: [{ answers: 1, paid: 1_000_000n }], gas: 2_269_602_000_000n },
+    ]);
+    assert.equal(isLeaving(access.dataDir), true);
+  });
+
+  test("has a batch's command, jobs and results", (t) => {
+    const folder = unpackForTest(t, "9c138307");
+    const latest = readJson(folder, "requester/maps/latest.json");
+    assert.partialDeepStrictEqual(readLatest(join(folder, "requester")), latest);
+
+    const out = join(folder, "work/squares");
+    const { chainId, market, token, work, id, pricing, jobs } = readJson(out, "map.json");
+    const state = readMap(out, { chainId, market, token, work }, false);
+    assert.partialDeepStrictEqual(state, { id, pricing, perJob: 4, jobs: new Map([[0, jobs[0]]]) });
+
+    // Its program squared the whole argument, such as `n=1`.
+    const results = readTaskResults(out, rowsToTasks(["1", "2", "3", "4"].map((n) => ({ n }))));
+    assert.deepEqual(results, Array(4).fill({ kind: "ok", output: Buffer.from("NaN\n") }));
+  });
+
+  test("has a receipt whose proof verifies, and that is written back unchanged", async (t) => {
+    const json = readJson(unpackForTest(t, "9c138307", "work"), "work/receipt.json");
+    const receipt = parseReceipt(json);
+    assert.deepEqual(receiptToJson(receipt), json);
+
+    const { chainId, market, provider, statement, person } = receipt;
+    const accepts = { chainId, market, providers: [provider], verifiers: developmentVerifiers, statement, person };
+    const checked = await checkReceipt(json, { accepts, now: statement.asOf });
+    assert.partialDeepStrictEqual(checked, { verdict: "unanchored", answer: true });
+  });
+
+  test("has a ceremony that gives the same keys, and verifiers that can be rebuilt from them", async (t) => {
+    const folder = unpackForTest(t, "9c138307");
+    const keys = addKeys({}, await readCeremony(join(folder, "ceremony")));
+    assert.partialDeepStrictEqual(keys, readJson(folder, "expected/ceremony-keys.json"));
+
+    const description = (await describeKeys(keys)).join("\n");
+    assert.match(description, /"Fennel Farm"/);
+    assert.doesNotMatch(description, /can't rebuild/);
   });
 });

@@ -19,17 +19,28 @@ import { getBucket, newDatabase, newFolder, sql } from "./servers.ts";
 const samples = newFolder();
 for (const archive of ["released.tgz", "relay-released.tgz"])
   execFileSync("tar", ["-xzf", join(import.meta.dirname, archive), "--no-same-owner", "-C", samples]);
-unpackReleasedData(samples, "sqlite-4", "sqlite-4.json", "postgres-4", "postgres-4.sql");
+unpackReleasedData("c8374195", samples, "sqlite-4", "sqlite-4.json", "postgres-4", "postgres-4.sql");
+unpackReleasedData("9c138307", samples, "launcher/relay", "expected");
 
-type Sample = "sqlite-1" | "sqlite-3" | "sqlite-4" | "postgres";
+/** Each sample's folder, and the file with its answers. */
+const SAMPLES = {
+  "sqlite-1": { folder: "relay", recorded: "sqlite-1.json" },
+  "sqlite-3": { folder: "sqlite-3", recorded: "sqlite-3.json" },
+  "sqlite-4": { folder: "sqlite-4", recorded: "sqlite-4.json" },
+  postgres: { folder: "postgres", recorded: "postgres.json" },
+  "9c138307": { folder: "launcher/relay", recorded: "expected/launcher-relay.json" },
+};
+
+type Sample = keyof typeof SAMPLES;
 type Recorded = Record<"nowMs" | "lastSeq" | "requesters", number> & {
   secret: string;
   held: string[];
   answers: Record<string, string>;
 };
 
-const readRecorded = (name: Sample): Recorded => JSON.parse(readFileSync(join(samples, `${name}.json`), "utf8"));
-const copySample = (name: Sample): string => newFolder(join(samples, name === "sqlite-1" ? "relay" : name));
+const readRecorded = (name: Sample): Recorded =>
+  JSON.parse(readFileSync(join(samples, SAMPLES[name].recorded), "utf8"));
+const copySample = (name: Sample): string => newFolder(join(samples, SAMPLES[name].folder));
 const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder });
 
 function queryFile(folder: string, text: string): unknown[] {
@@ -95,14 +106,14 @@ async function restorePostgres(bucket?: Bucket): Promise<{ url: string; folder: 
 }
 
 describe("a released relay's data in SQLite", { timeout: 300_000 }, () => {
-  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4"] as const) {
+  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4", "9c138307"] as const) {
     it(`opens whole: ${name}`, (t) => assertWhole(t, copySample(name), name));
 
     it(`moves to PostgreSQL, serves from a restored backup, and moves back whole: ${name}`, async (t) => {
       const [url, folder] = [await newDatabase(), copySample(name)];
       // A move merges the lanes of each quota counter into one row.
-      const [merged] =
-        name === "sqlite-4" ? queryFile(folder, "SELECT count(*) - count(DISTINCT key) FROM usage") : [0];
+      const hasLanes = name !== "sqlite-1" && name !== "sqlite-3";
+      const [merged] = hasLanes ? queryFile(folder, "SELECT count(*) - count(DISTINCT key) FROM usage") : [0];
       const moved = (await moveToPostgres(relayHoldings(folder), { url, name: "relay" })) ?? assert.fail();
       assertNoLocalData(folder);
       const [backup, other] = [newFolder(), newFolder()];

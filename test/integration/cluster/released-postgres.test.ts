@@ -19,7 +19,7 @@ it("an agent's data that 01d8f3d9 stored in PostgreSQL opens whole, takes commit
 
 it("an agent's data that c8374195 stored in PostgreSQL opens whole, takes commits and moves back", async () => {
   const released = newFolder();
-  unpackReleasedData(released, "leader", "dump.sql");
+  unpackReleasedData("c8374195", released, "leader", "dump.sql");
   await assertUsable(released, 3_589);
 });
 

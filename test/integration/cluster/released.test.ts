@@ -9,12 +9,13 @@ import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/clust
 import { domainStatus, getDomainStorage } from "@quorate/domain";
 import { loadKeystore } from "@quorate/service";
 import { dumpSqlite } from "@quorate/testkit";
-import { unpackReleasedData } from "../../support/released.ts";
+import { type StoredRelease, unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder } from "./servers.ts";
 
-const released = newFolder();
-execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released]);
-unpackReleasedData(released, "agent", "data-provider");
+const released = { a7a4c89: newFolder(), c8374195: newFolder(), "9c138307": newFolder() };
+execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released.a7a4c89]);
+unpackReleasedData("c8374195", released.c8374195, "agent", "data-provider");
+unpackReleasedData("9c138307", released["9c138307"], "launcher", "data-provider");
 
 const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
 const contents = ({ folder, files }: StorageLayout): unknown => [
@@ -28,9 +29,11 @@ describe("folders of earlier releases", () => {
     ["a7a4c89", "domain", "domain", getDomainStorage],
     ["c8374195", "provider", "agent/provider/data", getAgentStorage],
     ["c8374195", "domain", "data-provider/domain/data", getDomainStorage],
+    ["9c138307", "provider", "launcher/provider/data", getAgentStorage],
+    ["9c138307", "domain", "data-provider/domain/data", getDomainStorage],
   ] as const)
     it(`move to PostgreSQL and back, and are equal: ${name} of ${release}`, async () => {
-      const holdings = holdingsOf(newFolder(join(released, folder)));
+      const holdings = holdingsOf(newFolder(join(released[release], folder)));
       const before = contents(holdings);
       const moved = await moveToPostgres(holdings, { url: await newDatabase(), name });
       assert.ok((moved?.rows ?? 0) > 500);
@@ -41,14 +44,16 @@ describe("folders of earlier releases", () => {
       assert.deepEqual(contents(holdings), before);
     });
 
-  const passphrase = readFileSync(join(released, "data-provider/passphrase"), "utf8").trim();
+  const readPassphrase = (release: StoredRelease): string =>
+    readFileSync(join(released[release], "data-provider/passphrase"), "utf8").trim();
   for (const [release, folder, key, secret] of [
     ["a7a4c89", "domain", "domain-key.json", "a long office passphrase 1"],
-    ["c8374195", "data-provider/domain/data", "data-provider/keys/agent.json", passphrase],
+    ["c8374195", "data-provider/domain/data", "data-provider/keys/agent.json", readPassphrase("c8374195")],
+    ["9c138307", "data-provider/domain/data", "data-provider/keys/domain-agent.json", readPassphrase("9c138307")],
   ] as const)
     it(`are upgraded in PostgreSQL as they are in SQLite, with the key that they had: ${release}`, async () => {
-      const account = await loadKeystore(join(released, key), secret);
-      const [here, there] = [newFolder(join(released, folder)), newFolder(join(released, folder))];
+      const account = await loadKeystore(join(released[release], key), secret);
+      const [here, there] = [newFolder(join(released[release], folder)), newFolder(join(released[release], folder))];
       await moveToPostgres(getDomainStorage(there), { url: await newDatabase(), name: "domain" });
       const other = newFolder(there);
       const expected = await domainStatus({ dataDir: here, account });
