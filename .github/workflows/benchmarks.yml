@@ -58,7 +58,7 @@ jobs:
       - run: apt-get update -qq && apt-get install -y -qq bubblewrap
       - name: Install the last release
         if: contains(matrix.command, 'upgrade')
-        run: npm install --global --allow-git=root --prefix /opt/released "git+file://$GITHUB_WORKSPACE#c8374195"
+        run: npm install --global --allow-git=root --prefix /opt/released "git+file://$GITHUB_WORKSPACE#9c138307"
         working-directory: /tmp
       - name: npm run ${{ matrix.command }}
         env:
