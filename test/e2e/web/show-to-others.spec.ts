@@ -39,6 +39,8 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   );
   await expect(getLine(stranger.page, "Program")).toHaveAttribute("data-tone", "warn");
   await expect(stranger.page.getByText("Read the notes before you rely on it")).toBeVisible();
+  // A hidden program could print a verdict, so the flaw is named above its result.
+  await expect(stranger.page.locator("article > header + *")).toHaveText(/^Accepted by .*, but the program is hidden/);
   await expect(
     stranger.page.getByRole("region", { name: "Result: stocks" }).getByRole("row").filter({ hasText: "AAPL" }),
   ).toBeVisible();

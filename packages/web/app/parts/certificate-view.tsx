@@ -231,6 +231,8 @@ function CertificateDocument({
             <PrintButton isSmall />
           </div>
         </header>
+        {/* The sender controls the title and the result, which can imitate a verdict. So the real one comes first. */}
+        <p className={caveats.some(needsAction) ? styles.warning : undefined}>{checked.sentence}</p>
         <Section title="Result">
           {title === undefined ? undefined : (
             <p>
