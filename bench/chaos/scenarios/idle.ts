@@ -3,9 +3,13 @@ import assert from "node:assert/strict";
 import { reportUsage } from "../nodes/nodes.ts";
 import type { ScenarioOptions } from "../scenario.ts";
 
+/** A job waits twice for finality, which takes four times as long on Polygon. */
+const SMOKE_CHAIN = "optimism";
+
 /** Fails if an idle day takes half of a plan, or a day with ten jobs all of it. */
 export async function run(options: ScenarioOptions): Promise<void> {
-  const usage = await reportUsage(options.only?.join() ?? "polygon", options);
+  const chain = options.isSmoke ? SMOKE_CHAIN : (options.only?.join() ?? "polygon");
+  const usage = await reportUsage(chain, options);
   const idle = Object.fromEntries(usage.map(({ plan, share }) => [plan, share.idleDay]));
   if (options.isJson) console.log(JSON.stringify({ idle, usage }));
 
