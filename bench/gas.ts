@@ -2,12 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { renderGas, renderQueries } from "../scripts/check-figures.ts";
-import { keepFiles, prettyJson, readOptions, reportFindings } from "../scripts/lib/check.ts";
+import { keepFiles, prettyJson, reportFindings } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { measureDefaultJob } from "./lib/gas-default.ts";
 import { measureJobs, type VotingMode } from "./lib/gas-jobs.ts";
 import { largestStep, measureQueries } from "./lib/gas-queries.ts";
 import { measureWorst } from "./lib/gas-worst.ts";
+import { isSmoke, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- gas [options]
 
@@ -17,10 +18,11 @@ proofs. Steady state: deposits made, all accounts and standings used before, off
 
   --json    also run \`runJob\` without options on a local market, and print one line of JSON last
   --write   write the snapshot test/vectors/gas.json
-  --check   compare with the snapshot; exit with 1 if a figure differs`;
+  --check   compare with the snapshot; exit with 1 if a figure differs
+  --smoke   both --check and --json`;
 
 const flag = { type: "boolean" } as const;
-const { json, write, check } = readOptions(USAGE, { json: flag, write: flag, check: flag });
+const { json, write, check } = readBenchOptions(USAGE, { json: flag, write: flag, check: flag });
 const { codeBytes, jobs, defaultJob } = await measureJobs();
 const [worst, queries] = [await measureWorst(), await measureQueries()];
 const about = "Gas of whole jobs and of queries in steady state; node bench/gas.ts --write";
@@ -28,8 +30,9 @@ const measured = { about, codeBytes, jobs, defaultJob, worst, queries };
 const { circuits } = JSON.parse(readFileSync(join(root, "test/vectors/circuits.json"), "utf8"));
 console.log(`${renderGas(measured)}\n${renderQueries(circuits, queries)}`);
 
-if (check || write) reportFindings(keepFiles({ "test/vectors/gas.json": prettyJson(measured) }, write === true));
-if (json) {
+if (check || write || isSmoke)
+  reportFindings(keepFiles({ "test/vectors/gas.json": prettyJson(measured) }, write === true));
+if (json || isSmoke) {
   const ways = Map.groupBy(jobs, ({ way }) => way);
   /** Marginal gas per seat: the largest difference between n and n + 1 seats. */
   const marginal = (way: VotingMode): number => largestStep((ways.get(way) ?? []).map(({ gas }) => gas));
@@ -37,7 +40,7 @@ if (json) {
     return [way, Object.fromEntries(same.map(({ seats, gas, transactions }) => [seats, { gas, transactions }]))];
   });
   // Real jobs have random keys and hashes, so their gas varies a little and can't be in the snapshot.
-  const real = await measureDefaultJob();
+  const real = await measureDefaultJob(isSmoke ? defaultJob.transactions : undefined);
   if (real.transactions !== defaultJob.transactions || Math.abs(real.gas / defaultJob.gas - 1) > 0.02)
     reportFindings([
       `runJob took ${real.gas} gas in ${real.transactions} transactions, which isn't the documented default job.`,
