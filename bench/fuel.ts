@@ -1,7 +1,9 @@
 // `npm run bench -- fuel`: how closely fuel tracks time for each host call.
+import assert from "node:assert/strict";
+import { FailureCause, nameOf } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
-import { readOptions } from "../scripts/lib/check.ts";
 import { type FuelCase, plainLoops, quickjsCases, wasiCases } from "./lib/fuel-cases.ts";
+import { isSmoke, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- fuel [--only <text>] [--json]
 
@@ -13,14 +15,18 @@ for each other do: see docs/decisions/0021-metering-by-instrumentation.md.`;
 const MIN_SAMPLE_MS = 400;
 
 /** Nanoseconds per unit of fuel. Subtracts engine startup, measured by a run with almost no fuel. */
-async function measure({ make }: FuelCase): Promise<number> {
+async function measure({ name, make }: FuelCase): Promise<number> {
   const run = async (fuel: number) => {
     const pkg = make(fuel);
     const before = process.cpuUsage();
-    const { usage } = await runPackage(pkg);
+    const result = await runPackage(pkg);
     const { user, system } = process.cpuUsage(before);
-    return { ms: (user + system) / 1_000, used: usage.fuel };
+    const ending = result.kind === "failed" ? nameOf(FailureCause, result.cause) : result.kind;
+    if (isSmoke) assert.equal(ending, "FuelExhausted", `${name} ended with ${ending} before its fuel was used up`);
+    return { ms: (user + system) / 1_000, used: result.usage.fuel };
   };
+  if (isSmoke) return run(2_000_000).then(({ ms, used }) => (ms * 1e6) / used);
+
   for (let fuel = 10_000_000; ; fuel *= 8) {
     const [least, most] = [await run(1_000_000), await run(fuel)];
     const ms = most.ms - least.ms;
@@ -28,7 +34,7 @@ async function measure({ make }: FuelCase): Promise<number> {
   }
 }
 
-const { only, json } = readOptions(USAGE, { only: { type: "string", default: "" }, json: { type: "boolean" } });
+const { only, json } = readBenchOptions(USAGE, { only: { type: "string", default: "" }, json: { type: "boolean" } });
 const ratios: Record<string, number> = {};
 for (const [engine, loop, cases] of [
   ["wasi", plainLoops.wasi, wasiCases],
@@ -42,5 +48,6 @@ for (const [engine, loop, cases] of [
     console.log(`  ${ratio.toFixed(1).padStart(6)}  ${fuelCase.name}`);
   }
 }
+if (isSmoke) assert.ok(Object.keys(ratios).length > 0, "no case was run");
 const [call, worst] = Object.entries(ratios).sort(([, a], [, b]) => b - a)[0] ?? ["none", 0];
 console.log(json ? JSON.stringify({ fuel: { worst, call, ratios } }) : `worst: ${call}, ${worst} times a plain loop`);

@@ -1,8 +1,9 @@
 // Settles a job for every ready program, runs every checker on its certificate and on forgeries, then tries unfair
 // jobs.
+import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Program, programs } from "@quorate/programs";
+import { programs as allPrograms, type Program } from "@quorate/programs";
 import { type Certificate, checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
 import { buildForgeries, type Genuine } from "../../packages/sdk/src/testing/forgeries.ts";
 import { launchChromium } from "../../scripts/lib/chromium.ts";
@@ -10,7 +11,11 @@ import { ensureBuilt } from "../../scripts/web.ts";
 import { ok } from "../../test/e2e/cli/quorate.ts";
 import { startWebMarket, type WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { type Reader, startReader } from "./certificate-reader.ts";
+import { pickSize } from "./options.ts";
 import { measureUnfairJobs } from "./unfair-jobs.ts";
+
+/** Some forgeries mix two jobs. */
+const programs = pickSize<readonly Program[]>(allPrograms, allPrograms.slice(0, 2));
 
 /** Runs a program on three providers as the market's requester, and returns two certificates for it. */
 async function certify({ folder }: WebMarket, { name, version, example }: Program) {
@@ -70,7 +75,9 @@ export async function measureCertificates() {
   const forged: string[] = [];
   for (const [index, one] of made.entries()) {
     const another = made.at(index - 1)?.everything ?? one.everything;
-    for (const { name, certificate } of buildForgeries({ ...one, another })) {
+    const forgeries = buildForgeries({ ...one, another });
+    assert.ok(forgeries.length > 0, "nothing was forged");
+    for (const { name, certificate } of forgeries) {
       const { verdict } = await checkCertificate(certificate, { accepts: { chainId, market }, rpc });
       if (verdict !== "refused") forged.push(name);
     }

@@ -29,6 +29,7 @@ import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { marketClient, seedRequester } from "../../test/e2e/web/support/seed.ts";
 import { findMisleading, type UnfairJob, unfairJobs } from "../../test/integration/sdk/unfair-jobs.ts";
 import type { Reader } from "./certificate-reader.ts";
+import { pickCases, pickSize } from "./options.ts";
 import { type Organizer, unfairDraws } from "./unfair-draws.ts";
 
 /** Concurrent jobs. A job spends most of its time waiting for blocks. */
@@ -56,7 +57,13 @@ export async function measureUnfairJobs(local: WebMarket, reader: Reader) {
     return { job, certificate: job.edit?.(certificate) ?? certificate };
   }
 
-  const kinds = [...unfairDraws, ...unfairJobs.map((job) => () => job)];
+  // A smoke run has a draw that is refused, a job that is accepted with a caveat, and one without real providers.
+  const draws = pickSize(unfairDraws, unfairDraws.slice(2, 3));
+  const jobs = pickCases(unfairJobs, [
+    "the result poses as the verdict",
+    "the providers are the requester's own accounts",
+  ]);
+  const kinds = [...draws, ...jobs.map((job) => () => job)];
   const misled: string[] = [];
   for (let first = 0; first < kinds.length; first += CONCURRENCY) {
     for (const { job, certificate } of await Promise.all(kinds.slice(first, first + CONCURRENCY).map(settle))) {
