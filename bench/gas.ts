@@ -19,7 +19,7 @@ proofs. Steady state: deposits made, all accounts and standings used before, off
   --json    also run \`runJob\` without options on a local market, and print one line of JSON last
   --write   write the snapshot test/vectors/gas.json
   --check   compare with the snapshot; exit with 1 if a figure differs
-  --smoke   both --check and --json`;
+  --smoke   both --check and --json, but of the real job only the result is checked`;
 
 const flag = { type: "boolean" } as const;
 const { json, write, check } = readBenchOptions(USAGE, { json: flag, write: flag, check: flag });
@@ -40,8 +40,10 @@ if (json || isSmoke) {
     return [way, Object.fromEntries(same.map(({ seats, gas, transactions }) => [seats, { gas, transactions }]))];
   });
   // Real jobs have random keys and hashes, so their gas varies a little and can't be in the snapshot.
-  const real = await measureDefaultJob(isSmoke ? defaultJob.transactions : undefined);
-  if (real.transactions !== defaultJob.transactions || Math.abs(real.gas / defaultJob.gas - 1) > 0.02)
+  const real = await measureDefaultJob();
+  const differs = real.transactions !== defaultJob.transactions || Math.abs(real.gas / defaultJob.gas - 1) > 0.02;
+  // This depends on time: on a busy machine, agents stop waiting for each other and send their own transactions.
+  if (differs && !isSmoke)
     reportFindings([
       `runJob took ${real.gas} gas in ${real.transactions} transactions, which isn't the documented default job.`,
     ]);

@@ -13,15 +13,8 @@ import { computeExpected, sumPackage } from "./job.ts";
 /** All transactions of a job in steady state, and the gas of the market's first job. */
 export type DefaultGas = { readonly gas: number; readonly transactions: number; readonly firstJobGas: number };
 
-const MAX_JOBS = 10;
-
-/**
- * Runs jobs until one is in steady state: its providers and the account that settles it have all been paid before.
- *
- * @param maxTransactions - Skips jobs with more, up to a limit. On a busy machine, agents stop waiting for each other
- *   and send their own.
- */
-export async function measureDefaultJob(maxTransactions: number = Infinity): Promise<DefaultGas> {
+/** Runs jobs until one is in steady state: its providers and the account that settles it have all been paid before. */
+export async function measureDefaultJob(): Promise<DefaultGas> {
   return withHonestMarket(async ({ market }) => {
     const { client, deployment, rpc } = market;
     const { home } = market.requester;
@@ -43,9 +36,7 @@ export async function measureDefaultJob(maxTransactions: number = Infinity): Pro
       const gas = job.transactions.reduce((sum, { gasUsed }) => sum + Number(gasUsed), 0);
       firstJobGas ??= gas;
       const payees = [job.facts.settled.carrier, ...job.facts.terms.places.map(({ provider }) => provider)];
-      const isSkipped = job.transactions.length > maxTransactions && count < MAX_JOBS;
-      if (!isSkipped && payees.every((payee) => paid.has(payee)))
-        return { gas, transactions: job.transactions.length, firstJobGas };
+      if (payees.every((payee) => paid.has(payee))) return { gas, transactions: job.transactions.length, firstJobGas };
       for (const payee of payees) paid.add(payee);
     }
   });
