@@ -1,14 +1,14 @@
 // `npm run bench -- launch`: what it takes to follow "Launch a market".
 
-import { readOptions } from "../scripts/lib/check.ts";
 import { requirePrograms } from "../scripts/test/requirements.ts";
 import { playGuide } from "../test/e2e/launch/play.ts";
+import { readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- launch [options]
 
   --json  one line of JSON last`;
 
-const options = readOptions(USAGE, { json: { type: "boolean" } });
+const options = readBenchOptions(USAGE, { json: { type: "boolean" } });
 requirePrograms("bubblewrap", "chromium-headless-shell", "caddy", "docker-compose");
 
 const cleanups: (() => unknown)[] = [];
