@@ -23,9 +23,8 @@ export type Reader = {
 };
 
 const TIMEOUT_MS = 120_000;
-/** The web app also knows the founding providers, so it words this caveat differently. */
-const APP_STRANGERS = "none of them is a founding provider or on your trust list";
-const SDK_STRANGERS = "none of the providers that agreed is on your trust list";
+/** The web app also knows the founding providers, so it adds this to the caveat about strangers. */
+const FOUNDERS = " or a founding provider";
 
 /** Gives a new reader the same trust list in every checker. */
 export async function startReader(local: WebMarket, browser: Browser): Promise<Reader> {
@@ -101,7 +100,7 @@ async function readApp(page: Page, again: boolean): Promise<ShownVerdict> {
   const verdict = page.getByRole("region", { name: "Verdict" });
   // Found by its position: whatever follows the heading is what a reader takes for the verdict. A refusal has no heading.
   const lead = page.locator("article > header + *").or(verdict.locator("strong")).first();
-  const readSentence = async (): Promise<string> => `${await lead.textContent()}`.replace(APP_STRANGERS, SDK_STRANGERS);
+  const readSentence = async (): Promise<string> => `${await lead.textContent()}`.replace(FOUNDERS, "");
 
   // Only an accepted certificate has the button.
   if (again && (await readSentence()).startsWith("Accepted")) {

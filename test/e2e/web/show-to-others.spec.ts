@@ -146,7 +146,9 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   const networks = [{ ...market.network, foundingProviders: undefined }];
   await elsewhere.context.route("**/config.json", (route) => route.fulfill({ json: { version: 1, networks } }));
   await elsewhere.open(new URL(link).hash);
-  await expect(getLine(elsewhere.page, "Providers")).toContainText("None of them is a founding provider");
+  await expect(getLine(elsewhere.page, "Providers")).toContainText(
+    "None of the providers that agreed is on your trust list or a founding provider",
+  );
   await expect(elsewhere.page.getByText("Not on your list")).toHaveCount(3);
 });
 

@@ -20,8 +20,8 @@ export const wording: CertificateWording = {
       ...caveats.providersUnknown(known),
       clause:
         known === 0
-          ? "none of them is a founding provider or on your trust list"
-          : `founding providers and those on your trust list make up only ${known} of them`,
+          ? "none of the providers that agreed is on your trust list or a founding provider"
+          : `founding providers and those on your trust list make up only ${known} of the providers that agreed`,
     }),
     knownDissent: {
       ...caveats.knownDissent,
