@@ -19,7 +19,7 @@ export type MapFigures = {
 const TASKS = pickSize(1_000, 4);
 const PER_JOB = pickSize(100, 2);
 /** Maximum calls to `map`. Each retries the tasks that the previous one missed. */
-const MAX_CALLS = 3;
+const MAX_CALLS = pickSize(3, 1);
 
 /**
  * Runs all tasks.
