@@ -33,7 +33,7 @@ const commands = {
     entry: "scripts/test.ts",
     args: ["--tier", "full"],
     needs: [artifacts],
-    about: "every other test: browser, packing, clusters, long scenarios",
+    about: "everything that npm test leaves out; --shard K/N for a part",
   },
   "test:web": {
     entry: "scripts/test-web.ts",

@@ -5,20 +5,44 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./lib/check.ts";
 import { condaPackages, ensureCondaPackage } from "./test/conda.ts";
+import {
+  COSTS_FILE,
+  isComplete,
+  readCosts,
+  sortByCriticalPath,
+  sumCpuSeconds,
+  updateCosts,
+  writeCosts,
+} from "./test/costs.ts";
 import { debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
 import { waitForIdleCore } from "./test/idle.ts";
 import { killAll } from "./test/run-program.ts";
 import { runStep, type StepResult } from "./test/run-step.ts";
-import { addPrerequisites, findSteps, schedule, takeShard } from "./test/schedule.ts";
-import { listSteps, type Step } from "./test/steps.ts";
+import { schedule } from "./test/schedule.ts";
+import { addPrerequisites, describeOtherShards, findCiSteps, findSteps, findTier } from "./test/select.ts";
+import {
+  formatShard,
+  getCommitShard,
+  listShards,
+  parseShard,
+  readCommit,
+  type Shard,
+  takeShard,
+} from "./test/shards.ts";
+import { type Step, TIERS } from "./test/step.ts";
+import { listSteps } from "./test/steps.ts";
+import { formatDuration, formatFailures, formatSlowest, formatStep, sumResults } from "./test/summary.ts";
 
 const USAGE = `usage: npm test -- [options]            the quick tier
-       npm run test:full -- [options]   all other tests
-       npm run check -- [options]       the quick tier's static checks
+       npm run check -- [options]       the static checks
+       npm run test:full -- [options]   everything that npm test leaves out
 
   --only <step>     run this step of any tier, and those it needs; repeatable; a prefix selects several
-  --list            print the steps with their tiers
-  --shard <i/n>     run the i-th of n parts of the tier
+  --tier <name>     run this tier instead: ${TIERS.join(", ")}, or full for all but quick
+  --shard <k/n>     run the k-th of n parts of similar cost
+  --ci              run the core tier and one shard of the extended tier: the commit's, or that of --shard
+  --list            print all steps, each with its tier, recorded CPU time and shard of test:full
+  --record          save the costs of the steps that pass in ${COSTS_FILE}
   --shuffle <seed>  run node:test's tests in the random order of this number
   --install         install missing system packages (the default when CI is set)
   --json            end standard output with a line of JSON, and print everything else to standard error
@@ -28,47 +52,20 @@ const flag = { type: "boolean", default: false } as const;
 const options = readOptions(USAGE, {
   tier: { type: "string", default: "quick" },
   only: { type: "string", multiple: true, default: [] },
-  shard: { type: "string", default: "1/1" },
+  shard: { type: "string" },
   shuffle: { type: "string" },
   slowest: { type: "string", default: "10" },
   fast: flag,
+  ci: flag,
   list: flag,
+  record: flag,
   install: flag,
   json: flag,
 });
 const print = options.json ? console.error : console.log;
 
-const SLOW_MS = 1_000;
-
-function formatDuration(ms: number): string {
-  return ms < 60_000
-    ? `${(ms / 1000).toFixed(1)} s`
-    : `${Math.floor(ms / 60_000)} min ${Math.floor((ms % 60_000) / 1000)} s`;
-}
-
-/** The counts and CPU time of some steps. Cached checks are among the passed tests. */
-function sumResults(results: readonly StepResult[]): Record<"passed" | "cached" | "failed" | "cpuMs", number> {
-  const passed = results.flatMap((result) => result.passed);
-  return {
-    passed: passed.length,
-    cached: passed.filter(({ isCached }) => isCached).length,
-    failed: results.flatMap(({ failures }) => failures).length,
-    cpuMs: Math.round(results.reduce((ms, { cpuMs }) => ms + cpuMs, 0)),
-  };
-}
-
-function formatStep(result: StepResult): string {
-  const { cpuMs, ...counts } = sumResults([result]);
-  const summary = Object.entries(counts).flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []));
-  const times = `${formatDuration(result.ms).padStart(11)} ${formatDuration(cpuMs).padStart(12)} CPU`;
-  return `${counts.failed === 0 ? "✔" : "✘"} ${result.step.padEnd(26)} ${summary.join(", ").padEnd(22)} ${times}`;
-}
-
-function printFailures(results: readonly StepResult[]): void {
-  for (const { step, failures } of results) {
-    for (const { name, file, detail } of failures) print(`\n✘ ${step}: ${name}\n  ${file}\n${detail}`);
-  }
-}
+const all = listSteps();
+const costs = readCosts();
 
 /** Prefers a large tmpfs that allows executables, since waiting for disk syncs proves nothing. */
 function chooseScratchParent(): string {
@@ -79,17 +76,50 @@ function chooseScratchParent(): string {
   return bavail * bsize >= 6 * 2 ** 30 ? memory : tmpdir();
 }
 
-function chooseSteps(all: readonly Step[]): readonly Step[] {
+function chooseShard(): Shard {
+  if (options.ci && options.shard === undefined) return getCommitShard(readCommit());
+  return parseShard(options.shard ?? "1/1");
+}
+
+function chooseSteps(shard: Shard): readonly Step[] {
   if (options.positionals.length > 0)
-    throw new Error(`To run one step, write --only "${options.positionals.join(" ")}".`);
-  if (options.only.length > 0) return takeShard(findSteps(all, options.only), options.shard);
+    throw new Error(
+      `To run one step, write --only "${[...options.only.slice(-1), ...options.positionals].join(" ")}".`,
+    );
+  if (options.ci && options.only.length > 0) throw new Error("--ci chooses its own steps, so it can't take --only.");
+  if (options.ci) return findCiSteps(all, shard, costs);
+
   // --fast is the deprecated name of --tier check.
   const tier = options.fast ? "check" : options.tier;
-  const tiers = tier === "quick" ? ["check", "quick"] : [tier];
-  return takeShard(
-    all.filter(({ tier }) => tiers.includes(tier)),
-    options.shard,
-  );
+  const steps = options.only.length > 0 ? findSteps(all, options.only) : findTier(all, tier);
+  const chosen = takeShard(steps, shard, costs);
+  if (chosen.length === 0) throw new Error(`Shard ${formatShard(shard)} has no steps. Use fewer shards.`);
+  return chosen;
+}
+
+function printSteps(): void {
+  const shards = listShards().map((shard) => ({ shard, steps: takeShard(findTier(all, "full"), shard, costs) }));
+  const byCost = all.toSorted((a, b) => sumCpuSeconds([b], costs) - sumCpuSeconds([a], costs));
+
+  for (const step of TIERS.flatMap((tier) => findTier(byCost, tier))) {
+    const cost = `${costs[step.name]?.cpuSeconds ?? "?"} s CPU`;
+    const { shard } = shards.find(({ steps }) => steps.includes(step)) ?? {};
+    const place = shard === undefined ? "" : `  shard ${formatShard(shard)}`;
+    console.log(`${step.tier.padEnd(10)}${step.name.padEnd(32)}${cost.padStart(10)}${place}`);
+  }
+}
+
+/** Returns whether the steps have their system packages. If not, it prints how to get them. */
+function ensureSystemPackages(steps: readonly Step[]): boolean {
+  if (!steps.some(({ usesSystemPackages }) => usesSystemPackages)) return true;
+
+  const mayInstall = options.install || isCi;
+  const missing = [
+    ensureDebianPackages(debianPackages, mayInstall),
+    ...condaPackages.map((name) => ensureCondaPackage(name, mayInstall)),
+  ].filter((message) => message !== undefined);
+  if (missing.length > 0) console.error(`${missing.join("\n")}\nOr add --install to this command.`);
+  return missing.length === 0;
 }
 
 async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> {
@@ -105,7 +135,7 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
   const finished: StepResult[] = [];
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.once(signal, () => {
-      printFailures(finished);
+      for (const failure of formatFailures(finished)) print(failure);
       console.error(`${signal}: stopped before all steps were done`);
       process.exit(130);
     });
@@ -115,8 +145,11 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
   // bounds the load when they all wake up at once.
   const cores = availableParallelism();
   const concurrency = { min: cores, max: cores + 3, waitForRoom: waitForIdleCore };
-  print(steps.length === 1 ? "1 step" : `${steps.length} steps, ${concurrency.min} to ${concurrency.max} at a time`);
-  return await schedule(steps, concurrency, async (step) => {
+  const plan =
+    steps.length === 1 ? "1 step" : `${steps.length} steps, ${concurrency.min} to ${concurrency.max} at a time`;
+  print(`${plan}. Recorded with empty caches: ${formatDuration(1_000 * sumCpuSeconds(steps, costs))} CPU`);
+
+  return await schedule(sortByCriticalPath(steps, costs), concurrency, async (step) => {
     const result = await runStep(step, { scratch, seed: options.shuffle });
     finished.push(result);
     print(formatStep(result));
@@ -124,16 +157,22 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
   });
 }
 
+function recordCosts(results: readonly StepResult[]): void {
+  writeCosts(updateCosts(readCosts(), all, results));
+  print(`\nRecorded ${results.filter(isComplete).length} of ${results.length} steps in ${COSTS_FILE}`);
+
+  const incomplete = results.filter((result) => !isComplete(result)).map(({ step }) => step);
+  if (incomplete.length > 0) print(`Not recorded, because they failed or were cached: ${incomplete.join(", ")}`);
+}
+
+function printOtherShards(shard: Shard): void {
+  const others = describeOtherShards(all, shard, costs);
+  if (others.length > 0) print(`\nThis was shard ${formatShard(shard)}. These steps didn't run:\n${others.join("\n")}`);
+}
+
 /** `cpuMs` is that of the whole run, including prerequisites. */
 function printSummary(results: readonly StepResult[], cpuMs: number): boolean {
-  const tests = results.flatMap((result) => [...result.passed, ...result.failures]);
-  const slow = tests
-    .filter(({ ms }) => ms >= SLOW_MS)
-    .sort((a, b) => b.ms - a.ms)
-    .slice(0, Number(options.slowest));
-  if (slow.length > 0) print("\nSlowest");
-  for (const { ms, name, file } of slow) print(`  ${formatDuration(ms).padStart(10)}  ${name}  (${file})`);
-  printFailures(results);
+  for (const line of [...formatSlowest(results, Number(options.slowest)), ...formatFailures(results)]) print(line);
 
   const { passed, cached, failed } = sumResults(results);
   const ms = Math.round(performance.now());
@@ -146,35 +185,35 @@ function printSummary(results: readonly StepResult[], cpuMs: number): boolean {
 }
 
 async function main(): Promise<number> {
-  const all = listSteps();
   if (options.list) {
-    for (const { tier, name } of all) console.log(`${tier.padEnd(7)}${name}`);
+    printSteps();
     return 0;
   }
+
+  let shard: Shard;
   let chosen: readonly Step[];
   try {
-    chosen = chooseSteps(all);
+    shard = chooseShard();
+    chosen = chooseSteps(shard);
   } catch (error) {
     console.error((error as Error).message);
     return 64;
   }
-  if (chosen.some(({ tier }) => tier === "full")) {
-    const mayInstall = options.install || isCi;
-    const missing = [
-      ensureDebianPackages(debianPackages, mayInstall),
-      ...condaPackages.map((name) => ensureCondaPackage(name, mayInstall)),
-    ]
-      .filter((message) => message !== undefined)
-      .join("\n");
-    if (missing !== "") console.error(`${missing}\nOr add --install: npm run test:full -- --install`);
-    // Most single steps need none of them.
-    if (missing !== "" && options.only.length === 0) return 1;
+
+  if (!ensureSystemPackages(chosen)) {
+    if (options.only.length === 0) return 1;
+    console.error("Continuing, because most steps need none of them.");
   }
+
+  if (options.ci) print(`The core tier, and shard ${formatShard(shard)} of the extended tier`);
   const results = await runSteps(addPrerequisites(all, chosen));
   // A prerequisite that passed is counted by its own tier or shard, so that the totals add up.
   const counted = results.filter(
     ({ step, failures }) => failures.length > 0 || chosen.some(({ name }) => name === step),
   );
+
+  if (options.record) recordCosts(counted);
+  if (options.ci) printOtherShards(shard);
   return printSummary(counted, sumResults(results).cpuMs) ? 0 : 1;
 }
 

@@ -32,6 +32,8 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
+      # The shards run on Linux x64 only, and these depend on the platform too.
+      - run: npm test -- --only unit --only scripts
       # The tests run on the pinned Node, but an installed command runs on the user's own.
       - run: npm run build -- quorate
       - name: Run the installed command

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { repositoryFiles } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";
-import type { Command } from "./steps.ts";
+import type { Command } from "./step.ts";
 
 /** Inputs of every check: the scripts, and the root's settings and lockfile. */
 const COMMON = /^scripts\/|^[^/]+(?<!\.md)$/;

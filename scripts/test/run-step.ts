@@ -1,11 +1,11 @@
 // Runs one step with the runner that its kind calls for.
 import { existsSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { root } from "../lib/workspace.ts";
 import { runUnlessCached } from "./cache.ts";
 import { evaluateReport, type Outcome, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
-import type { Command, Step, Work } from "./steps.ts";
+import type { Command, Step, Work } from "./step.ts";
 
 type TimedOutcome = Outcome & { cpuMs: number };
 
@@ -78,13 +78,14 @@ function buildCommand(work: Tests, report: string, seed: string | undefined): re
         "node_modules/.bin/playwright",
         "test",
         "-c",
-        work.config,
-        `--shard=${work.shard}/${work.shards}`,
-        // Together, the shards get a worker for every other core.
-        `--workers=${Math.floor(50 / work.shards)}%`,
+        "test/e2e/web",
+        `--shard=${work.shard}`,
+        // Each worker starts a market, and other steps run beside this one.
+        "--workers=25%",
         // Playwright empties this folder when it starts.
-        `--output=.cache/web-tests/${work.shard}`,
+        `--output=.cache/web-tests/${basename(report, ".jsonl")}`,
         "--reporter=./scripts/test/playwright-reporter.ts",
+        ...work.files,
       ];
     case "node-test":
       return [

@@ -5,15 +5,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { after, before, describe, it } from "node:test";
-import { repositoryFiles } from "../lib/files.ts";
 import { runUnlessCached } from "./cache.ts";
 import { ensureCondaPackage, findCondaProgram } from "./conda.ts";
 import { ensureDebianPackages, type Machine } from "./debian.ts";
 import { evaluateReport, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import { runStep, type StepResult } from "./run-step.ts";
-import { addPrerequisites, type Concurrency, findSteps, schedule, takeShard } from "./schedule.ts";
-import { type Command, listSteps, type Step, type Work } from "./steps.ts";
+import { type Concurrency, schedule } from "./schedule.ts";
+import { addPrerequisites, findSteps } from "./select.ts";
+import type { Command, Step, Work } from "./step.ts";
 
 let folder = "";
 before(() => {
@@ -244,6 +244,10 @@ describe("scheduling", () => {
     assert.deepEqual(findSteps(all, ["e2e cli/holders"]), all.slice(0, 1));
   });
 
+  it("selects a renamed step by its old name", () => {
+    assert.deepEqual(findSteps([step("bench gas")], ["gas"]), [step("bench gas")]);
+  });
+
   it("runs a step after its prerequisites, and fails it without running if one failed", async () => {
     const order: string[] = [];
     const steps = [
@@ -282,32 +286,28 @@ describe("scheduling", () => {
       addPrerequisites(all, findSteps(all, only)).map(({ name }) => name);
     assert.deepEqual(names(["contracts"]), ["compile", "contracts"]);
     assert.deepEqual(names(["unit"]), ["unit core", "unit abi"]);
+    assert.equal(findSteps(all, ["unit", "unit abi"]).length, 2);
     assert.throws(() => names(["contrats"]), /no step "contrats"\. Choose from: compile/);
   });
 
-  it("puts every step in exactly one shard, and rejects an invalid shard", () => {
-    const all = listSteps();
-    const sharded = ["1/3", "2/3", "3/3"].flatMap((shard) => takeShard(all, shard));
-    assert.deepEqual(sharded.map(({ name }) => name).sort(), all.map(({ name }) => name).sort());
-    for (const shard of ["0/3", "4/3", "2", "a/b"]) assert.throws(() => takeShard(all, shard), /such as 2\/3/);
-  });
-});
-
-describe("the tiers", () => {
-  it("have unique step names, and the quick tier needs nothing of the full one", () => {
-    const steps = listSteps();
-    assert.equal(new Set(steps.map(({ name }) => name)).size, steps.length);
-    const quick = steps.filter(({ tier }) => tier !== "full");
-    assert.deepEqual(addPrerequisites(steps, quick), quick);
-    assert.deepEqual(addPrerequisites(steps, steps), steps);
-  });
-
-  it("run every test file of the repository exactly once", () => {
-    const run = listSteps().flatMap(({ work }) => (work.kind === "node-test" ? work.files : []));
-    const isTest = (file: string): boolean => /\.test\.[cm]?[jt]sx?$/.test(file);
-    // The acceptance test runs the templates' tests, in the projects that it creates from them.
-    const own = repositoryFiles().filter((file) => !file.startsWith("examples/"));
-    assert.deepEqual(run.filter(isTest).sort(), own.filter(isTest));
+  it("never runs conflicting steps together, whichever comes first", async () => {
+    const steps = [
+      step("browser/1"),
+      { ...step("heavy"), conflicts: ["browser"] },
+      step("a"),
+      step("browser/2"),
+      step("b"),
+    ];
+    const running = new Set<string>();
+    const together: string[] = [];
+    await schedule(steps, two, async ({ name }) => {
+      running.add(name);
+      together.push([...running].join());
+      await new Promise((resolve) => setImmediate(resolve));
+      running.delete(name);
+      return passed(name);
+    });
+    assert.deepEqual(together, ["browser/1", "browser/1,a", "a,heavy", "heavy,b", "b,browser/2"]);
   });
 });
 

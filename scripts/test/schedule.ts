@@ -1,30 +1,9 @@
-// Which steps run, and when: a few at a time, each after those it needs.
+// When steps run: a few at a time, each after those it needs.
 import type { StepResult } from "./run-step.ts";
-import type { Step } from "./steps.ts";
+import type { Step } from "./step.ts";
 
-/** The steps with these names and their parts (`browser/1`), or else those whose names begin with them. */
-export function findSteps(all: readonly Step[], names: readonly string[]): readonly Step[] {
-  return names.flatMap((wanted) => {
-    const exact = all.filter(({ name }) => name === wanted || name.startsWith(`${wanted}/`));
-    const found = exact.length > 0 ? exact : all.filter(({ name }) => name.startsWith(wanted));
-    if (found.length > 0) return found;
-    throw new Error(`There is no step "${wanted}". Choose from: ${all.map(({ name }) => name).join(", ")}`);
-  });
-}
-
-/** The part of the steps that a shard such as `2/3` names. */
-export function takeShard(steps: readonly Step[], shard: string): readonly Step[] {
-  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
-  if (index < 1 || index > count) throw new Error(`--shard takes a part and a total, such as 2/3, not "${shard}"`);
-  return steps.filter((_, at) => at % count === index - 1);
-}
-
-/** The chosen steps and all that they need, in the table's order. */
-export function addPrerequisites(all: readonly Step[], chosen: readonly Step[]): readonly Step[] {
-  const expand = (step: Step): readonly Step[] => [step, ...findSteps(all, step.after ?? []).flatMap(expand)];
-  const needed = new Set(chosen.flatMap(expand));
-  return all.filter((step) => needed.has(step));
-}
+const avoids = ({ conflicts = [] }: Step, other: Step): boolean =>
+  conflicts.some((prefix) => other.name.startsWith(prefix));
 
 /** `min` steps run at a time. Up to `max`, one more starts each time that `waitForRoom` resolves. */
 export type Concurrency = {
@@ -41,7 +20,7 @@ export async function schedule(
 ): Promise<readonly StepResult[]> {
   const done = new Map<string, StepResult>();
   const waiting = new Set(steps);
-  const running = new Set<Promise<unknown>>();
+  const running = new Map<Step, Promise<unknown>>();
   const finish = async (step: Step): Promise<void> => {
     try {
       const broken = step.after?.find((name) => done.get(name)?.failures.length !== 0);
@@ -53,20 +32,25 @@ export async function schedule(
     }
   };
 
+  const isReady = (step: Step): boolean => {
+    const hasConflict = [...running.keys()].some((other) => avoids(step, other) || avoids(other, step));
+    return !hasConflict && (step.after ?? []).every((name) => done.has(name));
+  };
+
   let hasRoom = false;
   while (waiting.size + running.size > 0) {
-    const ready = [...waiting].filter(({ after = [] }) => after.every((name) => done.has(name)));
-    const freeSlots: number = Math.max(min - running.size, hasRoom ? 1 : 0);
-    for (const step of ready.slice(0, freeSlots)) {
+    const limit = Math.max(min, running.size + (hasRoom ? 1 : 0));
+    for (const step of waiting) {
+      if (running.size >= limit || !isReady(step)) continue;
       waiting.delete(step);
-      const task: Promise<unknown> = finish(step).then(() => running.delete(task));
-      running.add(task);
+      const task = finish(step).then(() => running.delete(step));
+      running.set(step, task);
     }
     if (running.size === 0) throw new Error(`Steps wait for each other: ${[...waiting].map(({ name }) => name)}`);
 
     const round = new AbortController();
-    const events = [Promise.race(running).then(() => false)];
-    if (running.size < max && ready.length > freeSlots) events.push(waitForRoom(round.signal).then(() => true));
+    const events = [Promise.race(running.values()).then(() => false)];
+    if (running.size < max && [...waiting].some(isReady)) events.push(waitForRoom(round.signal).then(() => true));
     hasRoom = await Promise.race(events);
     round.abort();
   }

@@ -103,6 +103,6 @@ export async function copyGitInstallation(prefix: string): Promise<void> {
 }
 
 if (isMain(import.meta.url)) {
-  console.log(Object.keys(await packOnce()).join("\n"));
-  await buildOnce("from-git", installFromGit);
+  if (process.argv.includes("--git")) await buildOnce("from-git", installFromGit);
+  else console.log(Object.keys(await packOnce()).join("\n"));
 }
