@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Hash } from "node:crypto";
 import { test } from "node:test";
 import { assertCode, buildPackage } from "@quorate/testkit";
 import { utf8 } from "../bytes.ts";
@@ -69,4 +70,26 @@ test("shared files have the same name and size limits as others", async () => {
     await assertCode(() => encodePackage(buildPackage({ shared: files })), "MANIFEST_MALFORMED");
   }
   await assertCode(() => encodePackage(buildPackage({ shared: { "main.js/x": shared } })), "PACKAGE_MALFORMED");
+});
+
+test("hashes a file once, however often it's shared", (t) => {
+  const update = t.mock.method(Hash.prototype, "update");
+  const bytes = large.slice();
+
+  assert.deepEqual(shareFile(bytes), shareFile(bytes));
+
+  const hashed = update.mock.calls.reduce((sum, { arguments: [data] }) => sum + data.length, 0);
+  assert.equal(Math.round(hashed / bytes.length), 1);
+});
+
+test("notices a change to a file or its blocks since it was last shared", () => {
+  for (const bytes of [large.slice(), Buffer.from(large)]) {
+    shareFile(bytes);
+    bytes.fill(255, bytes.length - 1);
+    const expected = shareFile(new Uint8Array(bytes));
+    assert.deepEqual(shareFile(bytes), expected);
+
+    for (const block of shareFile(bytes).blocks) block.bytes.fill(0);
+    assert.deepEqual(shareFile(bytes), expected);
+  }
 });

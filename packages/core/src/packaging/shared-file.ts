@@ -1,6 +1,7 @@
-import { concatBytes } from "../bytes.ts";
+import { CID } from "multiformats/cid";
+import { concatBytes, equalBytes } from "../bytes.ts";
 import { FatalError } from "../errors.ts";
-import { type Block, blocksOf, cidOf, DAG_PB_CODEC, isRawCid, RAW_CODEC } from "./block.ts";
+import { type Block, blocksOf, cidOf, DAG_PB_CODEC, isRawCid, MAX_BLOCK_BYTES } from "./block.ts";
 import { encodeFileRoot, readFileRoot } from "./file-root.ts";
 import type { SharedFile } from "./manifest.ts";
 import type { Package } from "./package.ts";
@@ -8,20 +9,38 @@ import type { Package } from "./package.ts";
 /** Fetches a block from an untrusted source. Bytes that don't match the CID are rejected later. */
 export type BlockReader = (cid: string) => Promise<Uint8Array>;
 
+/** An interpreter is shared again for every package and key, and comparing it is faster than hashing it. */
+const leafCache = new WeakMap<Uint8Array, readonly Block[]>();
+
 /**
  * Splits a file into public, IPFS-compatible blocks, so that packages can reference it.
  *
  * @returns The reference, and the blocks to upload to relays.
  */
 export function shareFile(bytes: Uint8Array): { readonly shared: SharedFile; readonly blocks: readonly Block[] } {
-  const leaves = blocksOf(bytes);
+  const leaves = getLeaves(bytes);
   const [first] = leaves;
   if (first !== undefined && leaves.length === 1) {
-    return { shared: { cid: first.cid, bytes: bytes.length }, blocks: leaves };
+    return { shared: { cid: first.cid, bytes: bytes.length }, blocks: [first] };
   }
-  const root = encodeFileRoot(leaves.map((leaf) => ({ cid: cidOf(RAW_CODEC, leaf.bytes), size: leaf.bytes.length })));
+  const root = encodeFileRoot(leaves.map((leaf) => ({ cid: CID.parse(leaf.cid), size: leaf.bytes.length })));
   const cid = cidOf(DAG_PB_CODEC, root).toString();
   return { shared: { cid, bytes: bytes.length }, blocks: [{ cid, bytes: root }, ...leaves] };
+}
+
+function getLeaves(bytes: Uint8Array): readonly Block[] {
+  const cached = leafCache.get(bytes);
+  const isUnchanged = cached?.every((leaf, index) => {
+    const start = index * MAX_BLOCK_BYTES;
+    const end = index === cached.length - 1 ? bytes.length : start + MAX_BLOCK_BYTES;
+    return equalBytes(leaf.bytes, bytes.subarray(start, end));
+  });
+  if (cached !== undefined && isUnchanged) return cached;
+
+  // A Buffer's slices would change along with it.
+  const leaves = blocksOf(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
+  leafCache.set(bytes, leaves);
+  return leaves;
 }
 
 /**
