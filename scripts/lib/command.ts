@@ -59,7 +59,7 @@ export async function buildCommand(target: string): Promise<void> {
   for (const file of [...files, "README.md", "LICENSE"])
     cpSync(join(root, file), join(target, file), { recursive: true, filter });
   // npm warns of scripts that it doesn't run.
-  writeFileSync(join(target, "package.json"), JSON.stringify({ ...manifest, files }));
+  writeFileSync(join(target, "package.json"), JSON.stringify({ ...manifest, files, overrides: undefined }));
   const pages = listFiles(target).filter((file) => file.endsWith(".md"));
   const dist = (name: string): string => join(target, "packages", name, "dist");
   const useSiteFiles = (text: string, name: string): string => (name === "runtimes" ? pointAtSite(text) : text);
