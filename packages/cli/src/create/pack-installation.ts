@@ -1,11 +1,16 @@
-import { execFile } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { promisify } from "node:util";
+import { createWriteStream, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { FatalError } from "@quorate/core";
+import { buildInstallation, isCheckout } from "../checkout.ts";
 
-type CommandLine = { readonly file: string; readonly args: readonly string[] };
+type Manifest = { readonly name: string; readonly version: string; readonly files: readonly string[] };
+
+/** npm packs these whether or not `files` lists them. */
+const ALWAYS_PACKED = ["package.json", "README.md", "LICENSE"];
+
+/** What running an example in place leaves behind, keys included. */
+const LEFTOVERS = /(^|\/)examples\/(.*\/)?(node_modules|\.quorate|\.env|\.npmrc|\.git)$/;
 
 /**
  * Packs the package or checkout at `root` into `destination`, and returns the tarball's path.
@@ -13,27 +18,47 @@ type CommandLine = { readonly file: string; readonly args: readonly string[] };
  * @throws FatalError `PACK_FAILED`
  */
 export async function packInstallation(root: string, destination: string, signal: AbortSignal): Promise<string> {
-  const { name, version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as Record<string, string>;
+  const { name, version } = readManifest(root);
   if (name !== "quorate")
     throw new FatalError("PACK_FAILED", `${name} doesn't include the SDK. Install the package quorate instead.`);
 
-  const { file, args } = await getPackCommand(root, destination);
+  const tarball = join(destination, `quorate-${version}.tgz`);
   try {
-    await promisify(execFile)(file, args, { cwd: destination, signal });
+    const source = isCheckout(root) ? join(destination, "package") : root;
+    if (source !== root) await buildInstallation(root, source, signal);
+    await writeTarball(source, tarball, signal);
   } catch (cause) {
-    const advice = "Quorate couldn't be packed for the project. Check that npm works, and that the disk has room.";
+    signal.throwIfAborted();
+    const advice = "Quorate couldn't be packed for the project. Check that the disk has room.";
     throw new FatalError("PACK_FAILED", `${advice}\n${(cause as Error).message}`, { cause });
   }
-  return join(destination, `quorate-${version}.tgz`);
+  return tarball;
 }
 
-async function getPackCommand(root: string, destination: string): Promise<CommandLine> {
-  // A checkout has to be built first.
-  const build = join(root, "scripts", "pack.ts");
-  if (existsSync(build)) return { file: process.execPath, args: [build, "--out", destination, "quorate"] };
+function readManifest(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
+}
 
-  const { findNpm } = await import(pathToFileURL(join(root, "packages", "cli", "bin", "download.mjs")).href);
-  const { file, args }: CommandLine = findNpm();
-  const options = ["--ignore-scripts", "--loglevel=error", "--pack-destination", destination];
-  return { file, args: [...args, "pack", ...options, root] };
+/** `npm pack` takes five times as long, for a slightly smaller file. */
+async function writeTarball(folder: string, tarball: string, signal: AbortSignal): Promise<void> {
+  const { create } = await import("tar/create");
+  const paths = [...ALWAYS_PACKED, ...readManifest(folder).files.map((path) => posix.normalize(path))];
+
+  const archive = create(
+    {
+      cwd: folder,
+      prefix: "package",
+      gzip: { level: 1 },
+      portable: true,
+      noMtime: true,
+      strict: true,
+      filter(path, stats) {
+        // pnpm hard-links identical files, and npm doesn't unpack links.
+        Object.assign(stats, { nlink: 1 });
+        return !LEFTOVERS.test(path);
+      },
+    },
+    paths,
+  );
+  await pipeline(archive, createWriteStream(tarball), { signal });
 }
