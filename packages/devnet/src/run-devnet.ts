@@ -6,7 +6,8 @@ import { testWallet } from "@quorate/sdk/testing";
 import { printBanner } from "./demo/banner.ts";
 import { createDemoNarrator } from "./demo/brief-narrator.ts";
 import { bufferOutput, type OutputStream } from "./demo/buffer-output.ts";
-import { runScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
+import { createDemoClock } from "./demo/demo-clock.ts";
+import { runJobScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
 import { createFaucet } from "./faucet.ts";
 import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
 import { dollars } from "./organizations.ts";
@@ -35,6 +36,8 @@ export type RunDevnetOptions = {
   readonly verbose?: boolean | undefined;
   /** Where the narrative goes. */
   readonly out: OutputStream;
+  /** Builds the web app while the market starts. Default: it's already built. */
+  readonly buildWebApp?: ((signal: AbortSignal) => Promise<void>) | undefined;
   /** Injects faults. Default: none. */
   readonly rig?: MarketRig;
 };
@@ -44,10 +47,27 @@ export type RunDevnetOptions = {
  * processes are always stopped.
  *
  * @returns The scenarios' summary, or undefined without scenarios.
- * @throws What {@link startLocalMarket} and {@link runScenarios} throw. If the market stays up, a scenario's failure is
+ * @throws What {@link startLocalMarket} and {@link runJobScenarios} throw. If the market stays up, a scenario's failure is
  *   thrown at the end.
  */
 export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal): Promise<DevnetSummary | undefined> {
+  const stopped = new AbortController();
+  const webBuild = options.once ? undefined : options.buildWebApp?.(AbortSignal.any([signal, stopped.signal]));
+  // It's awaited when the market is up.
+  webBuild?.catch(() => {});
+
+  try {
+    return await runMarket(options, webBuild, signal);
+  } finally {
+    stopped.abort();
+  }
+}
+
+async function runMarket(
+  options: RunDevnetOptions,
+  webBuild: Promise<void> | undefined,
+  signal: AbortSignal,
+): Promise<DevnetSummary | undefined> {
   const narrator = createDemoNarrator(options.out, (account) => account, options.verbose ?? false);
   // Corrupted results are only for the scenarios. Users' own jobs get honest providers.
   const market = await startLocalMarket({
@@ -73,6 +93,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       options.withStories && services !== undefined ? await queries?.setUpLender(market, services) : undefined;
 
     if (!options.once) {
+      await webBuild;
       const served = await startWebApp(market, services, options.port + WEB_PORT);
       if (typeof served === "string") narrator.step(`skipping the web app: ${served}`);
       else web = served;
@@ -122,6 +143,7 @@ async function runDemo(
   const later = bufferOutput(out);
   const jobNarrator = createDemoNarrator(out, market.nameOf, verbose);
   const queryNarrator = createDemoNarrator(later.out, market.nameOf, verbose);
+  const clock = createDemoClock(market.client);
 
   let failure: unknown;
   // Someone may already be using the market, so a failed scenario doesn't stop it.
@@ -135,13 +157,17 @@ async function runDemo(
     if (services === undefined || lender === undefined) return undefined;
     const { startQueryActors, runQueryScenarios } = await import("./queries/index.ts");
     const actors = await startQueryActors(market, services, lender);
-    return runQueryScenarios({ ...services, ...actors }, queryNarrator, end).catch(keepFailure);
+    return runQueryScenarios({ ...services, ...actors, clock }, queryNarrator, end).catch(keepFailure);
   };
 
-  if (!verbose) jobNarrator.step("the demo takes a few minutes. --no-demo skips it, and --verbose shows every step");
+  if (!verbose)
+    jobNarrator.step("the demo takes about two minutes. --no-demo skips it, and --verbose shows every step");
   const [jobs, queries] = await runBoth(signal, (end) => [
-    runScenarios(market, jobNarrator, end).catch(keepFailure).finally(later.release),
-    runQueries(end),
+    clock
+      .track(runJobScenarios(market, clock, jobNarrator, end))
+      .catch(keepFailure)
+      .finally(later.release),
+    clock.track(runQueries(end)),
   ]);
   return { summary: jobs && { ...jobs, ...queries }, failure };
 }

@@ -2,11 +2,12 @@ import { resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { type Command, Option } from "commander";
 import { chooseToken } from "../chain/token.ts";
+import { buildWebApp, isCheckout } from "../checkout.ts";
 import { action } from "../framework/action.ts";
 import { addRenamedOption } from "../framework/deprecated-flags.ts";
 import { parsePorts } from "../input/ports.ts";
 import { parseAddress, parseInteger } from "../input/units.ts";
-import { requirePart } from "../parts.ts";
+import { getInstallation, requirePart } from "../parts.ts";
 import { isLocal } from "../state/config.ts";
 
 type DevnetOptions = {
@@ -35,6 +36,7 @@ export function devnetCommand(command: Command): void {
       requirePart("market");
       // Imported lazily, because it pulls in Hardhat.
       const { runDevnet } = await import("@quorate/devnet");
+      const { root } = getInstallation();
       const summary = await runDevnet(
         {
           folder: resolve(options.folder),
@@ -43,6 +45,7 @@ export function devnetCommand(command: Command): void {
           once: options.once === true,
           withStories: options.demo,
           verbose: options.verbose,
+          buildWebApp: isCheckout(root) ? (stopped) => buildWebApp(root, stopped) : undefined,
           out: output.json ? process.stderr : process.stdout,
         },
         signal,

@@ -37,6 +37,9 @@ export type OrderSummary = {
 /** An auction that has its bids. */
 export type Auction = { readonly address: Address; readonly endsAt: number; readonly seller: Account };
 
+/** An auction that has ordered its clearing. */
+export type ClosedAuction = { readonly address: Address; readonly placed: PlacedOrder };
+
 const SUPPLY = 100;
 /** Alice bids the most per token, but selling to her would shut out the two that pay more together. */
 const BIDS = [
@@ -44,8 +47,8 @@ const BIDS = [
   { name: "Bob", quantity: 50, amount: 550, wins: true },
   { name: "Carol", quantity: 50, amount: 500, wins: true },
 ] as const;
-/** Bidding runs alongside the other scenarios, which take longer. */
-const BIDDING_S = 120;
+/** Bidding runs alongside the first two jobs, which take about as long. */
+const BIDDING_S = 90;
 /** If the first keeper fails, the next one's turn comes after five minutes. */
 const TIMEOUT_MS = 480_000;
 const POLL_MS = 500;
@@ -80,7 +83,9 @@ export async function startAuction(market: LocalMarket, signal: AbortSignal): Pr
 
   const endsAt = Number((await client.getBlock()).timestamp) + BIDDING_S;
   const sale = { currency: token, programId: program.id, supply: SUPPLY, reservePrice: dollars(1), endsAt };
-  const args = [sale, jobOrders, market.providers.map(({ provider }) => provider), 2, dollars(0.15)] as const;
+  // The corrupt provider will be on probation when the auction closes.
+  const providers = market.providers.filter(({ corruptRuns }) => corruptRuns === 0).map(({ provider }) => provider);
+  const args = [sale, jobOrders, providers, 2, dollars(0.15)] as const;
   const { bytecode } = batchAuctionArtifact;
   const deploying = { abi: batchAuctionAbi, bytecode: bytecode as Hex, args, account: seller, chain: null };
   const address = (await mined(wallet.deployContract(deploying))).contractAddress as Address;
@@ -97,14 +102,30 @@ export async function startAuction(market: LocalMarket, signal: AbortSignal): Pr
   return { address, endsAt, seller };
 }
 
+/** Closes the auction when bidding has ended, which orders its clearing. */
+export async function closeAuction(
+  market: LocalMarket,
+  { address, endsAt, seller }: Auction,
+  signal: AbortSignal,
+): Promise<ClosedAuction> {
+  while ((await market.client.getBlock()).timestamp < endsAt) await pause(POLL_MS, signal);
+
+  const wallet = createWalletClient({ account: seller, transport: http(market.rpc) });
+  const closing = wallet.writeContract({ address, abi: batchAuctionAbi, functionName: "close", chain: null });
+  const { logs, blockNumber } = await waitForSuccess(market, closing, signal);
+
+  const [placed] = logs.flatMap((log) => toPlacedOrder({ ...log, blockNumber: Number(blockNumber) }) ?? []);
+  return { address, placed: placed as PlacedOrder };
+}
+
 /**
- * Closes the auction, which orders its clearing, and follows the order until the contract has its winners.
+ * Narrates the auction, and follows its order until the contract has its winners.
  *
  * @throws FatalError `EXPECTATION_FAILED`
  */
-export async function clearAuction(
+export async function followAuction(
   market: LocalMarket,
-  { address, endsAt, seller }: Auction,
+  { address, placed }: ClosedAuction,
   narrator: Narrator,
   signal: AbortSignal,
 ): Promise<OrderSummary> {
@@ -118,12 +139,7 @@ export async function clearAuction(
   const bids = BIDS.map(({ name, quantity, amount }) => `${name} ${formatMoney(dollars(amount))} for ${quantity}`);
   narrator.item("bids", bids.join(", "));
 
-  while ((await client.getBlock()).timestamp < endsAt) await pause(POLL_MS, signal);
-  const wallet = createWalletClient({ account: seller, transport: http(market.rpc) });
-  const closing = wallet.writeContract({ ...auction, functionName: "close", chain: null });
-  const { logs, blockNumber } = await waitForSuccess(market, closing, signal);
-  const [placed] = logs.flatMap((log) => toPlacedOrder({ ...log, blockNumber: Number(blockNumber) }) ?? []);
-  const status = await followOrder(market, placed as PlacedOrder, narrator, signal);
+  const status = await followOrder(market, placed, narrator, signal);
   expect(status === "delivered", "auction", `the order is ${status}`);
 
   const winners = await client.readContract({ ...auction, functionName: "winners" });
@@ -136,7 +152,7 @@ export async function clearAuction(
   const expected = BIDS.filter(({ wins }) => wins).map(({ name }) => name);
   expect(won.sort().join() === expected.join(), "auction", `the winners are ${won.join(", ") || "nobody"}`);
   narrator.item("callback", `the auction is cleared: ${won.join(" and ")} win, although Alice bid more per token`);
-  return { name: "auction", orderId: (placed as PlacedOrder).orderId, consumer: address, status };
+  return { name: "auction", orderId: placed.orderId, consumer: address, status };
 }
 
 /** Narrates an order's events until it ends or time is up, and returns its status. */

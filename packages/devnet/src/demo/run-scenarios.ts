@@ -1,4 +1,4 @@
-import { FatalError, type Hex, isQuorateError, nameOf, Verdict } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError, nameOf, pause, Verdict } from "@quorate/core";
 import { getQuarantine, getStanding } from "@quorate/sdk";
 import { listenToRequester, type RequesterEventQueue } from "../event-queue.ts";
 import type { LocalMarket, Provider } from "../market.ts";
@@ -6,7 +6,8 @@ import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarize
 import { BOND, dollars } from "../organizations.ts";
 import { reconcileMarket } from "../reconcile.ts";
 import type { RequesterEvent } from "../requester-events.ts";
-import { clearAuction, type OrderSummary, startAuction } from "./auction-scenario.ts";
+import { closeAuction, followAuction, type OrderSummary, startAuction } from "./auction-scenario.ts";
+import { createDemoClock, type DemoClock } from "./demo-clock.ts";
 import { expect } from "./expect.ts";
 import type { Narrator } from "./narrator.ts";
 import { formatMoney } from "./narrator.ts";
@@ -23,6 +24,7 @@ export type ScenariosSummary = {
 
 const SCENARIO_TIMEOUT_MS = 240_000;
 const CLAIM_TIMEOUT_MS = 180_000;
+const POLL_MS = 500;
 
 /**
  * Runs every job scenario on a market, and checks the chain against the expected outcome.
@@ -30,24 +32,39 @@ const CLAIM_TIMEOUT_MS = 180_000;
  * @returns A summary that an independent observer read from the chain.
  * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
  */
-export async function runScenarios(
+export function runScenarios(market: LocalMarket, narrator: Narrator, signal: AbortSignal): Promise<ScenariosSummary> {
+  const clock = createDemoClock(market.client);
+  return clock.track(runJobScenarios(market, clock, narrator, signal));
+}
+
+/** Like {@link runScenarios}, on a clock that other scenarios share. */
+export async function runJobScenarios(
   market: LocalMarket,
+  clock: DemoClock,
   narrator: Narrator,
   signal: AbortSignal,
 ): Promise<ScenariosSummary> {
   const { client, deployment } = market;
   const requester = listenToRequester(market);
   await requester.until("ready", 60_000, signal);
-  const bidding = startAuction(market, signal).catch((error: unknown) => {
-    if (!isQuorateError(error, "RUNTIMES_NOT_INSTALLED")) throw error;
-  });
+
+  // A provider that is down might be the auction's keeper, so it closes once all are back.
+  const allRunning = Promise.withResolvers<void>();
+  const lastOutage = scenarios.findLast(({ mishap }) => mishap?.kind === "goes-silent");
+  const closing = Promise.all([clock.track(startAuction(market, signal)), allRunning.promise])
+    .then(([auction]) => closeAuction(market, auction, signal))
+    .catch((error: unknown) => {
+      if (!isQuorateError(error, "RUNTIMES_NOT_INSTALLED")) throw error;
+    });
   // It's awaited after the jobs.
-  bidding.catch(() => {});
+  closing.catch(() => {});
 
   const summaries: JobSummary[] = [];
   for (const [index, scenario] of scenarios.entries()) {
     narrator.begin(scenario, index + 1, scenarios.length);
-    const result = await runScenario(market, requester, scenario, narrator, signal);
+    const result = await runScenario(market, clock, requester, scenario, narrator, signal);
+    if (scenario === lastOutage) allRunning.resolve();
+
     const job = await observe(market, result.jobId);
     narrator.end(job, scenario.name);
     narrator.tell(result);
@@ -57,9 +74,9 @@ export async function runScenarios(
 
   await expectReinstated(market, narrator, signal);
 
-  const auction = await bidding;
+  const auction = await closing;
   if (auction === undefined) narrator.step("skipping the auction: the package @quorate/runtimes isn't installed");
-  const orders = auction === undefined ? [] : [await clearAuction(market, auction, narrator, signal)];
+  const orders = auction === undefined ? [] : [await followAuction(market, auction, narrator, signal)];
 
   const unaccounted = await reconcileMarket(client, deployment);
   expect(unaccounted === 0n, "conservation", `the market's token balance differs from its ledger by ${unaccounted}`);
@@ -68,6 +85,7 @@ export async function runScenarios(
 
 async function runScenario(
   market: LocalMarket,
+  clock: DemoClock,
   requester: RequesterEventQueue,
   scenario: Scenario,
   narrator: Narrator,
@@ -91,6 +109,9 @@ async function runScenario(
 
   try {
     requester.send({ type: "run", story: scenario });
+    const { jobId } = await requester.until("opened", SCENARIO_TIMEOUT_MS, signal);
+    if (silent !== undefined) await passCommitDeadline(market, clock, jobId, signal);
+
     await requester.until("settled", SCENARIO_TIMEOUT_MS, signal);
     const result = await requester.until("result", SCENARIO_TIMEOUT_MS, signal);
     expect(result.ok, scenario.name, `the result is wrong: ${result.summary}`);
@@ -102,6 +123,22 @@ async function runScenario(
       await silent.restart();
       narrator.item("restarted", `${silent.name} is back, with the data it had`);
     }
+  }
+}
+
+/** Lets every seat but the silent one commit, and then passes the deadline. */
+async function passCommitDeadline(
+  market: LocalMarket,
+  clock: DemoClock,
+  jobId: Hex,
+  signal: AbortSignal,
+): Promise<void> {
+  for (; ; await pause(POLL_MS, signal)) {
+    const { committed, openedAt, terms } = (await observe(market, jobId)).facts;
+    const deadline = openedAt + terms.commitWindow;
+
+    if (committed.length >= terms.seats - 1) return clock.passDeadline(deadline, signal);
+    if ((await market.client.getBlock()).timestamp > deadline) return;
   }
 }
 
@@ -165,7 +202,7 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
     });
     if (amount === 0n) break;
     expect(performance.now() < deadline, "reinstatement", `${provider.name} has not claimed its bond of ${amount}`);
-    await new Promise((resolve) => setTimeout(resolve, 500));
+    await pause(POLL_MS, signal);
   }
   narrator.item(
     "reinstated",

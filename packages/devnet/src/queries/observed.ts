@@ -1,5 +1,6 @@
 import type { Hex } from "@quorate/core";
 import type { Statement } from "@quorate/proofs";
+import type { DemoClock } from "../demo/demo-clock.ts";
 import type { QueryActors } from "./actors.ts";
 import type { QueryOutcome, QueryScenario } from "./scenarios.ts";
 import type { QueryServices } from "./services.ts";
@@ -30,4 +31,4 @@ export type MinedTransaction = {
 };
 
 /** The environment that the query scenarios run in. */
-export type ScenarioEnvironment = QueryServices & QueryActors;
+export type ScenarioEnvironment = QueryServices & QueryActors & { readonly clock: DemoClock };

@@ -147,9 +147,11 @@ async function waitForQuote({ services, narrator, narrateStep, signal }: Run): P
 /** Follows a query from the lender's payment to its answer or refund. */
 async function followPaidQuery(run: Run, provider: DataProvider, queryId: Hex): Promise<Ending> {
   const { services, scenario, narrator, signal } = run;
-  const { lender, client, site } = services;
+  const { lender, client, clock, site } = services;
+  const reader = { public: client, chainId: site.chainId, market: site.market };
+  const query = { provider: provider.address, query: BigInt(queryId) };
   const provingTimes = new Map<bigint, number>();
-  const stopListening = provider.onProved((query, ms) => provingTimes.set(query, ms));
+  const stopListening = provider.onProved((id, ms) => provingTimes.set(id, ms));
 
   try {
     if (scenario.goesSilent) await provider.kill();
@@ -158,12 +160,14 @@ async function followPaidQuery(run: Run, provider: DataProvider, queryId: Hex): 
     const ask = await readTransaction(client, transaction);
     run.narrateStep("escrow", "the contract holds the lender's payment and the data provider's bond");
 
+    if (scenario.goesSilent) {
+      const { deadline } = await readQuestion(reader, query);
+      await clock.passDeadline(deadline, signal);
+    }
+
     const end = await lender.until(["answered", "refunded"], STEP_TIMEOUT_MS, signal);
     const settled = await readTransaction(client, end.transaction);
-    const { status } = await readQuestion(
-      { public: client, chainId: site.chainId, market: site.market },
-      { provider: provider.address, query: BigInt(queryId) },
-    );
+    const { status } = await readQuestion(reader, query);
 
     if (end.type === "refunded") {
       expect(status === QuestionStatus.Expired, scenario.name, "the query is not expired on chain");
