@@ -33,12 +33,10 @@ if (link !== undefined) {
   process.exit(0);
 }
 
-// What npm was told for the installation doesn't apply to the build.
-const env = Object.fromEntries(
-  Object.entries(process.env).filter(
-    ([name]) => !/^npm_config_(global|location|prefix|local|omit|include)(_prefix|_workspace_root)?$/i.test(name),
-  ),
-);
+// What npm was told for the installation doesn't apply to the build. npm 11.19 even refuses allow-scripts here.
+const OUTER_SETTING =
+  /^npm_config_(global|location|prefix|local|omit|include|allow_scripts)(_prefix|_workspace_root)?$/i;
+const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OUTER_SETTING.test(name)));
 
 /**
  * Runs Node in the clone. The build's tools load native code, which Windows can't delete until their process has ended.

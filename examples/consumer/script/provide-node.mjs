@@ -11,5 +11,7 @@ if (major < 22 || (major === 22 && minor < 13)) {
   // npm skips Hardhat's engine on an old Node, and has no option for the version that will run it.
   const preload = 'data:text/javascript,Object.defineProperty(process, "version", { value: "v24.0.0" })';
   const install = [String(process.env.npm_execpath), "install", "--no-save", "--ignore-scripts", "--no-audit", node];
-  execFileSync(process.execPath, ["--import", preload, ...install], { stdio: "inherit" });
+  // npm 11.19 copies this from .npmrc to the environment, and then refuses it there.
+  const env = { ...process.env, npm_config_allow_scripts: undefined };
+  execFileSync(process.execPath, ["--import", preload, ...install], { env, stdio: "inherit" });
 }

@@ -40,7 +40,12 @@ function runNpmInstall(folder, nodeVersion) {
     // Not --prefix: that would hide the machine's npmrc, which may name a proxy or a certificate authority.
     cwd: folder,
     stdio: ["ignore", 2, 2],
-    env: { ...process.env, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=data:text/javascript,${preload}` },
+    env: {
+      ...process.env,
+      // npm 11.19 copies this from .npmrc to the environment, and then refuses it there.
+      npm_config_allow_scripts: undefined,
+      NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import=data:text/javascript,${preload}`,
+    },
   });
   if (error !== undefined) throw "code" in error && error.code === "ENOENT" ? new Error("npm wasn't found") : error;
   if (status !== 0) throw new Error("npm failed with the error above");

@@ -53,6 +53,7 @@ const NPM = `
 const fs = require("node:fs"), path = require("node:path");
 const { HOME, OS, CPU, FAULT } = process.env;
 if (process.argv.includes("--prefix")) throw new Error("the machine's npmrc would be ignored");
+if (process.env.npm_config_allow_scripts) throw new Error("EALLOWSCRIPTS");
 const folder = process.cwd();
 const { dependencies } = JSON.parse(fs.readFileSync(path.join(folder, "package.json")));
 const write = (file, text) => {
@@ -110,6 +111,7 @@ function createInstallation(t: TestContext) {
     VERSION: "20.19.0",
     HOME: home,
     TEMP: home,
+    npm_config_allow_scripts: "esbuild",
     PATH: join(home, "tools"),
     NODE_OPTIONS,
   };

@@ -2,8 +2,18 @@
 // build that takes no time. command.test.ts checks the real build, which npm 10 runs once.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { cpSync, globSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { listFiles, writeFiles } from "../../../scripts/lib/emit.ts";
@@ -33,6 +43,13 @@ function writeRepository(folder: string): void {
   ]);
 }
 
+/** The user's own settings, plus the one that npm's warning about install scripts recommends. */
+function writeUserConfig(folder: string): string {
+  const [own, file] = [join(homedir(), ".npmrc"), join(folder, "npmrc")];
+  writeFileSync(file, `${existsSync(own) ? readFileSync(own, "utf8") : ""}\nallow-scripts=esbuild\n`);
+  return file;
+}
+
 for (const major of [10, 11, 12] as const) {
   for (const [guide, place] of [
     ["use/cli.md", { bin: "bin", modules: "lib/node_modules" }],
@@ -50,7 +67,8 @@ for (const major of [10, 11, 12] as const) {
           const [repository, prefix] = [join(folder, "repository"), join(folder, "prefix")];
           writeRepository(repository);
           mkdirSync(prefix);
-          installWithNpm(major, [...flags, "--prefix", prefix, commitAll(repository)], prefix);
+          const options = ["--prefix", prefix, "--userconfig", writeUserConfig(folder)];
+          installWithNpm(major, [...flags, ...options, commitAll(repository)], prefix);
           cpSync(prefix, copy, { recursive: true, verbatimSymlinks: true });
         } finally {
           rmSync(folder, { recursive: true, force: true });

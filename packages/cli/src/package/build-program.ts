@@ -124,7 +124,9 @@ export function buildProject(folder: string, { source, build, program }: Project
 
 /** Runs a tool with its output on stderr. Without arguments, runs a shell command. */
 function run(command: string, args: readonly string[], cwd: string, failure: string): void {
-  const { status, error } = spawnSync(command, args, { cwd, shell: args.length === 0, stdio: ["ignore", 2, 2] });
+  // Under npx, npm 11.19 copies this from .npmrc to the environment, where `npm install` refuses it.
+  const env = { ...process.env, npm_config_allow_scripts: undefined };
+  const { status, error } = spawnSync(command, args, { cwd, env, shell: args.length === 0, stdio: ["ignore", 2, 2] });
   if (status === 0) return;
   const why = error === undefined ? "What it said is above" : error.message;
   throw new FatalError("BUILD_FAILED", `${failure}. ${why}. Nothing was changed.`);
