@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command line of this checkout, from a bundle of the current sources. npm links this file as `quorate-dev`, where
+// The command line of this checkout, from a bundle of the current sources. Setup links this file as `quorate-dev`, where
 // the launcher (packages/cli/bin/quorate.mjs) looks for it.
 import { enableCompileCache } from "node:module";
 import { join } from "node:path";

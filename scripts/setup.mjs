@@ -7,26 +7,28 @@
 // error.
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { ensureInstalled, isInstalled } from "./setup/install.mjs";
+import { ensureInstalled } from "./setup/install.mjs";
+import { isInstalled } from "./setup/installed.mjs";
 import { acquireLock } from "./setup/lock.mjs";
 import { checkPlatform, findRuntime, SetupError } from "./setup/platform.mjs";
 import { quietEnvironment, runCommand } from "./setup/run.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** Unpacks what proves. */
-const artifacts = ["scripts/circuits.ts", "--artifacts"];
+const artifacts = ["scripts/unpack-keys.ts"];
 
 /**
- * What each command runs; `needs` is run before it, and speaks on standard error alone.
- * @type {Record<string, { entry: string, args?: string[], needs?: string[][], about: string }>}
+ * What each command runs; `needs` is run before it, and speaks on standard error alone. Without a `scope`, it needs
+ * the test tools too.
+ * @type {Record<string, { entry: string, args?: string[], needs?: string[][], scope?: "product", about: string }>}
  */
 const commands = {
   start: {
     entry: "packages/cli/bin/quorate.mjs",
     args: ["devnet", "start"],
-    needs: [artifacts, ["scripts/web.ts"]],
-    about: "bring up a local market and run the stories",
+    needs: [artifacts],
+    scope: "product",
+    about: "bring up a local market and run the demo",
   },
   test: { entry: "scripts/test.ts", needs: [artifacts], about: "the quick tests, which need only Node and npm" },
   "test:full": {
@@ -46,7 +48,7 @@ const commands = {
     about: "types, lint, format, imports: the static checks",
   },
   format: { entry: "scripts/format.ts", about: "format and sort imports" },
-  build: { entry: "scripts/pack.ts", about: "pack every package that users install" },
+  build: { entry: "scripts/pack.ts", scope: "product", about: "pack every package that users install" },
   docs: { entry: "scripts/docs.ts", about: "build the documentation site; --write regenerates the references" },
   bench: { entry: "scripts/bench.ts", needs: [artifacts], about: "measure; the first argument names what, else all" },
   "verify:contracts": {
@@ -80,10 +82,11 @@ async function main() {
   }
   const command = commands[name];
   if (command === undefined) throw new SetupError(`Unknown command "${name}".\n\n${usage}`, 64);
+  const { scope = "all" } = command;
   const wantsHelp = args.includes("--help") || args.includes("-h");
-  if (wantsHelp && !isInstalled(root)) {
+  if (wantsHelp && !isInstalled(root, scope)) {
     process.stdout.write(
-      `${name}: ${command.about}.\n\nNothing is installed yet. The first run without --help does that; then --help lists the options.\n`,
+      `${name}: ${command.about}.\n\nWhat it needs isn't installed yet. The first run without --help does that; then --help lists the options.\n`,
     );
     return 0;
   }
@@ -93,7 +96,7 @@ async function main() {
   checkPlatform();
   const release = await acquireLock(root, label, say);
   try {
-    await ensureInstalled(root, say);
+    await ensureInstalled(root, scope, say);
   } finally {
     release();
   }

@@ -18,7 +18,8 @@ const running: ChildProcess[] = [];
 const NPM = `
 const fs = require("node:fs"), path = require("node:path");
 fs.appendFileSync("npm-calls", process.argv.slice(2).join(" ") + "\\n");
-fs.rmSync("node_modules", { recursive: true, force: true });
+if (process.env.npm_config_allow_scripts) throw new Error("EALLOWSCRIPTS");
+if (process.argv[2] === "ci") fs.rmSync("node_modules", { recursive: true, force: true });
 const lock = JSON.parse(fs.readFileSync("package-lock.json", "utf8"));
 const place = (name) => {
   const folder = path.join("node_modules", name);
@@ -31,10 +32,11 @@ const finish = () => {
   if (fs.existsSync("hold")) return setTimeout(finish, 10);
   if (fs.existsSync("break")) { console.error("npm error no network"); process.exit(7); }
   const fits = ({ os = process.platform, cpu = process.arch }) => os === process.platform && cpu === process.arch;
+  if (process.argv.includes("--workspace=packages")) delete lock.packages["node_modules/tool"];
   const installed = Object.entries(lock.packages).filter(([key, entry]) => key && key !== process.env.UNAVAILABLE && fits(entry));
   for (const [key, entry] of installed) {
     place(key.slice("node_modules/".length));
-    if (!entry.bin) continue;
+    if (!entry.bin || fs.existsSync(path.join(key, "bin"))) continue;
     fs.mkdirSync(path.join(key, "bin"));
     fs.symlinkSync(${JSON.stringify(process.execPath)}, path.join(key, "bin", "node"));
   }
@@ -45,9 +47,15 @@ finish();
 
 function lockfile(version: string): string {
   const entry = (version: string): object => ({ version, integrity: `sha512-${version}` });
-  const packages: Record<string, object> = { "": {}, "node_modules/first": entry(version) };
+  const dependencies: Record<string, string> = { first: version };
+  const packages: Record<string, object> = {
+    "": { dependencies },
+    "node_modules/first": entry(version),
+    "node_modules/tool": entry(version),
+  };
   for (const [platform, name] of Object.entries(NODE_PACKAGES)) {
     const [os, cpu] = platform.split("-");
+    Object.assign(dependencies, { [name]: "24.0.0", [`engine-${platform}`]: "1.0.0" });
     packages[`node_modules/${name}`] = { ...entry("24.0.0"), os, cpu, optional: true, bin: { node: "bin/node" } };
     packages[`node_modules/engine-${platform}`] = { version: "1.0.0", os, cpu, optional: true };
   }
@@ -60,7 +68,9 @@ beforeEach(() => {
   cpSync(join(root, "scripts", "setup.mjs"), join(project, "scripts", "setup.mjs"));
   cpSync(join(root, "scripts", "setup"), join(project, "scripts", "setup"), { recursive: true });
   // A workspace script prepares whatever else `npm test` needs. Here it's a no-op.
-  writeFileSync(join(project, "scripts", "circuits.ts"), "");
+  writeFileSync(join(project, "scripts", "unpack-keys.ts"), "");
+  mkdirSync(join(project, "packages/cli/bin"), { recursive: true });
+  writeFileSync(join(project, "packages/cli/bin/quorate.mjs"), "");
   writeFileSync(join(project, "npm-cli.cjs"), NPM);
   writeFileSync(join(project, "package-lock.json"), lockfile("1.0.0"));
   command(
@@ -160,14 +170,14 @@ function isRunning(pid: number): boolean {
 
 describe("setup", { timeout: 120_000 }, () => {
   it("prints help without installing or preparing anything", () => {
-    writeFileSync(join(project, "scripts", "circuits.ts"), `throw new Error("not needed for help");`);
+    writeFileSync(join(project, "scripts", "unpack-keys.ts"), `throw new Error("not needed for help");`);
     const before = setup(["test", "--help"]);
     assert.equal(before.status, 0, before.stderr);
     assert.match(before.stdout, /^test: the quick tests, which need only Node and npm\./);
     assert.equal(existsSync(join(project, "npm-calls")), false);
-    writeFileSync(join(project, "scripts", "circuits.ts"), "");
+    writeFileSync(join(project, "scripts", "unpack-keys.ts"), "");
     assert.equal(setup().status, 0);
-    writeFileSync(join(project, "scripts", "circuits.ts"), `throw new Error("not needed for help");`);
+    writeFileSync(join(project, "scripts", "unpack-keys.ts"), `throw new Error("not needed for help");`);
     const { status, stdout } = setup(["test", "--help"]);
     assert.deepEqual([status, JSON.parse(stdout).args], [0, ["--help"]]);
   });
@@ -194,6 +204,31 @@ describe("setup", { timeout: 120_000 }, () => {
     assert.equal(calls(), 1);
   });
 
+  it("starts without the test tools, and adds them beside a running market when they're first needed", () => {
+    const [tool, inUse] = [join(project, "node_modules/tool"), join(project, "node_modules/first/in-use")];
+    assert.deepEqual([setup(["start"]).status, setup(["start"]).status, calls(), existsSync(tool)], [0, 0, 1, false]);
+    assert.match(realpathSync(join(project, "node_modules/.bin/hardhat")), /setup\/hardhat\/hardhat\.mjs$/);
+    writeFileSync(inUse, "");
+
+    assert.match(setup().stderr, /Installing the test tools/);
+    assert.deepEqual([setup(["start"]).status, calls(), existsSync(tool), existsSync(inUse)], [0, 2, true, true]);
+  });
+
+  it("still starts after adding the test tools failed, and then reinstalls from scratch", () => {
+    setup(["start"]);
+    writeFileSync(join(project, "break"), "");
+    assert.deepEqual([setup().status, setup(["start"]).status], [1, 0]);
+
+    rmSync(join(project, "break"));
+    assert.equal(setup().status, 0);
+    assert.deepEqual(readFileSync(join(project, "npm-calls"), "utf8").match(/^\w+/gm), ["ci", "install", "ci"]);
+  });
+
+  it("installs although the user's .npmrc sets allow-scripts", () => {
+    const { status, stderr } = setup(["start"], { npm_config_allow_scripts: "esbuild" });
+    assert.equal(status, 0, stderr);
+  });
+
   it("installs again when the lockfile changes, and when a package is gone", () => {
     setup();
     writeFileSync(join(project, "package-lock.json"), lockfile("2.0.0"));
@@ -205,10 +240,10 @@ describe("setup", { timeout: 120_000 }, () => {
   });
 
   it("adopts a complete manual install, but not one for another platform", () => {
-    spawnSync(process.execPath, [join(project, "npm-cli.cjs")], { cwd: project });
+    spawnSync(process.execPath, [join(project, "npm-cli.cjs"), "ci"], { cwd: project });
     assert.equal(setup().status, 0);
     assert.equal(calls(), 1);
-    spawnSync(process.execPath, [join(project, "npm-cli.cjs")], { cwd: project, env: { UNAVAILABLE: native } });
+    spawnSync(process.execPath, [join(project, "npm-cli.cjs"), "ci"], { cwd: project, env: { UNAVAILABLE: native } });
     assert.equal(setup().status, 0);
     assert.equal(calls(), 3);
   });

@@ -10,6 +10,7 @@ import { describe, it, type TestContext } from "node:test";
 import type { Lockfile } from "../../../scripts/lib/lockfile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getInstallCommand } from "../../../scripts/setup/install.mjs";
+import { listNeeded, type Scope } from "../../../scripts/setup/installed.mjs";
 import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
 import { getOldestNode, installTool, NPM_VERSIONS, run } from "../pack/install.ts";
 
@@ -33,8 +34,14 @@ function createClone(t: TestContext): string {
 const installNpm = (version: string): string => join(installTool("npm", version), "bin", "npm-cli.js");
 
 /** Runs setup's install command in a folder, and returns what npm prints. */
-async function npmCi(version: string, cwd: string, flags: readonly string[], preload = ""): Promise<string> {
-  const { args, env } = getInstallCommand(cwd);
+async function npmCi(
+  version: string,
+  cwd: string,
+  flags: readonly string[],
+  preload = "",
+  scope: Scope = "all",
+): Promise<string> {
+  const { args, env } = getInstallCommand(cwd, scope, "ci");
   const npm = installNpm(version);
   const node = [`--import=data:text/javascript,${encodeURIComponent(preload)}`];
   const { HOME, PATH, NODE_OPTIONS } = env;
@@ -76,6 +83,19 @@ for (const version of ["10.9.11", "11.19.1", "12.2.3"]) {
       });
     }
 
+    it("would install what setup expects for npm start, and no test tools", async (t) => {
+      const folder = createClone(t);
+      const printed = await npmCi(version, folder, ["--dry-run"], "", "product");
+      const isAdded = (path: string): boolean => printed.includes(`add ${path.split("node_modules/").at(-1)} `);
+
+      const needed = listNeeded(folder, "product").filter(([path, { os }]) => path.includes("node_modules/") && !os);
+      assert.deepEqual(
+        needed.filter(([path, { optional }]) => !optional && !isAdded(path)),
+        [],
+      );
+      assert.deepEqual(["hardhat", "vite", "@playwright/test", "solc"].filter(isAdded), ["hardhat", "vite"]);
+    });
+
     it("installs an optional package that needs a newer Node than npm's own", async (t) => {
       const folder = createFolder(t);
       const engine = { name: "engine", version: "1.0.0", engines: { node: ">= 22" } };
@@ -111,6 +131,6 @@ it("npx hardhat reaches setup after a plain npm install, which keeps the locked 
   };
 
   npm("install", "--prefer-offline");
-  assert.match(npm("exec", "--no", "--", "hardhat", "--help"), /^hardhat: run Hardhat.*Nothing is installed yet/s);
+  assert.match(npm("exec", "--no", "--", "hardhat", "--help"), /^hardhat: run Hardhat.*isn't installed yet/s);
   assert.deepEqual(listVersions(folder), listVersions(root));
 });
