@@ -21,14 +21,16 @@ export type RunOptions = {
 
 const STEP_TIMEOUT_MS = 60 * 60_000;
 /** Ends a hanging test before its step, so that the failure has a name. */
-const TEST_TIMEOUT_MS = 30 * 60_000;
+const TEST_TIMEOUT_MS = 10 * 60_000;
+const LONG_TEST_TIMEOUT_MS = 30 * 60_000;
 /** In a shared process node:test obeys these without a flag, and doesn't report the tests it leaves out. */
 const FOCUSED = /\b(test|it|describe|suite)\.only\(|\bonly: true\b/;
 
 /** Runs a step. One that crashed or ran no test has a failure that says so. */
-export async function runStep({ name, work }: Step, options: RunOptions): Promise<StepResult> {
+export async function runStep(step: Step, options: RunOptions): Promise<StepResult> {
+  const { name, work } = step;
   const started = performance.now();
-  const outcome = work.kind === "commands" ? await runCommands(work.commands) : await runTests(name, work, options);
+  const outcome = work.kind === "commands" ? await runCommands(work.commands) : await runTests(step, work, options);
   if (outcome.passed.length + outcome.failures.length === 0)
     outcome.failures.push({ name: "it runs tests", file: name, ms: 0, detail: "not one test was run" });
   return { step: name, ms: performance.now() - started, ...outcome };
@@ -54,7 +56,11 @@ async function runCommands(commands: readonly Command[]): Promise<TimedOutcome> 
 
 type Tests = Exclude<Work, { kind: "commands" }>;
 
-async function runTests(step: string, work: Tests, { scratch, seed }: RunOptions): Promise<TimedOutcome> {
+async function runTests(
+  { name: step, isLong }: Step,
+  work: Tests,
+  { scratch, seed }: RunOptions,
+): Promise<TimedOutcome> {
   const report = join(scratch, `${step.replaceAll(/\W/g, "-")}.jsonl`);
   const files = work.kind === "node-test" ? work.files.map((file) => resolve(root, file)) : undefined;
   // Without files, `node --test` would run every test it finds.
@@ -64,12 +70,14 @@ async function runTests(step: string, work: Tests, { scratch, seed }: RunOptions
     const detail = "a test is marked as the only one to run, which hides the others";
     return { passed: [], failures: [{ name: "no test is focused", file: focused, ms: 0, detail }], cpuMs: 0 };
   }
-  const end = await runProgram(buildCommand(work, report, seed), STEP_TIMEOUT_MS, { QUORATE_TEST_REPORT: report });
+
+  const command = buildCommand(work, report, seed, isLong ? LONG_TEST_TIMEOUT_MS : TEST_TIMEOUT_MS);
+  const end = await runProgram(command, STEP_TIMEOUT_MS, { QUORATE_TEST_REPORT: report });
   const lines = existsSync(report) ? parseReport(readFileSync(report, "utf8")) : [];
   return { ...evaluateReport(lines, { ...end, files, step }), cpuMs: end.cpuMs };
 }
 
-function buildCommand(work: Tests, report: string, seed: string | undefined): readonly string[] {
+function buildCommand(work: Tests, report: string, seed: string | undefined, timeoutMs: number): readonly string[] {
   switch (work.kind) {
     case "solidity":
       return ["node", "scripts/test/run-solidity.ts", report];
@@ -96,7 +104,7 @@ function buildCommand(work: Tests, report: string, seed: string | undefined): re
         "--test",
         `--test-isolation=${work.isolation}`,
         "--test-concurrency=1",
-        `--test-timeout=${TEST_TIMEOUT_MS}`,
+        `--test-timeout=${timeoutMs}`,
         "--test-reporter=./scripts/test/reporter.ts",
         `--test-reporter-destination=${report}`,
         ...(seed === undefined ? [] : [`--test-random-seed=${seed}`]),

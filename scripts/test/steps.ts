@@ -50,6 +50,9 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration web": { after: ["web build"] },
 };
 
+/** Steps in which one test or suite walks through a whole guide or market. */
+const LONG_SCENARIOS = /^e2e (acceptance|cli\/cli|launch|presets|queries|start|tutorials)$/;
+
 /** The packages whose unit tests are light enough for `npm test`. The others are in the core tier. */
 const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", "relay", "sdk", "tables", "wire"];
 
@@ -93,7 +96,7 @@ function listFolderSteps(): readonly Step[] {
   return [...new Set([...Object.keys(FOLDERS), ...found.keys()])].map((name) => {
     const { isolation = "none", tier = "extended", ...rest } = FOLDERS[name] ?? {};
     const work: Work = { kind: "node-test", files: found.get(name) ?? [], isolation };
-    return { name, tier, ...rest, usesSystemPackages: tier !== "quick", work };
+    return { name, tier, ...rest, usesSystemPackages: tier !== "quick", isLong: LONG_SCENARIOS.test(name), work };
   });
 }
 
