@@ -47,6 +47,17 @@ test("skips time only while every sequence waits, and only to the earliest deadl
   assert.equal(chain.now, 61);
 });
 
+test("skips time while the other sequence is between scenarios, and only once", async (t) => {
+  const { chain, clock } = createChain(1);
+  void clock.track(new Promise(() => {}));
+  const passed = clock.track(clock.passDeadline(60, t.signal));
+
+  await clock.allowSkip();
+  await clock.allowSkip();
+  await passed;
+  assert.equal(chain.now, 61);
+});
+
 test("waits in real time while a user's job or query is open", async (t) => {
   const { chain, clock, pollTwice } = createChain(2);
 

@@ -70,6 +70,7 @@ export async function runJobScenarios(
     narrator.tell(result);
     checkScenario(market, scenario, job);
     summaries.push(summarizeJob(scenario.name, job));
+    await clock.allowSkip();
   }
 
   await expectReinstated(market, narrator, signal);

@@ -56,6 +56,7 @@ export async function runQueryScenarios(
     expect(outcome === scenario.outcome, scenario.name, `it ended as ${outcome}, expected ${scenario.outcome}`);
     expect(answer === scenario.expected, scenario.name, `the answer is ${answer}, expected ${scenario.expected}`);
     observed.push(result);
+    await services.clock.allowSkip();
   }
 
   const unaccounted = await reconcileMarket(client, site);
