@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "quorate/sdk/node";
 import { testWallet } from "quorate/sdk/testing";
 import { createWalletClient, type Hex, http, publicActions } from "viem";
@@ -21,5 +22,11 @@ export const wallet = createWalletClient({ account, transport, pollingInterval: 
 export async function waitForSuccess(hash: Hex) {
   const receipt = await wallet.waitForTransactionReceipt({ hash });
   if (receipt.status !== "success") throw new Error(`Transaction ${hash} reverted.`);
-  return receipt;
+
+  // Rollups give a receipt before its block, and reads show the old state until then.
+  for (let seconds = 0; seconds < 180; seconds++) {
+    if ((await wallet.getBlockNumber({ cacheTime: 0 })) >= receipt.blockNumber) return receipt;
+    await sleep(1_000);
+  }
+  throw new Error(`Transaction ${hash} has a receipt, but your RPC endpoint doesn't show its block yet.`);
 }

@@ -13,6 +13,7 @@ export { createNetworkClient, toViemChain } from "./connection/public-client.ts"
 export { readHistory } from "./connection/read-history.ts";
 export { findLockedPackage } from "./draws/locked-version.ts";
 export { findLogs } from "./internal/reading/find-log.ts";
+export { awaitVisible } from "./internal/sending/await-visible.ts";
 export { findMinedByNonce } from "./internal/sending/is-replaced.ts";
 export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
 export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";

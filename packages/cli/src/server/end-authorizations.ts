@@ -5,7 +5,7 @@ import { type AuthorizeAgentParameters, authorizeAgent, encodeAuthorizeAgent, ge
 import { getAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import type { Context } from "../framework/context.ts";
-import { awaitBlock, type Holdings } from "./return-funds.ts";
+import type { Holdings } from "./return-funds.ts";
 
 type Agents = Pick<Holdings, "provider" | "reader" | "tokens"> & {
   /** The addresses of its current and former agents, even of those whose key files are lost. */
@@ -42,8 +42,7 @@ export async function endAuthorizations(context: Context, server: Agents): Promi
 
   const lines = new Set<string>();
   for (const ending of await listEndings(server)) {
-    const { receipt } = await context.sending(() => authorizeAgent(client, { ...ending, signal: context.signal }));
-    await awaitBlock(context, reader, receipt.blockNumber);
+    await context.sending(() => authorizeAgent(client, { ...ending, signal: context.signal }));
     lines.add(`Ended the authorization of the agent ${ending.agent}.`);
   }
   return [...lines];

@@ -1,6 +1,6 @@
 // Moves a server's tokens and gas back to its owner. Every step reads the chain first, so it's safe to repeat.
-import { formatGasMoney, getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
-import { type Address, pause, RetryableError } from "@quorate/core";
+import { formatGasMoney } from "@quorate/chain";
+import type { Address } from "@quorate/core";
 import {
   claimQuarantine,
   emptyAccount,
@@ -87,29 +87,6 @@ export async function drainBalances(holdings: Holdings, withdrawAll: () => Promi
   }
 }
 
-/**
- * Waits until reads show a transaction's block. An endpoint can have the receipt before that.
- *
- * @throws RetryableError `NODE_UNREACHABLE`
- */
-export async function awaitBlock(
-  { output, signal }: Pick<Context, "output" | "signal">,
-  reader: MarketClient,
-  block: bigint,
-): Promise<void> {
-  const timeouts = getChainTimeouts(reader.chainId);
-  const timeout = AbortSignal.timeout(timeouts.receiptMs);
-  while ((await reader.public.getBlock()).number < block) {
-    if (timeout.aborted)
-      throw new RetryableError(
-        "NODE_UNREACHABLE",
-        `Your RPC endpoint hasn't reached block ${block}, so funds may still be in the market. Run this command again.`,
-      );
-    output.progress("waiting for your RPC endpoint to catch up");
-    await pause(getPollIntervalMs(timeouts), signal);
-  }
-}
-
 /** Claims the owner's released bonds, and withdraws their available balance. Returns what it did, in sentences. */
 export async function withdrawDeposits(context: Context, holdings: Holdings): Promise<string[]> {
   const { provider, reader } = holdings;
@@ -188,19 +165,13 @@ async function withdrawBalances(
 ): Promise<string[]> {
   const lines: string[] = [];
   for (const { address: token, format } of tokens) {
-    let block = 0n;
     const sent = await payShortfall(
       context,
       client,
       ["leave", token],
       async () => (await getAccount(client, { token, account: client.account.address })).free,
-      async (amount, hooks) => {
-        const { hash, receipt } = await withdraw(client, { token, to, amount, ...hooks });
-        block = receipt.blockNumber;
-        return hash;
-      },
+      async (amount, hooks) => (await withdraw(client, { token, to, amount, ...hooks })).hash,
     );
-    if (sent > 0n) await awaitBlock(context, client, block);
     if (sent > 0n) lines.push(`Returned ${format(sent)}: ${what}.`);
   }
   return lines;

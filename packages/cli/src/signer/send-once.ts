@@ -4,7 +4,7 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause, RetryableError } from "@quorate/core";
 import { toContractError } from "@quorate/sdk";
-import { findMinedByNonce } from "@quorate/sdk/internal";
+import { awaitVisible, findMinedByNonce } from "@quorate/sdk/internal";
 import { isAddressEqual, type Transaction, TransactionNotFoundError, toFunctionSelector } from "viem";
 import * as z from "zod";
 import type { Context, SigningClient } from "../framework/context.ts";
@@ -112,7 +112,9 @@ async function findOutcome(
     if (mined !== undefined) {
       const sent = mined;
       if (!requests.some((request) => isSameCall(request, sent))) return "dead";
-      const { status } = await node.getTransactionReceipt({ hash: sent.hash });
+
+      const receipt = await node.getTransactionReceipt({ hash: sent.hash });
+      const { status } = await awaitVisible(client, receipt, { signal });
       return status === "success" ? { hash: sent.hash } : "dead";
     }
 

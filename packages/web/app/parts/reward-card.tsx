@@ -2,6 +2,7 @@ import { getChainTimeouts } from "@quorate/chain";
 import { FatalError, type Package } from "@quorate/core";
 import type { Reward } from "@quorate/programs";
 import { getToken, previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
+import { awaitVisible } from "@quorate/sdk/internal";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { type Address, isAddress, isAddressEqual, parseAbi, parseEventLogs } from "viem";
@@ -117,7 +118,8 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
       await publicClient.simulateContract(call);
       const hash = await wallet.writeContract({ ...call, chain: null });
       const timeout = getChainTimeouts(jobs.chainId).receiptMs;
-      const { logs } = await publicClient.waitForTransactionReceipt({ hash, timeout });
+      const receipt = await publicClient.waitForTransactionReceipt({ hash, timeout });
+      const { logs } = await awaitVisible(jobs, receipt);
       // Another claim may have come first, so only the event says what was paid.
       const event = parseEventLogs({ abi: distributorAbi, logs }).find(
         ({ address, args }) => isAddressEqual(address, distributor) && isAddressEqual(args.account, reward.account),

@@ -3,7 +3,7 @@ import { pause, RetryableError } from "@quorate/core";
 import { type Address, type Hex, keccak256, type LocalAccount, type TransactionReceipt } from "viem";
 import type { CallOrCreation, WriteOptions, WriteResult } from "../../actions/types.ts";
 import type { MarketClient } from "../../client.ts";
-import { findConfirmedBlock } from "../reading/confirmed-block.ts";
+import { isConfirmed } from "./await-visible.ts";
 import { broadcast } from "./broadcast.ts";
 import { bumpFee } from "./bump-fee.ts";
 import { findReceipt } from "./find-receipt.ts";
@@ -142,19 +142,6 @@ async function poll(
     return { isUsed: (await client.public.getTransactionCount({ address, blockTag: "latest" })) > nonce };
   } catch {
     return undefined;
-  }
-}
-
-async function isConfirmed(
-  client: MarketClient,
-  { blockNumber }: TransactionReceipt,
-  confirmations: number,
-): Promise<boolean> {
-  if (confirmations <= 1) return true;
-  try {
-    return (await findConfirmedBlock(client, confirmations)) >= blockNumber;
-  } catch {
-    return false;
   }
 }
 

@@ -7,6 +7,7 @@ import { read } from "../reading/read.ts";
 import { awaitReceipt, awaitWallet } from "../wallets/await-wallet.ts";
 import { awaitBatch } from "../wallets/send-batch.ts";
 import { awaitMined } from "./await-mined.ts";
+import { awaitVisible } from "./await-visible.ts";
 import { broadcast, isKnown } from "./broadcast.ts";
 import { bumpFeeInWallet } from "./bump-fee.ts";
 import { findReceipt } from "./find-receipt.ts";
@@ -45,7 +46,9 @@ export async function resolvePending<Purpose extends string>(
     if (outcome === "dead") continue;
 
     if (outcome !== "possible") {
-      if (sent.purpose !== goal || outcome.status !== "success") continue;
+      const { status } = await awaitVisible(client, outcome, getWriteOptions(sender));
+      if (sent.purpose !== goal || status !== "success") continue;
+
       // Mined after the caller looked at the chain.
       const { hash } = await awaitReceipt(client, outcome.transactionHash, getWriteOptions(sender));
       return { ...sent, hash };

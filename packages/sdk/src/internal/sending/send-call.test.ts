@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { silentLogger, systemClock } from "@quorate/core";
 import { assertCode, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import {
   createPublicClient,
@@ -14,6 +15,7 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { settleJob } from "../../actions/settle-job.ts";
 import type { MarketClient } from "../../client.ts";
+import { resolvePending } from "./resolve-pending.ts";
 
 const account = privateKeyToAccount(testHash(7));
 const market = testAddress(0x3a);
@@ -204,6 +206,52 @@ test("waits for a receipt that lags behind its block, rather than reporting a re
 test("reports a replacement if another transaction used the nonce", async () => {
   const { client } = endpointWithLateReceipt(() => testHash(99), 0);
   await assertCode(settleJob(client, { ...job, timeoutMs: 20_000 }), "TRANSACTION_REPLACED");
+});
+
+/** An endpoint that has every receipt at once, and reaches their block after so many reads of its head. */
+function endpointWithEarlyReceipt(reads: number, handlers: Record<string, Handler> = {}) {
+  let asked = 0;
+  const { client } = fakeEndpoint({
+    eth_blockNumber: () => (++asked > reads ? "0x10" : "0xf"),
+    eth_getTransactionReceipt: ([hash]) => makeReceipt(hash as Hex),
+    eth_sendTransaction: () => testHash(5),
+    ...handlers,
+  });
+  const wallet = createWalletClient({ account: account.address, transport: custom(client.public, { retryCount: 0 }) });
+  return { clients: { key: client, wallet: { ...client, wallet } }, hasBlock: () => asked > reads };
+}
+
+for (const signer of ["key", "wallet"] as const) {
+  test(`a ${signer}'s write waits for the block of an early receipt`, async () => {
+    const { clients, hasBlock } = endpointWithEarlyReceipt(5);
+    await settleJob(clients[signer], job);
+    assert.ok(hasBlock());
+  });
+
+  test(`a ${signer}'s write has an unknown outcome if its receipt's block never comes`, async () => {
+    const { clients } = endpointWithEarlyReceipt(Infinity);
+    await assertCode(settleJob(clients[signer], { ...job, timeoutMs: 50 }), "TRANSACTION_UNKNOWN");
+  });
+
+  test(`a ${signer}'s write has an unknown outcome if the block comes without it`, async () => {
+    let receipts = 0;
+    const { clients } = endpointWithEarlyReceipt(2, {
+      eth_getTransactionReceipt: ([hash]) => (receipts++ === 0 ? makeReceipt(hash as Hex) : null),
+    });
+    await assertCode(settleJob(clients[signer], { ...job, timeoutMs: 100 }), "TRANSACTION_UNKNOWN");
+  });
+}
+
+test("a resumed call waits for the block of an earlier call's deposit", async () => {
+  for (const goal of ["deposit", "open", undefined]) {
+    const { clients, hasBlock } = endpointWithEarlyReceipt(5);
+    const transactions = [{ purpose: "deposit", hash: testHash(5), from: account.address, sentAt: 0 }];
+    const journal = { about: {}, load: async () => ({ transactions }), save: async () => {} };
+    const sender = { ...journal, client: clients.key, clock: systemClock, logger: silentLogger, confirmations: 1 };
+
+    await resolvePending(sender, goal);
+    assert.ok(hasBlock(), goal);
+  }
 });
 
 test("nothing is signed for another chain", async () => {

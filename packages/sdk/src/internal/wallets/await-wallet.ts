@@ -3,6 +3,7 @@ import { pause, RetryableError } from "@quorate/core";
 import type { Address, Hex, Transaction, TransactionReceipt } from "viem";
 import type { CallOrCreation, WriteOptions, WriteResult } from "../../actions/types.ts";
 import type { MarketClient } from "../../client.ts";
+import { awaitVisible, notConfirmed } from "../sending/await-visible.ts";
 import { findReceipt } from "../sending/find-receipt.ts";
 import { isReplaced } from "../sending/is-replaced.ts";
 import { findRevertReason } from "../sending/revert-reason.ts";
@@ -97,7 +98,7 @@ export function replacedInWallet(hash: Hex, details: Readonly<Record<string, str
 }
 
 /**
- * Waits for a transaction's receipt. `call` and `from` are used to find the revert reason.
+ * Waits until reads show a transaction. `call` and `from` are used to find the revert reason.
  *
  * @returns The hash and receipt, which are the replacement's if the wallet sped the transaction up.
  * @throws A contract revert, `TRANSACTION_UNKNOWN` or `TRANSACTION_REPLACED`.
@@ -121,13 +122,10 @@ export async function awaitReceipt(
     });
   } catch (cause) {
     options.signal?.throwIfAborted();
-    throw new RetryableError(
-      "TRANSACTION_UNKNOWN",
-      `Transaction ${hash} wasn't confirmed in time. It may still be mined. ` +
-        "Look for its hash before you send anything again.",
-      { cause, details: { hash } },
-    );
+    throw notConfirmed(hash, cause);
   }
+
+  receipt = await awaitVisible(client, receipt, options);
 
   if (replaced !== undefined) {
     throw new RetryableError(
