@@ -1,6 +1,7 @@
 export * from "./assert-code.ts";
 export * from "./builders.ts";
 export * from "./clock.ts";
+export * from "./dead-servers.ts";
 export * from "./deadline.ts";
 export * from "./fault-proxy.ts";
 export * from "./limited-node.ts";

@@ -13,7 +13,7 @@ import { relayError } from "../errors.ts";
 import { MAX_MESSAGE_BYTES, MAX_PROFILE_BYTES } from "../limits.ts";
 import { relayInfoSchema } from "../pages.ts";
 import { encodePresence, encodeProfile, type ProfileRecord } from "../profile.ts";
-import { encodeTerms } from "../provider-terms.ts";
+import { encodeTerms, type TermsStatement } from "../provider-terms.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { createBlockCalls } from "./blocks.ts";
 import { watchClocks } from "./clocks.ts";
@@ -33,6 +33,10 @@ import type {
 
 /** Maximum relays per client. */
 const MAX_RELAYS = 16;
+
+const hasEntries = ({ size }: ReadonlyMap<string, unknown>): boolean => size > 0;
+const hasProfiles = (records: readonly ProfileRecord[]): boolean => records.length > 0;
+const hasProfile = (record: ProfileRecord | undefined): boolean => record !== undefined;
 
 /**
  * Creates a client for several untrusted relays. It writes to all, reads from all, verifies everything, and limits the
@@ -61,7 +65,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   const fetch_ = clocks.fetch;
   const verified = new VerifiedMessages();
   const fanOut = createFanOut({ urls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
-  const { withSignal, attempt, askAll, writeAll } = fanOut;
+  const { withSignal, probeAll, askAll, writeAll } = fanOut;
 
   function send(method: "POST" | "PUT", url: string, json: string, signal: AbortSignal): Promise<unknown> {
     const headers = { "content-type": "application/json", accept: "application/json" };
@@ -91,7 +95,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
 
     list: (topic, { signal }: CallOptions = {}) =>
       withSignal(signal, async (inner) => {
-        const { values, errors } = await askAll(inner, (url) =>
+        const { values, errors } = await askAll<ReadonlyMap<Hex, Envelope>>(inner, hasEntries, (url) =>
           withDeadline(inner, timeoutMs, (limited) =>
             readTopic({ fetch: fetch_, url, topic, timeoutMs, signal: limited }, domain, unixSeconds(clock), verified),
           ),
@@ -134,7 +138,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     listTerms: (records, { signal }: CallOptions = {}) =>
       withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
-        const { values, errors } = await askAll(inner, (url) =>
+        const { values, errors } = await askAll<ReadonlyMap<string, TermsStatement>>(inner, hasEntries, (url) =>
           withDeadline(inner, 2 * timeoutMs, (limited) =>
             readTermsList({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: limited }),
           ),
@@ -146,7 +150,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     listProfiles: ({ signal }: CallOptions = {}) =>
       withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
-        const { values, errors } = await askAll(inner, (url) =>
+        const { values, errors } = await askAll(inner, hasProfiles, (url) =>
           withDeadline(inner, 2 * timeoutMs, (limited) =>
             readProfiles({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: limited }),
           ),
@@ -158,7 +162,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     getProfile: (provider: Address, { signal }: CallOptions = {}) =>
       withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
-        const { values, errors } = await askAll(inner, async (url) => {
+        const { values, errors } = await askAll(inner, hasProfile, async (url) => {
           try {
             return await withDeadline(inner, timeoutMs, (limited) =>
               withRetries(attempts, limited, () =>
@@ -187,8 +191,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
           return info.data;
         };
 
-        const outcomes = await Promise.all(urls.map((url) => attempt(url, readInfo)));
-        inner.throwIfAborted();
+        const outcomes = await probeAll(inner, readInfo);
         return outcomes.map(
           ({ url, value, error }): RelayState => (error === undefined ? { url, info: value } : { url, error }),
         );

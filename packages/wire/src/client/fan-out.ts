@@ -1,11 +1,23 @@
 // Spreads a call over several relays, and remembers which of them are healthy.
-import { FatalError, type Logger, pause, type QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, type Logger, Pulse, type QuorateError, RetryableError } from "@quorate/core";
 import { hedgeRequests } from "./hedge.ts";
 import { asQuorateError, withRetries } from "./transport.ts";
 import type { PublishReport } from "./types.ts";
 
 /** One relay's outcome of a call. */
 type Outcome<T> = { readonly url: string; readonly value?: T; readonly error?: QuorateError };
+
+/**
+ * How a relay last responded, if not promptly.
+ *
+ * - `slow`: it answered a read, but took longer than the grace period.
+ * - `overdue`: a read returned without it, and it hasn't answered since.
+ * - `silent`: it timed out, and hasn't answered since.
+ */
+type Lag = "slow" | "overdue" | "silent";
+
+/** The share of the grace period that an unresponsive relay gets, in case it has recovered. */
+const SHORT_GRACE = 0.1;
 
 type FanOutOptions = {
   readonly urls: readonly string[];
@@ -21,11 +33,17 @@ type FanOutOptions = {
 export type FanOut = {
   /** Runs a call under the caller's and the client's signal. */
   withSignal<T>(signal: AbortSignal | undefined, call: (signal: AbortSignal) => Promise<T>): Promise<T>;
-  /** Calls one relay, and records its health. It never rejects. */
-  attempt<T>(url: string, call: (url: string) => Promise<T>): Promise<Outcome<T>>;
-  /** Queries every relay, but waits for unresponsive ones only if no other responds. It rejects only on abort. */
+  /** Queries every relay. Once one answers, the others get only a grace period. It rejects only on abort. */
+  probeAll<T>(signal: AbortSignal, call: (url: string) => Promise<T>): Promise<readonly Outcome<T>[]>;
+  /**
+   * Queries every relay. Once one has sent data, the others get only a grace period. It rejects only on abort, but a
+   * signal that times out leaves the answers so far, if there are any.
+   *
+   * @param hasData An empty answer says nothing about what the other relays have.
+   */
   askAll<T>(
     signal: AbortSignal,
+    hasData: (value: T) => boolean,
     call: (url: string) => Promise<T>,
   ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }>;
   /** Asks about a block until one relay has it. */
@@ -47,15 +65,19 @@ export function createFanOut(options: FanOutOptions): FanOut {
   const { urls, logger, timeoutMs, attempts, graceMs } = options;
   /** Consecutive failures per relay. Blocks are requested from healthy relays first. */
   const failures = new Map<string, number>(urls.map((url) => [url, 0]));
-  /** Relays that timed out and haven't responded since. */
-  const silent = new Set<string>();
+  const lags = new Map<string, Lag>();
+
+  const isUnresponsive = (url: string): boolean => lags.get(url) === "overdue" || lags.get(url) === "silent";
+  const getGraceMs = (url: string): number => (isUnresponsive(url) ? SHORT_GRACE * graceMs : graceMs);
 
   function recordHealth<T>(url: string, startedAt: number, outcome: Outcome<T>): Outcome<T> {
     const isAnswer = outcome.error === undefined || outcome.error.details?.status === 404;
     failures.set(url, isAnswer ? 0 : (failures.get(url) ?? 0) + 1);
-    if (isAnswer) silent.delete(url);
+
     // Timers may fire a little early.
-    else if (performance.now() - startedAt > 0.9 * timeoutMs) silent.add(url);
+    const hasTimedOut = !isAnswer && performance.now() - startedAt > 0.9 * timeoutMs;
+    if (hasTimedOut) lags.set(url, "silent");
+    if (isAnswer && isUnresponsive(url)) lags.delete(url);
     return outcome;
   }
 
@@ -76,22 +98,73 @@ export function createFanOut(options: FanOutOptions): FanOut {
     }
   }
 
-  async function askAll<T>(
+  /**
+   * Calls every relay, and waits until each has finished or used up its time. Those go on in the background.
+   *
+   * @param getWaitMs How much longer a relay gets, once another has given this answer.
+   */
+  async function gather<T>(
     signal: AbortSignal,
     call: (url: string) => Promise<T>,
-  ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }> {
-    const asked = urls.map((url) => ({ isSilent: silent.has(url), outcome: attempt(url, call) }));
-    let outcomes = await Promise.all(asked.filter(({ isSilent }) => !isSilent).map(({ outcome }) => outcome));
-    if (outcomes.every(({ error }) => error !== undefined))
-      outcomes = await Promise.all(asked.map(({ outcome }) => outcome));
+    getWaitMs: (url: string, answer: T) => number,
+  ): Promise<readonly Outcome<T>[]> {
+    const outcomes = new Map<string, Outcome<T>>();
+    const deadlines = new Map<string, number>(urls.map((url) => [url, Infinity]));
+    const changed = new Pulse();
 
-    signal.throwIfAborted();
-    return {
-      values: outcomes.flatMap((outcome) => (outcome.error === undefined ? [outcome.value as T] : [])),
-      errors: outcomes.flatMap(({ error }) => error ?? []),
+    const finish = (outcome: Outcome<T>): void => {
+      outcomes.set(outcome.url, outcome);
+      deadlines.delete(outcome.url);
+      changed.fire();
+      if (outcome.error !== undefined) return;
+
+      for (const [url, deadline] of deadlines)
+        deadlines.set(url, Math.min(deadline, performance.now() + getWaitMs(url, outcome.value as T)));
     };
+    for (const url of urls) void attempt(url, call).then(finish);
+
+    while (deadlines.size > 0) {
+      const leftMs = Math.max(0, Math.max(...deadlines.values()) - performance.now());
+      const hasChanged = await changed.wait(signal, leftMs === Infinity ? undefined : leftMs);
+      if (!hasChanged) break;
+    }
+    return urls.map((url) => outcomes.get(url) ?? { url, error: slow(url) });
   }
 
+  async function probeAll<T>(signal: AbortSignal, call: (url: string) => Promise<T>): Promise<readonly Outcome<T>[]> {
+    const outcomes = await gather(signal, call, () => graceMs);
+    signal.throwIfAborted();
+    return outcomes;
+  }
+
+  async function askAll<T>(
+    signal: AbortSignal,
+    hasData: (value: T) => boolean,
+    call: (url: string) => Promise<T>,
+  ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }> {
+    const startedAt = performance.now();
+    const read = async (url: string): Promise<T> => {
+      const value = await call(url);
+      if (performance.now() - startedAt > graceMs) lags.set(url, "slow");
+      else lags.delete(url);
+      return value;
+    };
+
+    const outcomes = await gather(signal, read, (url, answer) => {
+      // A slow relay would miss every grace period, and a caller that polls would never see what only it has.
+      const isNeeded = hasData(answer) ? lags.get(url) === "slow" : lags.get(url) !== "silent";
+      return isNeeded ? Infinity : getGraceMs(url);
+    });
+
+    const values = outcomes.flatMap(({ value, error }) => (error === undefined ? [value as T] : []));
+    const hasAnswerAtDeadline = values.length > 0 && signal.reason?.name === "TimeoutError";
+    if (!hasAnswerAtDeadline) signal.throwIfAborted();
+
+    for (const { url, error } of outcomes) if (error?.code === "RELAY_SLOW" && !lags.has(url)) lags.set(url, "overdue");
+    return { values, errors: outcomes.flatMap(({ error }) => error ?? []) };
+  }
+
+  /** Calls one relay, and records its health. It never rejects. */
   async function attempt<T>(url: string, call: (url: string) => Promise<T>): Promise<Outcome<T>> {
     const startedAt = performance.now();
     try {
@@ -122,29 +195,11 @@ export function createFanOut(options: FanOutOptions): FanOut {
     write: (url: string, signal: AbortSignal) => Promise<unknown>,
   ): Promise<PublishReport> {
     return withSignal(signal, async (inner) => {
-      const settled = new Map<string, Outcome<unknown>>();
-      let first = (): void => {};
-      const oneAccepted = new Promise<void>((resolve) => {
-        first = resolve;
-      });
-      const writes = urls.map(async (url) => {
-        const outcome = await attempt(url, () => withRetries(attempts, inner, () => write(url, inner)));
-        settled.set(url, outcome);
-        if (outcome.error === undefined) first();
-      });
-
-      const grace = new AbortController();
-      await Promise.race([
-        Promise.all(writes),
-        oneAccepted.then(() => pause(graceMs, grace.signal)).catch(() => {}),
-      ]).finally(() => grace.abort());
+      const outcomes = await gather(inner, (url) => withRetries(attempts, inner, () => write(url, inner)), getGraceMs);
       inner.throwIfAborted();
 
-      const accepted = urls.filter((url) => settled.has(url) && settled.get(url)?.error === undefined);
-      const failed = urls.flatMap((url) => {
-        const error = settled.has(url) ? settled.get(url)?.error : slow(url, graceMs);
-        return error === undefined ? [] : [{ url, error }];
-      });
+      const accepted = outcomes.filter(({ error }) => error === undefined).map(({ url }) => url);
+      const failed = outcomes.flatMap(({ url, error }) => (error === undefined ? [] : [{ url, error }]));
       for (const { url, error } of failed) logger.warn("relay_write_failed", { relay: url, what, code: error.code });
 
       if (accepted.length > 0) return { accepted, failed };
@@ -152,13 +207,13 @@ export function createFanOut(options: FanOutOptions): FanOut {
     });
   }
 
-  return { withSignal, attempt, askAll, askAny, writeAll };
+  return { withSignal, probeAll, askAll, askAny, writeAll };
 }
 
-function slow(url: string, graceMs: number): QuorateError {
+function slow(url: string): QuorateError {
   return new RetryableError(
     "RELAY_SLOW",
-    `The relay ${new URL(url).host} hadn't answered ${graceMs} ms after another one accepted. It may still answer.`,
+    `The relay ${new URL(url).host} is much slower than another one. It may still answer.`,
   );
 }
 

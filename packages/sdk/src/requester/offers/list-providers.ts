@@ -23,8 +23,10 @@ export async function listProviders(
 ): Promise<readonly KnownProvider[]> {
   const options = signal === undefined ? {} : { signal };
   const records = await relays.listProfiles(options);
+  if (records.length === 0) return [];
+
   const statements = await (relays.listTerms?.(records, options) ?? Promise.resolve([])).catch(() => {
-    signal?.throwIfAborted();
+    if (signal?.reason?.name !== "TimeoutError") signal?.throwIfAborted();
     // Terms are optional: they only save waiting time.
     return [];
   });
