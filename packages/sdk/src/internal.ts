@@ -12,6 +12,7 @@ export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";
 export { findLockedPackage } from "./draws/locked-version.ts";
+export { limitSignal } from "./internal/limit-signal.ts";
 export { findLogs } from "./internal/reading/find-log.ts";
 export { awaitVisible } from "./internal/sending/await-visible.ts";
 export { findMinedByNonce } from "./internal/sending/is-replaced.ts";

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { nodeTransport, quorumRead, viemBlockSource } from "@quorate/chain";
 import { type Block, blocksOf, systemClock, unixSeconds } from "@quorate/core";
 import { listProviders } from "@quorate/sdk";
+import { limitSignal } from "@quorate/sdk/internal";
 import {
   createDomainClient,
   createRelayClient,
@@ -53,7 +54,7 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
 
   async "a list of providers takes an empty answer at its deadline"(url) {
     const relays = connectBesideHealthyRelay(url, []);
-    assert.deepEqual(await listProviders(relays, { signal: AbortSignal.timeout(SHORT_MS) }), []);
+    assert.deepEqual(await listProviders(relays, { signal: limitSignal(signal, SHORT_MS) }), []);
   },
 
   async "a relay client gives up on its only relay"(url) {
@@ -76,7 +77,7 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
   },
 
   async "a follower's block source gives up"(url) {
-    await assert.rejects(viemBlockSource(url).latest(AbortSignal.timeout(SHORT_MS)));
+    await assert.rejects(viemBlockSource(url).latest(limitSignal(signal, SHORT_MS)));
   },
 
   async "a quorum read uses the healthy endpoints"(url) {

@@ -1,7 +1,7 @@
 // Checks of the relays, the providers and the data providers.
 import type { Address } from "@quorate/core";
 import { getAccount, getAuthorization, listProviders } from "@quorate/sdk";
-import { connectRelays } from "@quorate/sdk/internal";
+import { connectRelays, limitSignal } from "@quorate/sdk/internal";
 import { type DomainInfo, domainInfoSchema } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { chooseToken, listNetworkTokens } from "../chain/token.ts";
@@ -146,7 +146,7 @@ export async function checkDataProviders(context: Context): Promise<readonly Fin
 
   const { network } = context.network();
   const check = async (url: string): Promise<Finding> => {
-    const signal = AbortSignal.any([context.signal, AbortSignal.timeout(10_000)]);
+    const signal = limitSignal(context.signal, 10_000);
     const info = await download(`${url}/v1/info`, 1024 ** 2, signal, "error")
       .then((bytes) => domainInfoSchema.parse(JSON.parse(new TextDecoder().decode(bytes))))
       .catch(() => undefined);

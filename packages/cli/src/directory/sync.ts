@@ -1,6 +1,7 @@
 // Exchanges a market's directory with its servers.
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, pause, RetryableError } from "@quorate/core";
+import { limitSignal } from "@quorate/sdk/internal";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { download } from "../input/download.ts";
 import { writeConfig } from "../state/config.ts";
@@ -107,7 +108,7 @@ async function syncWith(context: Context, server: string, timeoutMs: number): Pr
     headers: { "content-type": "application/json" },
     body: JSON.stringify(update),
     redirect: "error",
-    signal: AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]),
+    signal: limitSignal(context.signal, timeoutMs),
   }).catch(() => undefined);
   await response?.body?.cancel();
   return response?.ok === true;

@@ -2,6 +2,7 @@
 
 import { viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, RetryableError } from "@quorate/core";
+import { limitSignal } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
 import { MAX_CLOCK_SKEW_S } from "@quorate/wire";
 import type { Context } from "../framework/context.ts";
@@ -34,7 +35,7 @@ export async function requireMarket(context: Context, market: Address, option: s
  */
 export async function findRpcProblems(context: Context, needed = 1): Promise<readonly string[]> {
   const { rpc, rpcLimits: limits, chainId } = context.network().network;
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const signal = limitSignal(context.signal, TIMEOUT_MS);
   const served = await Promise.all(
     rpc.map((url) =>
       viemBlockSource(url, { limits })

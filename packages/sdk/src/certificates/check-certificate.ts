@@ -12,6 +12,7 @@ import { type Address, createPublicClient, fallback, type Hex, http, type Public
 import { parseNotBefore } from "../draws/not-before.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
+import { limitSignal } from "../internal/limit-signal.ts";
 import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
 import { hasOrigins, needsTokenHistory } from "../origins/variables.ts";
@@ -186,8 +187,7 @@ export async function checkCertificate(
   steps.push({ id: "here", state: "passed", words: [shown, ...rules.met].join(" ") });
 
   let settlement: Settlement | undefined;
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
-  const signal = options.signal === undefined ? timeout : AbortSignal.any([options.signal, timeout]);
+  const signal = limitSignal(options.signal, TIMEOUT_MS);
   const client = options.client ?? createClient(options.rpc, signal);
   if (client === undefined) steps.push({ id: "chain", state: "skipped", words: wording.chain.skipped });
   else {

@@ -9,7 +9,7 @@ import {
   type TermsChange,
   type TermsComparison,
 } from "@quorate/sdk";
-import { findTermsProblem, termsNotTaken } from "@quorate/sdk/internal";
+import { findTermsProblem, limitSignal, termsNotTaken } from "@quorate/sdk/internal";
 import {
   estimateWithProviders,
   JOB_DEFAULTS,
@@ -69,7 +69,7 @@ function describeWork(pkg: Package): Omit<PlannedJob, "wishes"> {
 }
 
 async function onlineProviders(context: Context): Promise<readonly KnownProvider[] | undefined> {
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const signal = limitSignal(context.signal, TIMEOUT_MS);
   try {
     return (await listProviders(getRelayClient(context), { signal })).filter(({ isOnline }) => isOnline);
   } catch {

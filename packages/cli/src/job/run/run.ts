@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
-import { isUnpaid } from "@quorate/sdk/internal";
+import { isUnpaid, limitSignal } from "@quorate/sdk/internal";
 import {
   type CheckedResult,
   type CollectResultOptions,
@@ -384,9 +384,7 @@ const PACKAGE_TIMEOUT_MS = 5_000;
 
 function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex): PackageSource {
   return () =>
-    requester
-      .fetchPackage(jobId, { signal: AbortSignal.any([signal, AbortSignal.timeout(PACKAGE_TIMEOUT_MS)]) })
-      .catch(() => undefined);
+    requester.fetchPackage(jobId, { signal: limitSignal(signal, PACKAGE_TIMEOUT_MS) }).catch(() => undefined);
 }
 
 /** The token that a job is paid in. */

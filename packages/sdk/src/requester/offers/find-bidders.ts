@@ -1,5 +1,6 @@
 import type { RelayClient } from "@quorate/wire";
 import type { Address } from "viem";
+import { limitSignal } from "../../internal/limit-signal.ts";
 import type { TrustPolicy } from "../../trust/policy.ts";
 import { filterTrusted, listProviders } from "./list-providers.ts";
 
@@ -11,7 +12,7 @@ export async function findBidders(
   trustPolicy: TrustPolicy,
   signal: AbortSignal | undefined,
 ): Promise<Address[]> {
-  const limit = AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(TIMEOUT_MS)]);
+  const limit = limitSignal(signal, TIMEOUT_MS);
   const listed = await listProviders(relays, { signal: limit }).catch(() => []);
 
   return filterTrusted(listed, trustPolicy)
