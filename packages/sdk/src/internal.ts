@@ -1,4 +1,4 @@
-// For the command line and the web app. Any release may change these.
+// For the command line, the agent and the web app. Any release may change these.
 export { mintTestTokens } from "./actions/mint-test-tokens.ts";
 export {
   type ConnectionSettings,
@@ -8,6 +8,7 @@ export {
   type MarketConnection,
   withSigner,
 } from "./connection/connection.ts";
+export { failover } from "./connection/failover.ts";
 export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";

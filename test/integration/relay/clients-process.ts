@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { nodeTransport, quorumRead, viemBlockSource } from "@quorate/chain";
 import { type Block, blocksOf, systemClock, unixSeconds } from "@quorate/core";
 import { listProviders } from "@quorate/sdk";
-import { limitSignal } from "@quorate/sdk/internal";
+import { failover, limitSignal } from "@quorate/sdk/internal";
 import {
   createDomainClient,
   createRelayClient,
@@ -12,7 +12,7 @@ import {
   signProfile,
   verifyProfileUrl,
 } from "@quorate/wire";
-import { createPublicClient, custom, fallback, type Transport, zeroHash } from "viem";
+import { createPublicClient, custom, type Transport, zeroHash } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { fetchDirectory } from "../../../packages/cli/src/directory/sync.ts";
 
@@ -80,8 +80,21 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
     await assert.rejects(viemBlockSource(url).latest(limitSignal(signal, SHORT_MS)));
   },
 
+  async "an RPC client waits for a timeout at most once"(url) {
+    let timeouts = 0;
+    const fetchFn: typeof fetch = (target, init) => {
+      init?.signal?.addEventListener("abort", () => timeouts++);
+      return fetch(target, init);
+    };
+    const transport = failover([nodeTransport(url, { timeout: SHORT_MS, retryCount: 0, fetchFn }), healthyEndpoint()]);
+
+    const client = createPublicClient({ transport });
+    for (let call = 0; call < 3; call++) assert.equal(await client.getChainId(), domain.chainId);
+    assert.ok(timeouts <= 1);
+  },
+
   async "a quorum read uses the healthy endpoints"(url) {
-    const transport = fallback([nodeTransport(url, { timeout: ENDLESS_MS }), healthyEndpoint(), healthyEndpoint()]);
+    const transport = failover([nodeTransport(url, { timeout: ENDLESS_MS }), healthyEndpoint(), healthyEndpoint()]);
     const read = await quorumRead(createPublicClient({ transport }), (client) => client.getChainId());
     assert.deepEqual(read, { value: domain.chainId, sure: true });
   },

@@ -1,7 +1,8 @@
 import { nodeTransport } from "@quorate/chain";
 import { FatalError, hasPrivateSignatures, markSignaturesPrivate, RetryableError } from "@quorate/core";
-import { createWalletClient, custom, fallback, type LocalAccount, type PublicClient, type WalletClient } from "viem";
+import { createWalletClient, custom, type LocalAccount, type PublicClient, type WalletClient } from "viem";
 import type { SigningWallet } from "../client.ts";
+import { failover } from "../connection/failover.ts";
 import { createNetworkClient } from "../connection/public-client.ts";
 import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
 import { read } from "../internal/reading/read.ts";
@@ -31,7 +32,7 @@ export async function connectWallet(
 
   const transport =
     rpc.length > 0
-      ? fallback(rpc.map((url) => nodeTransport(url, { limits: rpcLimits, timeout: 15_000, retryCount: 2 })))
+      ? failover(rpc.map((url) => nodeTransport(url, { limits: rpcLimits, timeout: 15_000, retryCount: 2 })))
       : own && custom(own, { retryCount: 0 });
   if (transport === undefined)
     throw new FatalError(

@@ -10,6 +10,7 @@ import { getWalletCapabilities, isContractAccount, type MarketClient } from "@qu
 import {
   createConnection,
   createNetworkClient,
+  failover,
   isSmartAccount,
   type MarketConnection,
   toViemChain,
@@ -18,7 +19,7 @@ import {
 import type { RelayClient } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
 import { createContext, type ReactNode, use, useEffect, useMemo } from "react";
-import { type Address, fallback, type PublicClient, type Transport } from "viem";
+import type { Address, PublicClient, Transport } from "viem";
 import {
   type Config,
   type Connector,
@@ -243,7 +244,7 @@ function buildTransport(network: NetworkConfig): Transport {
     nodeTransport(url, { limits: network.rpcLimits, retryCount: 1, timeout: 10_000 }),
   );
   const [only] = nodes;
-  return nodes.length === 1 && only !== undefined ? only : fallback(nodes);
+  return nodes.length === 1 && only !== undefined ? only : failover(nodes);
 }
 
 function buildConfig(network: NetworkConfig, createConnectors: CreateConnectors): Config {

@@ -12,10 +12,11 @@ import {
 } from "@quorate/cluster";
 import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
+import { failover } from "@quorate/sdk/internal";
 import { fileRunStore } from "@quorate/sdk/node";
 import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
-import { createPublicClient, fallback } from "viem";
+import { createPublicClient } from "viem";
 import { type Agent, createAgent } from "../agent.ts";
 import type { AgentConfig } from "../config/config.ts";
 import { LivePrices } from "../config/live-prices.ts";
@@ -131,7 +132,7 @@ async function lead(
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
     const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
 
-    const client = { ...domain, public: createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) };
+    const client = { ...domain, public: createPublicClient({ transport: failover(transports, { retryCount: 0 }) }) };
     const formats = new TokenFormats(client.public);
     // The status page tries again.
     for (const token of Object.keys(policy.tokens)) formats.load(token as Address).catch(() => {});
