@@ -69,7 +69,8 @@ export async function getJobResult(
 /**
  * Follows a job until its settlement is final.
  *
- * @throws RetryableError `JOB_NOT_SETTLED` if the watch ends before.
+ * @throws RetryableError `JOB_NOT_SETTLED` if the watch ends before. `JOB_CANCELED`, `REQUEST_EXPIRED` or
+ *   `TRANSACTION_REPLACED` if the job is unpaid, and waiting won't change that.
  */
 export async function waitForSettlement(
   { requester }: Pick<JobClient, "requester">,

@@ -5,7 +5,7 @@ import { openPart } from "./open.ts";
 import { planSteps, type Step } from "./plan.ts";
 import { drawSample } from "./sample.ts";
 import type { Problem, Session } from "./session.ts";
-import { checkPart, collectPart, diagnosePart, settlePart } from "./settle.ts";
+import { checkPart, collectPart, diagnosePart, followPart } from "./settle.ts";
 
 /**
  * Plans and performs steps until every part has a result or a problem. Each step can be repeated after a crash: a job
@@ -54,7 +54,7 @@ async function perform(session: Session, step: Step): Promise<void> {
     case "open":
       return openPart(session, step.part);
     case "settle":
-      return settlePart(session, step.part);
+      return followPart(session, step.part);
     case "collect":
       return collectPart(session, step.part);
     case "sample":

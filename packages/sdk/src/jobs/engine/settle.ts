@@ -1,5 +1,6 @@
 import { isQuorateError, Outcome } from "@quorate/core";
 import type { Address } from "viem";
+import { isPaymentLost } from "../../requester/payment/lost-payment.ts";
 import type { JobView } from "../../requester/tracking/job-view.ts";
 import { requireRecord } from "../../requester/tracking/recover-job.ts";
 import { type CheckedResult, getJobResult, waitForSettlement } from "../get-job-result.ts";
@@ -10,11 +11,27 @@ import type { Session } from "./session.ts";
 import { type Attempt, getCurrent } from "./state.ts";
 
 /**
+ * Follows an open part until it's settled. If a reorg undoes its payment for good, the planner gets to open it again.
+ * It stays the same job, which the market opens only once.
+ */
+export async function followPart(session: Session, part: number): Promise<void> {
+  try {
+    await settlePart(session, part);
+  } catch (error) {
+    if (!isPaymentLost(error)) throw error;
+
+    (getCurrent(session.state, part) as Attempt).isOpened = false;
+    await session.save();
+    if (!isQuorateError(error, "TRANSACTION_REPLACED")) throw error;
+  }
+}
+
+/**
  * Waits for a part's settlement, compares it with the local run, and saves how it ended.
  *
  * @param mustRun Runs it here, unless this call has.
  */
-export async function settlePart(
+async function settlePart(
   session: Session,
   part: number,
   mustRun: boolean = session.call.verify === true,

@@ -36,7 +36,8 @@ const KEEPER_RETRY_S = 15;
  * Yields a job's current view, then a new one whenever anything but the block changes. It only needs the job ID, so it
  * works after a restart and on another machine. It ends when the job is settled or the signal aborts.
  *
- * @throws The follower's errors: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
+ * @throws `JOB_CANCELED`, `REQUEST_EXPIRED` or `TRANSACTION_REPLACED` if a job in the key store isn't open, and waiting
+ *   won't change that. The follower's errors: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
  */
 export async function* watchJob(
   context: RequesterContext,
@@ -75,6 +76,7 @@ export async function* watchJob(
   const keeper = createKeeper(context, jobId, options.selfHelp ?? context.selfHelp, signal, () => pulse.fire());
   let last: JobView | undefined;
   let wasOpen = false;
+  let checked: JobUpdate | undefined;
   let since: number | undefined;
 
   try {
@@ -108,6 +110,12 @@ export async function* watchJob(
       if (last === undefined || !isSameView(last, view)) yield view;
       last = view;
       if (now.settlementIsFinal) return;
+
+      if (facts === undefined && now !== checked) {
+        checked = now;
+        const { assertMayOpen } = await import("../payment/lost-payment.ts");
+        await assertMayOpen(context, jobId, head);
+      }
     }
   } finally {
     options.signal?.removeEventListener("abort", stop);
