@@ -1,7 +1,7 @@
 import type { FailureCause, ReportCode } from "@quorate/core";
 
 /**
- * A run's resource usage. All but `elapsedMs` and `peakProcessBytes` is counted by the engine, and is deterministic.
+ * A run's resource usage. All but the times and `peakProcessBytes` is counted by the engine, and is deterministic.
  */
 export type Usage = {
   /** Instructions and host work counted by the engine, in units of fuel. */
@@ -12,6 +12,8 @@ export type Usage = {
   readonly outputBytes: number;
   /** Wall time in milliseconds. It varies by host, so it's never part of a vote. */
   readonly elapsedMs: number;
+  /** CPU time of the process during the run, on all threads, in milliseconds. Only if the host can measure it. */
+  readonly cpuMs?: number | undefined;
   /** Peak resident set size in bytes, if the run had its own process. */
   readonly peakProcessBytes?: number;
 };

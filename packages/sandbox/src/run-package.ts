@@ -1,7 +1,7 @@
 import { FailureCause, type Package, ReportCode } from "@quorate/core";
 import { type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
 import { runEngine } from "./internal/run-engine.ts";
-import type { RunOptions, RunResult } from "./result.ts";
+import type { RunOptions, RunResult, Usage } from "./result.ts";
 
 /**
  * Runs a package in this process, protected only by the engine, and stopped only by fuel. For untrusted programs on a
@@ -28,7 +28,7 @@ export async function runPackage(pkg: Package, options: RunOptions = {}): Promis
 /** Converts the engine's names to protocol codes, and adds the host's measurements. */
 export function publishResult(
   result: EngineResult,
-  measured: { readonly elapsedMs: number; readonly peakProcessBytes?: number },
+  measured: Pick<Usage, "elapsedMs" | "cpuMs" | "peakProcessBytes">,
 ): RunResult {
   const usage = { ...result.usage, ...measured };
   switch (result.kind) {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { Package } from "@quorate/core";
 import { availableIsolations } from "../../../packages/sandbox/src/node/isolation.ts";
-import { listDescendants } from "../../../packages/sandbox/src/node/peak-memory.ts";
+import { listDescendants } from "../../../packages/sandbox/src/node/process-usage.ts";
 import { ProcessesAhead, type StartedProcess } from "../../../packages/sandbox/src/node/processes-ahead.ts";
 import { runInChild, runIsolated } from "../../../packages/sandbox/src/node/run-isolated.ts";
 import { processLimits } from "../../../packages/sandbox/src/node/start-process.ts";

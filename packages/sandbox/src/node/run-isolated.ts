@@ -22,7 +22,7 @@ import type { RunResult } from "../result.ts";
 import { publishResult } from "../run-package.ts";
 import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
-import { listDescendants, readPeakMemory } from "./peak-memory.ts";
+import { listDescendants, readCpuTime, readPeakMemory } from "./process-usage.ts";
 import { endProcess, hasSameLimits, isAlive, MAX_PRESTART_BYTES, type StartedProcess } from "./processes-ahead.ts";
 import { findShared, openCached } from "./program-cache.ts";
 import { type Child, killProcess, processLimits, START_TIMEOUT_MS, startProcess } from "./start-process.ts";
@@ -151,9 +151,10 @@ export async function runInChild(
     case "result": {
       try {
         const result = decodeResult(ending.bytes, limits.outputBytes);
-        const { peakProcessBytes } = ending;
+        const { cpuMs, peakProcessBytes } = ending;
         return publishResult(result, {
           elapsedMs,
+          ...(cpuMs === undefined ? {} : { cpuMs }),
           ...(peakProcessBytes === undefined ? {} : { peakProcessBytes }),
         });
       } catch {
@@ -185,7 +186,12 @@ type Restrictions = {
 };
 
 type Ending =
-  | { readonly kind: "result"; readonly bytes: Uint8Array; readonly peakProcessBytes: number | undefined }
+  | {
+      readonly kind: "result";
+      readonly bytes: Uint8Array;
+      readonly cpuMs: number | undefined;
+      readonly peakProcessBytes: number | undefined;
+    }
   /** The instrumented program, which hasn't started. */
   | { readonly kind: "metered"; readonly frame: Uint8Array }
   | { readonly kind: "wallTime" }
@@ -312,7 +318,10 @@ class ChildRun {
       const bytes = Buffer.concat(this.#chunks);
       const frame = bytes.subarray(0, this.#expected);
       if (this.#awaitsMetered && isMetered(frame)) this.#end({ kind: "metered", frame });
-      else this.#end({ kind: "result", bytes, peakProcessBytes: readPeakMemory(this.#child.pid ?? 0) });
+      else {
+        const { pid = 0 } = this.#child;
+        this.#end({ kind: "result", bytes, cpuMs: readCpuTime(pid), peakProcessBytes: readPeakMemory(pid) });
+      }
     }
   }
 

@@ -44,7 +44,7 @@ async function fit(engine: Engine, program: Program, given: LimitOptions = {}) {
 
 test("a program that fits the defaults runs once, and keeps them", async () => {
   for (const engine of [JAVASCRIPT, WASI]) {
-    const { limits, runs } = await fit(engine, needing(DEFAULTS));
+    const { limits, runs } = await fit(engine, needing({ ...DEFAULTS, wallTimeMs: DEFAULTS.wallTimeMs / 2 }));
     assert.deepEqual([limits, runs.length], [DEFAULTS, 1]);
   }
 });
@@ -70,6 +70,19 @@ test("WebAssembly last runs with exactly the limits that seed the providers' ran
 test("a slow run gets more time, and keeps its fuel", async () => {
   const { limits, runs } = await fit(WASI, needing({ wallTimeMs: 70_000 }));
   assert.deepEqual([limits, runs.length], [{ ...DEFAULTS, wallTimeMs: 180_000 }, 1]);
+});
+
+test("the time limit is at least twice the CPU time, however busy this machine is", async () => {
+  for (const [times, wallTimeMs] of [
+    [{ elapsedMs: 200_000, cpuMs: 10_000 }, 60_000],
+    [{ elapsedMs: 200_000, cpuMs: 59_900 }, 180_000],
+    [{ elapsedMs: 20_000, cpuMs: 50_000 }, 60_000],
+    [{ elapsedMs: 59_900 }, 180_000],
+  ] as const) {
+    const result = needing({})(DEFAULTS);
+    const { limits } = await fit(WASI, () => ({ ...result, usage: { ...result.usage, ...times } }));
+    assert.equal(limits.wallTimeMs, wallTimeMs, JSON.stringify(times));
+  }
 });
 
 test("a limit that was given stays exact, and time and fuel count as one", async () => {

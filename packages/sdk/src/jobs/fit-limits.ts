@@ -2,6 +2,7 @@
 // for the limits that it ran with, and a run only gets extra room in those that the program can't see.
 import { FailureCause, fuelFor, MAX_OUTPUT_BYTES, type Package, type RunLimits } from "@quorate/core";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
+import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
 import type { AutoLimits } from "./limits.ts";
 
 const MIB = 2 ** 20;
@@ -97,7 +98,9 @@ function addRoom(pkg: Package, auto: AutoLimits): Package {
 function coverUsage(pkg: Package, auto: AutoLimits, { usage }: RunResult): Package {
   let { limits } = pkg.manifest;
   if ("fuel" in auto) limits = raise(limits, "fuel", usage.fuel);
-  if ("wallTimeMs" in auto) limits = raise(limits, "wallTimeMs", Math.max(usage.elapsedMs, getTimeFor(limits.fuel)));
+
+  const neededMs = Math.max(TIME_MARGIN * getIdleRunMs(usage), getTimeFor(limits.fuel));
+  if ("wallTimeMs" in auto) limits = raise(limits, "wallTimeMs", neededMs);
   return withLimits(pkg, limits);
 }
 

@@ -61,8 +61,12 @@ async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
   const thread = new Worker(entry, { workerData: pkg, execArgv: [], resourceLimits });
   const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
   const overdue = AbortSignal.timeout(elapsedMs);
+  const cpuBefore = process.cpuUsage();
+
   try {
-    return (await once(thread, "message", { signal: AbortSignal.any([signal, overdue]) }))[0] as RunResult;
+    const result = (await once(thread, "message", { signal: AbortSignal.any([signal, overdue]) }))[0] as RunResult;
+    const { user, system } = process.cpuUsage(cpuBefore);
+    return { ...result, usage: { ...result.usage, cpuMs: (user + system) / 1_000 } };
   } catch (error) {
     signal.throwIfAborted();
     if (!overdue.aborted) throw error;

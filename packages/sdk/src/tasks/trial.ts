@@ -10,6 +10,7 @@ import {
 } from "@quorate/core";
 import type { RunResult, Usage } from "@quorate/sandbox";
 import { encodeFiles } from "../internal/encode-files.ts";
+import { getIdleRunMs } from "../internal/run-time.ts";
 import { type MapTask, packageTasks } from "./package-tasks.ts";
 
 /** The default maximum of tasks per job. Each additional task saves less, and makes a failed job cost more. */
@@ -85,7 +86,7 @@ export function fitTasks(
 ): { readonly perJob: number; readonly seconds: number } {
   const { tried, usage } = trial;
   const { fuel, wallTimeMs, outputBytes } = manifest.limits;
-  const elapsedMs = Math.max(1, usage.elapsedMs);
+  const elapsedMs = Math.max(1, getIdleRunMs(usage));
   const share = (limit: number, used: number): number =>
     Math.floor((limit * tried) / (SAFETY_FACTOR * Math.max(1, used)));
   const own = ownFiles({ manifest, files }).map((name) => [name, files.get(name) as Uint8Array] as const);

@@ -55,7 +55,8 @@ async function tryTasks(
   reportLimits(unsized, fitted, context);
 
   const elapsedMs = result.usage.elapsedMs - START_MS;
-  return { pkg, tried: readTrialResults(result, numbers), usage: { ...result.usage, elapsedMs } };
+  const cpuMs = result.usage.cpuMs && result.usage.cpuMs - START_MS;
+  return { pkg, tried: readTrialResults(result, numbers), usage: { ...result.usage, elapsedMs, cpuMs } };
 }
 
 /** A batch has its full time from the start, so only memory and output can be raised. */

@@ -14,6 +14,24 @@ export function readPeakMemory(pid: number): number | undefined {
   return peak;
 }
 
+/** Linux reports CPU time in ticks of this length, whatever the kernel's own rate. */
+const TICK_MS = 10;
+
+/** Reads the CPU time of a live process and its descendants, in milliseconds. Undefined without `/proc`. */
+export function readCpuTime(pid: number): number | undefined {
+  let total: number | undefined;
+  for (const each of [pid, ...listDescendants(pid)]) {
+    const stat = read(`/proc/${each}/stat`);
+    // The command's name comes first, in parentheses, and may contain anything.
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const [user, system] = fields.slice(11);
+
+    const ticks = Number(user) + Number(system);
+    if (ticks > 0) total = (total ?? 0) + ticks * TICK_MS;
+  }
+  return total;
+}
+
 /** Lists a live process's descendants, with the youngest generation last. */
 export function listDescendants(pid: number): readonly number[] {
   const found = [pid];
