@@ -31,8 +31,14 @@ const here = (file: string): string => normalizePath(join(import.meta.dirname, f
 const CHOOSER = /\/app\/(start|shell\/language)\.ts$|\.html$/;
 
 /** Small modules of every page that signs. They import only each other and the first screen, and compress better as one. */
-const SIGNING =
-  /(?<!node_modules.*)\/node_modules\/@noble\/curves\/(utils|abstract\/(curve|modular))\.js$|\/(core\/src\/padding|chain\/src\/timeouts|sdk\/src\/internal\/observed)\.ts$/;
+const SIGNING = [
+  /(?<!node_modules.*)\/node_modules\/@noble\/curves\/(utils|abstract\/(curve|modular))\.js$/,
+  /\/core\/src\/(async\/mutex|crypto\/padding)\.ts$/,
+  /\/chain\/src\/(rollup-fees|timeouts)\.ts$/,
+  /\/sdk\/src\/actions\/get-(job|standing)\.ts$/,
+  /\/sdk\/src\/internal\/(encode-files|run-time)\.ts$/,
+  /\/sdk\/src\/internal\/(reading\/(confirmed-block|head|observed)|sending\/(await-visible|find-receipt))\.ts$/,
+];
 
 /**
  * The first screen comes in a few files instead of a hundred: one that all languages share, and one in the reader's. The app is named as
@@ -47,7 +53,7 @@ const firstScreenChunks: NonNullable<BuildEnvironmentOptions["rolldownOptions"]>
       groups: [
         { name: (id) => (CHOOSER.test(id) ? null : (languageOf(id) ?? "shared")), tags: ["$initial"] },
         { name: "looks", test: /\.module\.css$|\/lucide-react\// },
-        { name: "signing", test: SIGNING },
+        { name: "signing", test: (id) => SIGNING.some((pattern) => pattern.test(id)) },
         { name: "table-text", test: /\/tables\/src\/(internal\/split-csv|write-table|printed-json)\.ts$/ },
       ],
     },
