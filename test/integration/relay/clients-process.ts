@@ -17,6 +17,8 @@ import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { fetchDirectory } from "../../../packages/cli/src/directory/sync.ts";
 
 const SHORT_MS = 200;
+/** Enough to verify a profile on a busy machine. */
+const LISTING_MS = 10_000;
 /** A client that waits for this timeout fails the test. */
 const ENDLESS_MS = 3_600_000;
 
@@ -52,9 +54,10 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
     assert.deepEqual([dead?.info, healthy?.error], [undefined, undefined]);
   },
 
-  async "a list of providers takes an empty answer at its deadline"(url) {
-    const relays = connectBesideHealthyRelay(url, []);
-    assert.deepEqual(await listProviders(relays, { signal: limitSignal(signal, SHORT_MS) }), []);
+  async "a list of providers ends by its deadline"(url) {
+    const relays = connectBesideHealthyRelay(url, [{ profile: encodeProfile(profile) }]);
+    const listed = await listProviders(relays, { signal: limitSignal(signal, LISTING_MS) });
+    assert.deepEqual(listed, [{ profile, isOnline: false }]);
   },
 
   async "a relay client gives up on its only relay"(url) {

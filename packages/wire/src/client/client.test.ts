@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describe, it, type TestContext } from "node:test";
+import { describe, it } from "node:test";
 import { blocksOf, type Hex, pause, type QuorateError, RetryableError } from "@quorate/core";
 import { assertCode, fakeClock, recordingLogger, testDomain, testHash, until } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
@@ -320,52 +320,16 @@ describe("blocks from relays", () => {
 });
 
 describe("a relay that hangs", () => {
-  /** The held relay has the first offer, and answers when it's released. No request times out. */
-  function holdOneRelay(t: TestContext, quickMessages: readonly Envelope[]) {
-    const [held, quick] = [new MemoryRelay(), new MemoryRelay()];
-    [held.messages, quick.messages] = [[json(offers[0] as Envelope)], quickMessages.map(json)];
-
-    const waiting: (() => void)[] = [];
-    held.override = async ({ url }) => {
-      await new Promise<void>((resolve) => waiting.push(resolve));
-      return held.page(new URL(url));
+  it("gets its whole timeout to list a topic, even if another relay has messages", async () => {
+    const [slow, quick] = [new MemoryRelay(), new MemoryRelay()];
+    [slow.messages, quick.messages] = [[json(offers[0] as Envelope)], [json(offers[1] as Envelope)]];
+    slow.override = async ({ url }) => {
+      await pause(100);
+      return slow.page(new URL(url));
     };
-    const release = (): void => {
-      for (const answer of waiting.splice(0)) answer();
-    };
-    t.after(release);
 
-    const { client } = market([held, quick], { timeoutMs: 3_600_000, graceMs: 5 });
-    const listSlowly = async () => (await Promise.all([client.list(jobId), pause(100).then(release)]))[0];
-    return { client, quick, listSlowly };
-  }
-
-  it("doesn't hold up a read that another relay has answered", { timeout: 10_000 }, async (t) => {
-    const { client } = holdOneRelay(t, offers.slice(1, 2));
-    assert.deepEqual(await client.list(jobId), [offers[1]]);
-  });
-
-  it("is waited for after an empty answer, even if it missed the last read", { timeout: 10_000 }, async (t) => {
-    const { client, quick, listSlowly } = holdOneRelay(t, offers.slice(1, 2));
-    await client.list(jobId);
-    quick.messages = [];
-    assert.deepEqual(await listSlowly(), [offers[0]]);
-  });
-
-  it("is waited for once it has turned out to be only slow", async (t) => {
-    const { listSlowly } = holdOneRelay(t, offers.slice(1, 2));
-    await until(async () => (await listSlowly()).length === 2);
-  });
-
-  it("leaves the other's answer at the caller's deadline, but not after a cancellation", async (t) => {
-    const { client } = holdOneRelay(t, []);
-    const listUntil = (name: string): Promise<readonly Envelope[]> => {
-      const stop = new AbortController();
-      setTimeout(() => stop.abort(new DOMException("Stopped.", name)), 50);
-      return client.list(jobId, { signal: stop.signal });
-    };
-    assert.deepEqual(await listUntil("TimeoutError"), []);
-    await assert.rejects(listUntil("AbortError"), { name: "AbortError" });
+    const { client } = market([slow, quick], { timeoutMs: 3_600_000, graceMs: 1 });
+    assert.equal((await client.list(jobId)).length, 2);
   });
 
   it("is waited for once, still queried, and used again when it recovers", async () => {

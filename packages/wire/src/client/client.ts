@@ -34,6 +34,8 @@ import type {
 /** Maximum relays per client. */
 const MAX_RELAYS = 16;
 
+/** Anyone can post to a topic, so one relay's messages say nothing about the others'. */
+const neverSufficient = (): boolean => false;
 const hasEntries = ({ size }: ReadonlyMap<string, unknown>): boolean => size > 0;
 const hasProfiles = (records: readonly ProfileRecord[]): boolean => records.length > 0;
 const hasProfile = (record: ProfileRecord | undefined): boolean => record !== undefined;
@@ -95,7 +97,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
 
     list: (topic, { signal }: CallOptions = {}) =>
       withSignal(signal, async (inner) => {
-        const { values, errors } = await askAll<ReadonlyMap<Hex, Envelope>>(inner, hasEntries, (url) =>
+        const { values, errors } = await askAll<ReadonlyMap<Hex, Envelope>>(inner, neverSufficient, (url) =>
           withDeadline(inner, timeoutMs, (limited) =>
             readTopic({ fetch: fetch_, url, topic, timeoutMs, signal: limited }, domain, unixSeconds(clock), verified),
           ),

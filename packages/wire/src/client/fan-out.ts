@@ -36,14 +36,14 @@ export type FanOut = {
   /** Queries every relay. Once one answers, the others get only a grace period. It rejects only on abort. */
   probeAll<T>(signal: AbortSignal, call: (url: string) => Promise<T>): Promise<readonly Outcome<T>[]>;
   /**
-   * Queries every relay. Once one has sent data, the others get only a grace period. It rejects only on abort, but a
-   * signal that times out leaves the answers so far, if there are any.
+   * Queries every relay. After a sufficient answer, the others get only a grace period. It rejects only on abort, but
+   * a signal that times out leaves the answers so far, if one is sufficient.
    *
-   * @param hasData An empty answer says nothing about what the other relays have.
+   * @param isSufficient An empty answer says nothing about what the other relays have.
    */
   askAll<T>(
     signal: AbortSignal,
-    hasData: (value: T) => boolean,
+    isSufficient: (value: T) => boolean,
     call: (url: string) => Promise<T>,
   ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }>;
   /** Asks about a block until one relay has it. */
@@ -139,7 +139,7 @@ export function createFanOut(options: FanOutOptions): FanOut {
 
   async function askAll<T>(
     signal: AbortSignal,
-    hasData: (value: T) => boolean,
+    isSufficient: (value: T) => boolean,
     call: (url: string) => Promise<T>,
   ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }> {
     const startedAt = performance.now();
@@ -152,12 +152,12 @@ export function createFanOut(options: FanOutOptions): FanOut {
 
     const outcomes = await gather(signal, read, (url, answer) => {
       // A slow relay would miss every grace period, and a caller that polls would never see what only it has.
-      const isNeeded = hasData(answer) ? lags.get(url) === "slow" : lags.get(url) !== "silent";
+      const isNeeded = isSufficient(answer) ? lags.get(url) === "slow" : lags.get(url) !== "silent";
       return isNeeded ? Infinity : getGraceMs(url);
     });
 
     const values = outcomes.flatMap(({ value, error }) => (error === undefined ? [value as T] : []));
-    const hasAnswerAtDeadline = values.length > 0 && signal.reason?.name === "TimeoutError";
+    const hasAnswerAtDeadline = values.some(isSufficient) && signal.reason?.name === "TimeoutError";
     if (!hasAnswerAtDeadline) signal.throwIfAborted();
 
     for (const { url, error } of outcomes) if (error?.code === "RELAY_SLOW" && !lags.has(url)) lags.set(url, "overdue");

@@ -20,7 +20,7 @@ export type RelayClientOptions = {
   readonly timeoutMs?: number | undefined;
   /** Attempts per request before a relay counts as failed. Default: 3. */
   readonly attempts?: number | undefined;
-  /** How long the other relays get once one has accepted a write, or answered a read with data. Default: 3,000. */
+  /** How long the other relays get once one has accepted a write, or sent profiles or terms. Default: 3,000. */
   readonly graceMs?: number | undefined;
   /** The duration of each long poll, at most {@link MAX_WAIT_MS}. Default: 20,000. */
   readonly waitMs?: number | undefined;
@@ -39,7 +39,7 @@ export type RelayCursors = Readonly<Record<string, Cursor>>;
 
 /** Options of one call. */
 export type CallOptions = {
-  /** Ends the call. If it times out after a relay has answered a listing, that answer is returned. */
+  /** Ends the call. If it times out after a relay has sent profiles or terms, those are returned. */
   readonly signal?: AbortSignal | undefined;
 };
 

@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { describe, it, type TestContext } from "node:test";
+import { pause } from "@quorate/core";
+import { recordingLogger, until } from "@quorate/testkit";
+import { createFanOut } from "./fan-out.ts";
+
+const [HELD, QUICK] = ["http://held.test", "http://quick.test"];
+
+/** The held relay answers when it's released. No request times out. */
+function holdOneRelay(t: TestContext) {
+  const waiting: (() => void)[] = [];
+  const release = (): void => {
+    for (const answer of waiting.splice(0)) answer();
+  };
+  t.after(release);
+
+  const limits = { timeoutMs: 3_600_000, attempts: 1, graceMs: 5, signal: undefined };
+  const { askAll } = createFanOut({ urls: [HELD, QUICK], logger: recordingLogger(), ...limits });
+  const read = async (quickAnswer: string, signal = t.signal): Promise<readonly string[]> => {
+    const call = async (url: string): Promise<string> =>
+      url === QUICK ? quickAnswer : new Promise((resolve) => waiting.push(() => resolve("held")));
+    return (await askAll(signal, (answer) => answer !== "", call)).values;
+  };
+  const readSlowly = async (quickAnswer: string) =>
+    (await Promise.all([read(quickAnswer), pause(100).then(release)]))[0];
+  return { read, readSlowly };
+}
+
+function abortSoon(name: string): AbortSignal {
+  const stop = new AbortController();
+  setImmediate(() => stop.abort(new DOMException("Stopped.", name)));
+  return stop.signal;
+}
+
+describe("a relay that doesn't answer a read", { timeout: 60_000 }, () => {
+  it("doesn't hold up another relay's data", async (t) => {
+    assert.deepEqual(await holdOneRelay(t).read("quick"), ["quick"]);
+  });
+
+  it("is waited for after an empty answer, even if it missed the last read", async (t) => {
+    const { read, readSlowly } = holdOneRelay(t);
+    await read("quick");
+    assert.deepEqual(await readSlowly(""), ["held", ""]);
+  });
+
+  it("is waited for once it has turned out to be only slow", async (t) => {
+    const { readSlowly } = holdOneRelay(t);
+    await until(async () => (await readSlowly("quick")).length === 2);
+  });
+
+  it("leaves the other's data at the caller's deadline, but never an empty answer", async (t) => {
+    const { read } = holdOneRelay(t);
+    assert.deepEqual(await read("quick", abortSoon("TimeoutError")), ["quick"]);
+    await assert.rejects(read("", abortSoon("TimeoutError")), { name: "TimeoutError" });
+    await assert.rejects(read("quick", AbortSignal.abort()), { name: "AbortError" });
+  });
+});
