@@ -12,7 +12,6 @@ import {
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { bytesToHex, type Hex, hexToBytes } from "viem";
-import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import { fetchOrderProgram } from "./fetch-program.ts";
 import type { KeeperContext } from "./keeper.ts";
@@ -50,11 +49,7 @@ export async function prepareOrder(context: KeeperContext): Promise<PreparedOrde
     );
   }
   requireAccepted(decline?.(pkg, result));
-  return {
-    program,
-    result,
-    hasTimeToSpare: TIME_MARGIN * getIdleRunMs(result.usage) <= pkg.manifest.limits.wallTimeMs,
-  };
+  return { program, result, hasTimeToSpare: 2 * result.usage.elapsedMs <= pkg.manifest.limits.wallTimeMs };
 }
 
 function requireAccepted(reason: string | undefined): void {
