@@ -118,15 +118,18 @@ describe("a payment that a reorg removed", () => {
     assert.deepEqual(again, ["requested"], "the id is free for a new request");
   });
 
-  it("ends a watch, as does a cancellation", limit, async (t) => {
+  it("ends only a watch that asks for it, while a cancellation ends any", limit, async (t) => {
     const { client, parameters, signal } = await setUp(t);
     const jobId = (await startRun(client, parameters)).attempts[0]?.jobId as Hex;
     await openRequestedJob(client, jobId);
 
     await replacePayment();
-    await assert.rejects(waitForSettlement(client, jobId, { signal }), { code: "TRANSACTION_REPLACED" });
+    const plainWatch = assert.rejects(waitForSettlement(client, jobId, { signal }), { code: "JOB_CANCELED" });
+    const strictWatch = waitForSettlement(client, jobId, { signal, throwOnLostPayment: true });
+    await assert.rejects(strictWatch, { code: "TRANSACTION_REPLACED" });
 
     await cancelJob(client, jobId);
-    await assert.rejects(waitForSettlement(client, jobId, { signal }), { code: "JOB_CANCELED" });
+    await chain.advance(1);
+    await plainWatch;
   });
 });

@@ -8,6 +8,7 @@ import type { JobResult } from "../requester/results/deliveries.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import type { JobView } from "../requester/tracking/job-view.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
+import type { WatchJobOptions } from "../requester/tracking/watch-job.ts";
 import { getContext, type JobClient } from "./client.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verify-job.ts";
@@ -69,16 +70,18 @@ export async function getJobResult(
 /**
  * Follows a job until its settlement is final.
  *
- * @throws RetryableError `JOB_NOT_SETTLED` if the watch ends before. `JOB_CANCELED`, `REQUEST_EXPIRED` or
- *   `TRANSACTION_REPLACED` if the job is unpaid, and waiting won't change that.
+ * @throws RetryableError `JOB_NOT_SETTLED` if the watch ends before. `JOB_CANCELED` or `REQUEST_EXPIRED` if the job
+ *   will never open.
  */
 export async function waitForSettlement(
   { requester }: Pick<JobClient, "requester">,
   jobId: Hex,
-  { signal, onEvent }: Pick<RunOptions, "signal" | "onEvent"> = {},
+  options: Pick<RunOptions, "signal" | "onEvent"> & Pick<WatchJobOptions, "throwOnLostPayment"> = {},
 ): Promise<JobView> {
+  const { signal, onEvent, throwOnLostPayment } = options;
+
   let last: JobView | undefined;
-  for await (const view of requester.watchJob(jobId, signal && { signal })) {
+  for await (const view of requester.watchJob(jobId, { ...(signal && { signal }), throwOnLostPayment })) {
     onEvent?.({ type: "status", jobId, view });
     last = view;
   }

@@ -41,7 +41,8 @@ async function settlePart(
   const { jobId } = attempt;
   const call = { signal: session.call.signal, onEvent: forwardEvents(session, part) };
 
-  const view = await waitForSettlement(client, jobId, call).finally(() => opener.release(jobId));
+  const settling = waitForSettlement(client, jobId, { ...call, throwOnLostPayment: true });
+  const view = await settling.finally(() => opener.release(jobId));
   const local = await getLocal(session, part, attempt);
   const end = await verifyJob(client, view, { ...call, local, run: mustRun });
   const { localVote } = await requireRecord(session.context, jobId);

@@ -18,10 +18,16 @@ export function isPaymentLost(error: unknown): boolean {
  * can't tell.
  *
  * @param head A block at which the job wasn't open.
+ * @param checksPayment Also fails if the payment can't be mined.
  * @throws FatalError `JOB_CANCELED`, `REQUEST_EXPIRED`; RetryableError `TRANSACTION_REPLACED`.
  */
-export async function assertMayOpen(context: RequesterContext, jobId: Hex, head: BlockHead): Promise<void> {
-  const record = await findStranded(context, jobId, head).catch((error: unknown) => {
+export async function assertMayOpen(
+  context: RequesterContext,
+  jobId: Hex,
+  head: BlockHead,
+  checksPayment: boolean,
+): Promise<void> {
+  const record = await findStranded(context, jobId, head, checksPayment).catch((error: unknown) => {
     context.logger.debug("watch.payment-unread", { jobId, ...explain(error) });
     return undefined;
   });
@@ -43,12 +49,18 @@ export async function assertMayOpen(context: RequesterContext, jobId: Hex, head:
 }
 
 /** Returns a job's record if nothing that was sent will open it. */
-async function findStranded(context: RequesterContext, jobId: Hex, head: BlockHead): Promise<JobRecord | undefined> {
+async function findStranded(
+  context: RequesterContext,
+  jobId: Hex,
+  head: BlockHead,
+  checksPayment: boolean,
+): Promise<JobRecord | undefined> {
   const record = await context.keyStore.get(jobId);
   if (record === undefined) return undefined;
 
   const isOver = record.canceledAt !== undefined || hasExpired(record, head);
-  if (!isOver && !(await hasDeadPayment(context, record))) return undefined;
+  const isStranded = isOver || (checksPayment && (await hasDeadPayment(context, record)));
+  if (!isStranded) return undefined;
 
   // Read last: a wallet's faster version of the payment, or another machine, may have opened it.
   const { phase } = await getJob(context.client, { jobId });

@@ -27,6 +27,8 @@ export type WatchJobOptions = {
   readonly signal?: AbortSignal;
   /** Overrides the requester's keeper fallback. */
   readonly selfHelp?: KeeperFallback;
+  /** Throws `TRANSACTION_REPLACED` once the payment can't be mined. Default: waits for another until the request expires. */
+  readonly throwOnLostPayment?: boolean | undefined;
 };
 
 /** How long to wait before retrying a failed keeper action, in chain time. */
@@ -36,8 +38,8 @@ const KEEPER_RETRY_S = 15;
  * Yields a job's current view, then a new one whenever anything but the block changes. It only needs the job ID, so it
  * works after a restart and on another machine. It ends when the job is settled or the signal aborts.
  *
- * @throws `JOB_CANCELED`, `REQUEST_EXPIRED` or `TRANSACTION_REPLACED` if a job in the key store isn't open, and waiting
- *   won't change that. The follower's errors: `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
+ * @throws `JOB_CANCELED` or `REQUEST_EXPIRED` if a job in the key store will never open. The follower's errors:
+ *   `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
  */
 export async function* watchJob(
   context: RequesterContext,
@@ -114,7 +116,7 @@ export async function* watchJob(
       if (facts === undefined && now !== checked) {
         checked = now;
         const { assertMayOpen } = await import("../payment/lost-payment.ts");
-        await assertMayOpen(context, jobId, head);
+        await assertMayOpen(context, jobId, head, options.throwOnLostPayment ?? false);
       }
     }
   } finally {
