@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { FailureCause, FatalError, type Package, ReportCode } from "@quorate/core";
-import { newestEngine, type RunResult } from "@quorate/sandbox";
+import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { type LoadedPackage, loadPackage } from "./load-package.ts";
 import {
@@ -79,11 +79,16 @@ test("downloads the providers' Node only if it's missing, and never falls back t
 });
 
 test("refuses to pay for a program that fails, never ends or has no output", async () => {
+  const fuel = 20_000_000;
   const program = (text: string): LoadedPackage => ({
     autoLimits: {},
-    manifest: { ...pkg.manifest, limits: { ...limits, fuel: 20_000_000 } },
+    manifest: { ...pkg.manifest, limits: { ...limits, fuel } },
     files: new Map([["sum.js", new TextEncoder().encode(text)]]),
   });
+  // With all the fuel that it's retried with, the endless loop would take half a minute.
+  const runBriefly: typeof preview = ({ manifest, files }) =>
+    runPackage({ manifest: { ...manifest, limits: { ...manifest.limits, fuel } }, files });
+
   await requireResult(program("print(42)"), context);
   await requireResult(program("console.log(42)"), context);
   assert.equal((await tryProgram(program("console.error(42)"), context)).diagnostics, "42\n");
@@ -111,7 +116,7 @@ test("refuses to pay for a program that fails, never ends or has no output", asy
       /Download the data first/,
     ],
   ] as const) {
-    await assert.rejects(requireResult(program(text), context), { code, message }, text);
+    await assert.rejects(requireResult(program(text), context, runBriefly), { code, message }, text);
   }
 });
 

@@ -133,7 +133,7 @@ export async function requireResult(
     "If it only needs a bigger machine, add --no-preview, and set --memory, --wall-time and --output yourself" +
     `${raised === "" ? "" : `, starting from ${raised}`}. Then you pay even if it fails at the providers, ` +
     "and only their quorum vouches for the result";
-  const result = await requireGood(fitted, unsized.autoLimits, context, ifTooHeavy);
+  const result = await requireGood(fitted, unsized.autoLimits, context, ifTooHeavy, run);
   requireOutput(result, "add --no-preview");
 
   reportLimits(unsized, fitted, context);
@@ -178,6 +178,7 @@ export async function requireGood(
   autoLimits: AutoLimits,
   context: PreviewContext,
   ifTooHeavy = "Try a machine with more memory, or a smaller input",
+  run: typeof preview = preview,
 ): Promise<GoodResult> {
   if (result.kind === "ok") return result;
 
@@ -189,7 +190,7 @@ export async function requireGood(
     const exceeded = findExceededLimit(result) ?? "wallTimeMs";
     if (exceeded in autoLimits) throw refuse(adviseOnTopStep(exceeded));
     throw refuse(
-      tasks === undefined ? await findNeededLimits(pkg, context) : "Raise the limit, or change the program.",
+      tasks === undefined ? await findNeededLimits(pkg, context, run) : "Raise the limit, or change the program.",
     );
   }
   if (result.kind === "failed") throw refuse(`Fix it first.${withAdvice(result.diagnostics.trimEnd())}`);
@@ -206,9 +207,13 @@ function describeFailure(result: Exclude<RunResult, GoodResult>, limits: RunLimi
 }
 
 /** Reruns a program that hit a limit with higher limits, and returns a sentence with options that work. */
-export async function findNeededLimits(pkg: Package, { signal, output }: PreviewContext): Promise<string> {
+export async function findNeededLimits(
+  pkg: Package,
+  { signal, output }: PreviewContext,
+  run: typeof preview = preview,
+): Promise<string> {
   output.progress("it hit a limit, so running it with higher ones to see how much it needs (Ctrl-C stops this)");
-  return adviseOnLimits(pkg.manifest.limits, await measureLimits(pkg, { run: (raised) => preview(raised, signal) }));
+  return adviseOnLimits(pkg.manifest.limits, await measureLimits(pkg, { run: (raised) => run(raised, signal) }));
 }
 
 /** Formats a failed program's stderr, preceded by any advice. Returns an empty string if stderr is empty. */
