@@ -1,5 +1,6 @@
 // The projects of `quorate create`: installed, tested and run.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { testPeople } from "@quorate/sdk/testing";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
@@ -17,6 +18,25 @@ type Project = {
   serve(): Promise<Running & { readonly url: string }>;
 };
 
+/** Each project's `node_modules`, by its dependencies. */
+const installations = new Map<string, Promise<string>>();
+
+/** Projects with the same dependencies share one `npm install`. */
+async function installDependencies(folder: string, run: Project["run"]): Promise<void> {
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  const key = JSON.stringify([dependencies, devDependencies]);
+
+  const earlier = installations.get(key);
+  if (earlier !== undefined) {
+    await run(`cp -al "${await earlier}" .`);
+    return;
+  }
+
+  const installing = run("npm install --no-audit").then(() => join(folder, "node_modules"));
+  installations.set(key, installing);
+  await installing;
+}
+
 async function createProject(user: User, template: string, variables: Record<string, string> = {}): Promise<Project> {
   const terminal = openTerminal(user, "my projects");
   await terminal.run(`quorate create ${template} ${template}`);
@@ -32,7 +52,7 @@ async function createProject(user: User, template: string, variables: Record<str
   // As if the local market had been started here.
   await run("ln -s ../../.quorate");
   await run("grep -x /.quorate .gitignore");
-  await run("npm install --no-audit");
+  await installDependencies(cwd, run);
   assert.match(await run("npm test"), /pass [1-9]|[1-9] passing/);
 
   return {

@@ -73,8 +73,6 @@ export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched)
   standIns.set("$LINK", find(LINK, await succeed(launching)));
   const firstServer = await composeUp(user, getParty(up.party), up.line);
 
-  // The parties share one download cache, so the first fills it for all.
-  await getParty("Aurora").run("quorate provider stop");
   const agents = new Map(take("2. Join").map((step) => [step.party, type(step)]));
   for (const joining of agents.values()) await joining.waitFor(/ask the launcher to admit you|Ready for jobs/);
   await succeed(agents.get("Lender") as Running);

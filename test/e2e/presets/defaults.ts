@@ -1,10 +1,9 @@
 // Scenarios in which the requester sets as little as possible.
 import assert from "node:assert/strict";
-import { readFileSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { Wallet } from "ethers";
-import sdk from "../../../packages/sdk/package.json" with { type: "json" };
-import { getTarball } from "../support/user.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
 import type { Market } from "./market.ts";
 import { PASSPHRASE, runJson } from "./member.ts";
 
@@ -25,14 +24,16 @@ export async function runAsNewcomer({ requesters: { newcomer } }: Market<"newcom
   await newcomer.fail(batch, /BUDGET_TOO_LOW.*spends at most 10 USDC/s);
 }
 
-export async function runBackend({ requesters: { backend } }: Market<"backend">): Promise<void> {
+export async function runBackend({ user, requesters: { backend } }: Market<"backend">): Promise<void> {
   const keystore = readFileSync(join(backend.home, "keys", "me.json"), "utf8");
   const { privateKey } = await Wallet.fromEncryptedJson(keystore, PASSPHRASE);
 
+  // test/integration/pack/sdk.test.ts installs these two with npm.
+  const modules = join(user.folder, "node_modules");
+  cpSync(user.installation, join(modules, "quorate"), { recursive: true, verbatimSymlinks: true });
+  symlinkSync(join(root, "node_modules", "viem"), join(modules, "viem"));
+
   backend.write("backend.mjs", readFileSync(join(import.meta.dirname, "backend.mjs"), "utf8"));
-  await backend.shell(
-    `npm install --prefix . --no-audit --no-fund "${await getTarball()}" viem@${sdk.dependencies.viem}`,
-  );
   await backend.shell(`PRIVATE_KEY=${privateKey} node backend.mjs`);
 
   const { jobs } = await runJson(backend, "job list");

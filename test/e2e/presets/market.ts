@@ -3,14 +3,17 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { ChainProfile } from "@quorate/chain";
+import { parseTrustPolicy } from "@quorate/sdk";
 import type { Address } from "viem";
+import { writeTrust } from "../../../packages/cli/src/state/trust-file.ts";
 import { freePorts } from "../support/free-ports.ts";
-import { createUser, type Running } from "../support/user.ts";
+import { createUser, type Running, type User } from "../support/user.ts";
 import { startBeaconRelay } from "./beacon.ts";
 import { type Chain, startChain } from "./chain.ts";
 import { createMember, type Member } from "./member.ts";
 
 export type Market<Name extends string = never> = {
+  readonly user: User;
   readonly chain: Chain;
   readonly contracts: { readonly market: Address; readonly jobOrders: Address };
   readonly providers: readonly Member[];
@@ -64,12 +67,13 @@ export async function launchMarket<Name extends string>(
   const addRequester = async (requester: Member): Promise<void> => {
     await joinMarket(requester);
     // An allow list would tell the requester that there's no fourth provider.
-    await requester.run("trust accept anyone");
+    writeTrust(requester.home, parseTrustPolicy({ version: 1, accept: "anyone" }));
   };
   const [agents] = await Promise.all([Promise.all(providers.map(startProvider)), ...requesters.map(addRequester)]);
 
   const contracts = JSON.parse(readFileSync(join(user.folder, "test.network.json"), "utf8"));
   return {
+    user,
     chain,
     contracts,
     providers,

@@ -1,4 +1,4 @@
-// A user's machine: the packed package, installed by npm outside the checkout and run by the oldest supported Node.
+// A user's machine: the packed package, installed by npm, and run outside the checkout by the oldest supported Node.
 // QUORATE_TEST_PACKAGE names another tarball, and QUORATE_TEST_VERBOSE=1 prints all commands and their output.
 
 import assert from "node:assert/strict";
@@ -12,6 +12,7 @@ import { stripVTControlCharacters } from "node:util";
 import { until } from "@quorate/testkit";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getNpm, getOldestNode, run } from "../../integration/pack/install.ts";
+import { copyCached, copyInstallation } from "../../integration/pack/installation.ts";
 import { packOnce } from "../../integration/pack/packed.ts";
 
 const TIMEOUT_MS = 600_000;
@@ -68,8 +69,13 @@ export type User = {
   stop(): Promise<void>;
 };
 
-/** Installs the package for a new user. Commands download their optional parts with npm, as they do for anyone. */
-export async function createUser(): Promise<User> {
+export type UserOptions = {
+  /** Starts without the providers' Node in the user's cache, so that a command has to download it. */
+  readonly hasEmptyCache?: boolean;
+};
+
+/** Creates a user with a copy of the installed package. Commands download what else they need with npm. */
+export async function createUser({ hasEmptyCache = false }: UserOptions = {}): Promise<User> {
   const tarball = await getTarball();
   const home = realpathSync(mkdtempSync(join(tmpdir(), "quorate-user-")));
   const folder = join(home, "work");
@@ -101,10 +107,21 @@ export async function createUser(): Promise<User> {
     },
   };
 
-  const { code, log } = await finish(start("npm", ["install", "--global", "--no-audit", "--no-fund", tarball]));
-  if (code !== 0) await user.stop();
+  try {
+    await copyInstallation(tarball, prefix);
+    if (!hasEmptyCache)
+      await copyCached("user-cache", tarball, join(home, ".cache"), (cache) => downloadProvidersNode(user, cache));
+    return user;
+  } catch (error) {
+    await user.stop();
+    throw error;
+  }
+}
+
+/** Every provider's command downloads it, and this one has nothing else to do. */
+async function downloadProvidersNode(user: User, cache: string): Promise<void> {
+  const { code, log } = await user.quorate(["provider", "stop"], { env: { XDG_CACHE_HOME: cache } });
   assert.equal(code, 0, log);
-  return user;
 }
 
 /** Lays out the oldest Node and its npm as Node's own archive does. Links would resolve into the checkout. */
@@ -219,6 +236,6 @@ function trace(pid: number | undefined, line: string): void {
 }
 
 /** The package under test. */
-export async function getTarball(): Promise<string> {
+async function getTarball(): Promise<string> {
   return resolve(process.env.QUORATE_TEST_PACKAGE || ((await packOnce()).quorate ?? assert.fail()));
 }

@@ -42,7 +42,7 @@ async function followQueryGuides({ run }: Terminal): Promise<void> {
 }
 
 test("a newcomer on the oldest supported Node", { concurrency: true }, async (t) => {
-  const user = await installAndStartMarket(t);
+  const user = await installAndStartMarket(t, { hasEmptyCache: true });
   const terminal = openTerminal(user);
 
   await Promise.all([

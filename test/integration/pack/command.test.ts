@@ -20,6 +20,7 @@ import { testAddress } from "@quorate/testkit";
 import { digestOf } from "../../../scripts/lib/files.ts";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { getOldestNode, run } from "./install.ts";
+import { copyInstallation } from "./installation.ts";
 import { copyGitInstallation, packOnce } from "./packed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate install "));
@@ -72,7 +73,7 @@ describe("the installed command line", () => {
     cache = run("npm", ["config", "get", "cache"], folder).trim();
     const packed = await packOnce();
     formerName = packed["@quorate/cli"] ?? "";
-    run("npm", ["install", "--global", "--prefix", global, ...npm, packed.quorate ?? ""], folder);
+    await copyInstallation(packed.quorate ?? "", global);
   });
 
   beforeEach(() => {
