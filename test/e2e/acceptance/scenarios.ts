@@ -1,11 +1,13 @@
 // The requester commands that the README and the tutorials leave out. Each scenario has its own key and state folder.
 import assert from "node:assert/strict";
+import { createFaucet } from "@quorate/devnet/faucet";
 import { testAddress } from "@quorate/testkit";
-import { type Address, type Hex, numberToHex } from "viem";
+import { type Address, createPublicClient, type Hex, http, numberToHex } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { deployConsumer } from "../support/consumer.ts";
 import { freePorts } from "../support/free-ports.ts";
-import type { Terminal } from "./terminal.ts";
+import { createWeakKey } from "../support/keys.ts";
+import { PASSPHRASE, type Terminal } from "./terminal.ts";
 
 /** The local market's network file. */
 type Market = {
@@ -19,12 +21,16 @@ type Market = {
 const SQUARE = 'export default ({ args }) => ({ square: Number(args[0].split("=")[1]) ** 2 });\n';
 
 /** Joins the market with a new, funded key, and returns its address. */
-async function joinMarket({ run }: Terminal, market: Market): Promise<Address> {
-  const key = generatePrivateKey();
-  await run(`quorate network add local --file "${market.file}"
-    echo ${key} | quorate account import me
-    quorate devnet fund --amount 5000`);
-  return privateKeyToAddress(key);
+async function joinMarket({ run, home }: Terminal, market: Market): Promise<Address> {
+  const address = await createWeakKey(home, "me", { passphrase: PASSPHRASE });
+  await run(`quorate network add local --file "${market.file}"`);
+  await fund(market, address);
+  return address;
+}
+
+function fund({ rpc, token }: Market, account: Address): Promise<void> {
+  const faucet = createFaucet(createPublicClient({ transport: http(rpc[0]) }), token);
+  return faucet.fund([{ account, ether: "5", tokens: 5_000_000_000n }]);
 }
 
 export async function runJobInSteps(terminal: Terminal, market: Market): Promise<void> {
@@ -73,7 +79,7 @@ export async function orderJob(terminal: Terminal, market: Market): Promise<void
 
   const privateKey = generatePrivateKey();
   const providers = market.foundingProviders.map(({ provider }) => provider);
-  await run(`quorate devnet fund ${privateKeyToAddress(privateKey)}`);
+  await fund(market, privateKeyToAddress(privateKey));
   const consumer = await deployConsumer({
     ...market,
     rpc: market.rpc[0],
@@ -134,9 +140,10 @@ export async function writePrograms(terminal: Terminal, market: Market): Promise
   assert.equal(await run("quorate program show lottery --source"), SQUARE);
 }
 
-export async function manageAccounts(terminal: Terminal, market: Market): Promise<void> {
-  const { run } = terminal;
-  await joinMarket(terminal, market);
+export async function manageAccounts({ run }: Terminal, market: Market): Promise<void> {
+  await run(`quorate network add local --file "${market.file}"
+    echo ${generatePrivateKey()} | quorate account import me
+    quorate devnet fund --amount 5000`);
 
   await run("quorate account new second");
   await run(`quorate account connect treasury --safe ${testAddress(1)}`);

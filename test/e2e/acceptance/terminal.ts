@@ -6,7 +6,11 @@ import type { Running, User } from "../support/user.ts";
 
 const RECORD_COMMANDS = 'quorate() { echo "$*" >> "$HISTORY"; command quorate "$@"; }';
 
+export const PASSPHRASE = "correct horse";
+
 export type Terminal = {
+  /** The state folder. */
+  readonly home: string;
   /** Runs a script, checks its exit code (0 by default), and returns its standard output. */
   run(script: string, exitCode?: number): Promise<string>;
   /** Starts `quorate` in the background. */
@@ -20,12 +24,13 @@ const getHistoryFile = (user: User): string => join(user.folder, ".history");
 /** Opens a terminal in the user's folder, or in a new subfolder with its own state folder. */
 export function openTerminal(user: User, subfolder?: string): Terminal {
   const cwd = join(user.folder, subfolder ?? "");
-  const state =
-    subfolder === undefined ? {} : { QUORATE_HOME: join(cwd, "state"), QUORATE_PASSPHRASE: "correct horse" };
+  const home = subfolder === undefined ? join(user.folder, "..", ".quorate") : join(cwd, "state");
+  const state = subfolder === undefined ? {} : { QUORATE_HOME: home, QUORATE_PASSPHRASE: PASSPHRASE };
   const env = { ...state, HISTORY: getHistoryFile(user) };
   mkdirSync(cwd, { recursive: true });
 
   return {
+    home,
     async run(script, exitCode = 0) {
       const { code, stdout, log } = await user.shell(`${RECORD_COMMANDS}\n${script}`, { cwd, env });
       assert.equal(code, exitCode, `${script}\nended with ${code}:\n${log}`);

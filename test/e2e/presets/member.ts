@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Address } from "viem";
+import { createWeakKey } from "../support/keys.ts";
 import type { Finished, Running, User } from "../support/user.ts";
 
 /** The most that one command may take, on the slowest chain. */
@@ -41,7 +42,7 @@ export async function createMember(user: User, name: string): Promise<Member> {
     return finished;
   }
 
-  const { address } = JSON.parse((await run("account new me --json")).stdout);
+  const address = await createWeakKey(env.QUORATE_HOME, "me", { passphrase: PASSPHRASE });
   return {
     name,
     address,
