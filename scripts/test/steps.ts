@@ -31,7 +31,6 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
 
   "e2e acceptance": { after: ["packed"], conflicts: MARKET_STEPS },
   "e2e cli": { after: ["compile"] },
-  "e2e cli/cli": {},
   "e2e launch": { after: ["packed"] },
   "e2e presets": { after: ["packed"], conflicts: MARKET_STEPS },
   "e2e queries": { after: ["web build"] },

@@ -237,12 +237,20 @@ test("saves the default network and the trust policy", async () => {
   assert.equal(added.value.chainId, 31_337);
   const careful = (await call(["network", "add", "a", "--agreement", "3", "--max-fee", "0.5"])).value;
   assert.deepEqual([careful.agreement, careful.maxFeeGwei], [3, 0.5]);
-  await call(["trust", "allow", testAddress(5).toLowerCase(), "--organization", "Five"]);
+
+  const empty = (await call(["trust", "show"])).value;
+  assert.deepEqual([empty.accept, empty.allow, empty.deny], ["allow-list", [], []]);
+
+  const allowed = await call(["trust", "allow", testAddress(5).toLowerCase(), "--organization", "Five"]);
+  assert.deepEqual(allowed.value, { provider: testAddress(5), organization: "Five" });
+  await call(["trust", "allow", testAddress(6)]);
   await call(["trust", "deny", testAddress(6), "--reason", "late"]);
   await call(["trust", "accept", "anyone"]);
   const { value } = await call(["trust", "show"]);
   assert.equal(value.accept, "anyone");
   assert.deepEqual(value.allow, [{ provider: testAddress(5), organization: "Five" }]);
+  assert.deepEqual(value.deny, [{ provider: testAddress(6), reason: "late" }]);
+
   const pinned = await call(["trust", "allow", testAddress(5), "--agent", testAddress(7), testAddress(8)]);
   assert.deepEqual(pinned.value, { provider: testAddress(5), agents: [testAddress(7), testAddress(8)] });
   assert.deepEqual((await call(["trust", "show"])).value.allow, [pinned.value]);

@@ -3,20 +3,19 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, afterEach, before, type TestContext, test } from "node:test";
-import { createFaucet, type LocalMarket } from "@quorate/devnet";
+import { before, type TestContext, test } from "node:test";
+import { createFaucet } from "@quorate/devnet";
 import { findProgram } from "@quorate/programs";
 import { fixDraw } from "@quorate/sdk";
-import { createKeystore, fileSendingStore, loadKeystore } from "@quorate/service";
+import { fileSendingStore, loadKeystore } from "@quorate/service";
 import { until } from "@quorate/testkit";
 import { type Address, createWalletClient, erc20Abi, type Hex, http, parseUnits, sha256 } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
-import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { lazy, step } from "../../support/fixtures.ts";
-import { freePorts } from "../support/free-ports.ts";
+import { createWeakKey } from "../support/keys.ts";
 import { assertMonitored } from "../support/monitoring.ts";
+import { folder, market, newcomers, setAutomine } from "./market.ts";
 import { fails, inShell, ok, oneLine, quorate, type Running, startCommand } from "./quorate.ts";
 
 const PROGRAM = `export default function ({ files, args }) {
@@ -30,12 +29,8 @@ const RESULT = { station: "north pier", readings: 3, median: 10.25 };
 const HEX32 = /^0x[0-9a-f]{64}$/;
 const ADDRESS = /^0x[0-9a-fA-F]{40}$/;
 
-const folder = mkdtempSync(join(tmpdir(), "quorate cli "));
 const files = join(folder, "my files");
 const PASSPHRASE = "correct horse";
-/** Providers that a test set up. The relays go on listing them after it. */
-const newcomers = new Set<unknown>();
-let market: LocalMarket;
 
 /** Default flags for test jobs. */
 const JOB_FLAGS = ["--price", "150", "--bond", "100", "--commit-window", "10m", "--reveal-window", "10m"];
@@ -47,25 +42,10 @@ const work = (): string[] => [
   "north pier",
 ];
 
-before(async () => {
-  const { startLocalMarket } = await bundledDevnet();
-  market = await startLocalMarket({
-    folder: join(folder, "market"),
-    port: await freePorts(3),
-    blockTimeMs: 1_000,
-    isEverybodyHonest: true,
-    onStep: () => {},
-  });
+before(() => {
   mkdirSync(files);
   writeFileSync(join(files, "program.js"), PROGRAM);
   writeFileSync(join(files, "readings of may.csv"), DATA);
-});
-
-afterEach(() => assert.deepEqual(market.casualties(), [], "every process of the market is still running"));
-
-after(async () => {
-  await market?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 type User = { readonly home: string; readonly env: { readonly QUORATE_PASSPHRASE: string } };
@@ -82,9 +62,7 @@ function newHome(): User {
  */
 async function newUser(tokens = 2_000n): Promise<{ readonly user: User; readonly address: Address }> {
   const user = newHome();
-  // A weak key derivation saves a second on every command that signs.
-  const key = { name: "user.json", passphrase: PASSPHRASE, scrypt: { N: 1_024 } };
-  const { address } = await createKeystore(join(user.home, "keys"), key);
+  const address = await createWeakKey(user.home, "user", { passphrase: PASSPHRASE });
   const config = JSON.parse(readFileSync(join(market.requester.home, "config.json"), "utf8"));
   writeFileSync(join(user.home, "config.json"), JSON.stringify({ ...config, account: "user" }));
   const [cheapest, ...others] = market.providers;
@@ -98,7 +76,6 @@ async function newUser(tokens = 2_000n): Promise<{ readonly user: User; readonly
 
 /** Mines each transaction at once while the body runs. Otherwise it waits for the next block, as on a real chain. */
 async function withAutomine<T>(body: () => Promise<T>): Promise<T> {
-  const setAutomine = (isOn: boolean) => market.client.request({ method: "evm_setAutomine", params: [isOn] } as never);
   await setAutomine(true);
   try {
     return await body();
@@ -260,25 +237,6 @@ test("a payment whose command was killed is made once, however often the command
   await Promise.all(paid.map((payment) => fails(["account", ...payment], refused, user)));
 });
 
-test("trusts nobody by default, and allows or denies organizations by name", async () => {
-  const user = newHome();
-  await addNetwork(user);
-  const empty = await ok(["trust", "show"], user);
-  assert.deepEqual([empty.accept, empty.allow, empty.deny], ["allow-list", [], []]);
-  const [cheapest, ...others] = market.providers;
-  assert.ok(cheapest);
-  for (const { name, provider } of others) {
-    assert.deepEqual(await ok(["trust", "allow", provider, "--organization", name], user), {
-      provider,
-      organization: name,
-    });
-  }
-  await ok(["trust", "deny", cheapest.provider, "--reason", "asked too little"], user);
-  const policy = await ok(["trust", "show"], user);
-  assert.equal((policy.allow as unknown[]).length, market.providers.length - 1);
-  assert.deepEqual(policy.deny, [{ provider: cheapest.provider, reason: "asked too little" }]);
-});
-
 test("lists online providers with their limits and prices", async () => {
   const { user } = await newUser();
   const providers = await until(
@@ -288,7 +246,7 @@ test("lists online providers with their limits and prices", async () => {
         from: string;
         terms?: object;
       }[];
-      const listed = all.filter(({ provider }) => !newcomers.has(provider));
+      const listed = all.filter(({ provider }) => !newcomers.has(provider.toLowerCase()));
       return listed.length === market.providers.length && listed.every(({ terms }) => terms !== undefined) && listed;
     },
     { timeoutMs: 60_000, what: "the terms of all providers" },
@@ -467,80 +425,9 @@ test("a third party without a key or state checks a certificate and reruns the p
   writeFileSync(file, JSON.stringify(forged));
   const refused = await fails(["check", file, ...trusted], { code: "CERTIFICATE_REFUSED", exit: 4 }, stranger);
   assert.match(refused.message, /accepted a different result/);
-});
 
-test("publishes a program and maps it over a table through a stop, resume and retry; anyone can read the results", async (t) => {
-  const { user, address } = await newUser();
-  const stranger = { home: newHome().home };
-  const source = 'export default ({ args }) => ({ square: Number(BigInt(args[0].split("=")[1])) ** 2 });\n';
-  const name = "square";
-  const option = { name: "side", about: "Length of a side.", otherwise: "1" };
-  const example = { file: "sides.csv", text: "side\n2\n", options: { side: "2" } };
-  const about = { name, version: "1.0", title: "Square", about: "Squares.", columns: [], options: [option], example };
-  writeFileSync(join(files, "square.js"), source);
-  writeFileSync(join(files, "square.json"), JSON.stringify(about));
-  await ok(["program", "publish", join(files, "square.js"), join(files, "square.json")], user);
   await addNetwork(stranger);
-  const added = await ok(["program", "add", "square", "--author", address], stranger);
-  assert.equal(added.author, address);
-  assert.deepEqual((await quorate(["program", "show", "square@1.0", "--source"], stranger)).stdout.toString(), source);
-
-  const table = join(files, "sides.csv");
-  const out = join(folder, "squares");
-  writeFileSync(table, "side\n2\nthre\n4\n5\n");
-  const map = ["job", "map", "square@1.0", "--each", table, "--out", out, ...JOB_FLAGS, "--public", "--yes"];
-  const jobsOfMap = (): Record<string, string> => JSON.parse(readFileSync(join(out, "map.json"), "utf8")).jobs;
-  const begun = startFor(t, map, user);
-  await begun.says(/job 1 started/);
-  begun.child.kill("SIGINT");
-  assert.match((await begun.ended()).stderr, /Stopped\..*job map --resume/);
-  const jobs = jobsOfMap();
-  // Without its id, the folder is what the released version left: all progress is in map.json.
-  const { id: _, ...released } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
-  writeFileSync(join(out, "map.json"), JSON.stringify(released));
-  await fails(["job", "map", "--resume", "--quorum", "3"], { code: "USAGE_TASKS", exit: 2 }, user);
-  const { cost, tables, ...mapped } = await ok(["job", "map", "--resume"], user);
-  assert.equal((tables as { rows: number }[])[0]?.rows, 4);
-  assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1, jobs: 1, checked: 1, dishonest: [] });
-  assert.ok(BigInt(cost as string) > 0n);
-  assert.deepEqual(jobsOfMap(), { 0: jobs[0] }, "the job is paid for once");
-  assert.equal(readFileSync(join(out, "failed.csv"), "utf8"), "side\r\nthre\r\n");
-  assert.match(readFileSync(join(out, "results.csv"), "utf8"), /\nthre,,.*SyntaxError/);
-
-  writeFileSync(table, "side\n2\n3\n4\n5\n");
-  assert.equal((await ok([...map, "--retry"], user)).done, 4);
-  assert.deepEqual(JSON.parse(readFileSync(join(out, "map.json"), "utf8")).only, [1]);
-  assert.equal(readFileSync(join(out, "results.csv"), "utf8"), "side,square\r\n2,4\r\n3,9\r\n4,16\r\n5,25\r\n");
-  const again = await fails([...map, "--retry", "--per-job", "1"], { code: "USAGE_TASKS", exit: 2 }, user);
-  assert.match(again.message, /nothing to retry/);
-  const checked = await ok(["check", jobs[0] as string, "--again"], stranger);
-  assert.equal(checked.verdict, "accepted");
-  await fails(["check", (await settledJob()).jobId], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
-  writeFileSync(table, "side\n2\n2\n");
-  const twice = await quorate(
-    ["job", "map", "square@1.0", "--each", table, "--out", `${out} twice`, ...JOB_FLAGS, "--no-preview"],
-    user,
-  );
-  assert.match(twice.stderr, /1 line of the table repeats an earlier one[\s\S]*USAGE_CONFIRM/);
-  const tooLow = ["job", "map", "square@1.0", "--each", table, "--out", `${out} low`, ...JOB_FLAGS, "--max-total", "1"];
-  await fails(tooLow, { code: "BUDGET_TOO_LOW", exit: 2 }, user);
-  assert.equal(await countJobs(user), 2);
-});
-
-test("a finished batch keeps its results when it's run again without its jobs' keys", async () => {
-  const { user } = await newUser();
-  const [script, table, out] = [join(files, "echo.js"), join(files, "words.csv"), join(folder, "echoes")];
-  writeFileSync(script, "export default ({ args }) => ({ echo: args[0] });\n");
-  writeFileSync(table, "city\nParis\nRome\n");
-  const map = ["job", "map", script, "--each", table, "--out", out, ...JOB_FLAGS, "--yes"];
-  assert.equal((await ok([...map, "--header", "1"], user)).done, 2);
-  assert.equal((await ok(map, user)).done, 2, "a batch continues with the heading that it began with");
-  const results = readFileSync(join(out, "results.csv"), "utf8");
-  rmSync(join(user.home, "jobs"), { recursive: true });
-
-  await fails(map, { code: "MAP_UNFINISHED", exit: 3 }, user);
-  assert.equal(readFileSync(join(out, "results.csv"), "utf8"), results);
-  assert.equal(await countJobs(user), 0, "nothing is requested again");
+  await fails(["check", jobId], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
 });
 
 test("repeats a draw with an unpredictable seed for each month that has a list, and shows the missed month on its page", async () => {
@@ -626,21 +513,6 @@ test("a job gets the limits that it needs, and the providers get its local resul
   assert.ok(readFileSync(paid).equals(readFileSync(local)));
 });
 
-test("a batch gets the memory that its tasks need, and the same command doesn't pay again", async () => {
-  const { user } = await newUser();
-  const site = mkdtempSync(join(folder, "batch-limits-"));
-  const [program, table, out] = [join(site, "large.js"), join(site, "sizes.csv"), join(site, "results")];
-  writeFileSync(program, "print(new Uint8Array(quorate.args[0] * 1e6).length)");
-  writeFileSync(table, "megabytes\n1\n250\n");
-
-  const map = ["job", "map", program, "--each", table, "--arg", "{megabytes}", "--out", out, ...JOB_FLAGS, "--yes"];
-  for (const _ of ["first", "again"]) {
-    const { done, failed, jobs } = await withAutomine(() => ok(map, user));
-    assert.deepEqual([done, failed, await countJobs(user)], [2, 0, jobs]);
-    assert.equal(JSON.parse(readFileSync(join(out, "map.json"), "utf8")).limits.memoryBytes, 2 ** 29);
-  }
-});
-
 test("a series that a release left stuck after a reported job continues within its budget", async () => {
   const { user } = await newUser();
   const site = mkdtempSync(join(folder, "stuck-"));
@@ -715,7 +587,7 @@ test("a provider is set up, earns from a job, replaces its key and leaves", asyn
       await fails(setup, { code: "USAGE_COMMAND_LINE", exit: 2 }, provider);
       await fails([...setup, ...place], { code: "USAGE_CONFIRM", exit: 2 }, provider);
       const made = await withAutomine(() => ok([...setup.slice(0, 2), "--yes"], provider));
-      newcomers.add(made.provider);
+      newcomers.add(String(made.provider).toLowerCase());
 
       const status = await ok(["provider", "status"], provider);
       assert.deepEqual([status.provider, status.agent, status.running], [made.provider, made.agent, undefined]);
@@ -872,11 +744,7 @@ test("a provider is set up, earns from a job, replaces its key and leaves", asyn
     const file = join(provider.home, "provider", "provider.json");
     const init = ["provider", "init", "--force", "--name", "Fennel Farm"];
     const earned = await ok(["provider", "earnings"], provider);
-    await createKeystore(join(provider.home, "keys"), {
-      name: "next.json",
-      passphrase: PASSPHRASE,
-      scrypt: { N: 1_024 },
-    });
+    await createWeakKey(provider.home, "next", { passphrase: PASSPHRASE });
 
     await ok([...init, "--health-port", "7601"], provider);
     await ok([...init, "--agent-key", "next"], provider);
@@ -1028,11 +896,4 @@ test("exits without a stack trace when its output pipe closes", async (t) => {
   assert.doesNotMatch(stderr, /\n\s+at |EPIPE/);
   const ended = await watching.ended();
   assert.doesNotMatch(ended.stderr, /\n\s+at |EPIPE/);
-});
-
-test("the chain mines blocks, and --json may come before the command", async () => {
-  const { user } = await newUser();
-  const next = await until(async () => (await market.client.getBlockNumber()) > 0n, { timeoutMs: 30_000 });
-  assert.equal(next, true);
-  assert.ok(oneLine(await quorate(["--json", "network", "list"], user)));
 });

@@ -1,28 +1,20 @@
 // No account that holds money has a key file: a Safe owns a provider, and jobs are paid from Frame and from Clef.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createFaucet } from "@quorate/devnet/faucet";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { step } from "../../support/fixtures.ts";
 import { createStandInSafe } from "../../support/safe.ts";
 import { type StandInSigner, startClef, startFrame } from "../../support/signers.ts";
-import { freePorts } from "../support/free-ports.ts";
+import { folder, market, newcomers } from "./market.ts";
 import { fails, ok, startCommand } from "./quorate.ts";
 
 test("a Safe's provider works for requesters with external signers", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
-  const { startLocalMarket } = await bundledDevnet();
-  const port = await freePorts(3);
-  const market = await startLocalMarket({ folder: join(folder, "market"), port, blockTimeMs: 1_000, onStep: () => {} });
   const stops: (() => Promise<unknown>)[] = [];
   t.after(async () => {
     for (const stop of stops) await stop();
-    await market.stop();
-    rmSync(folder, { recursive: true, force: true });
   });
   const { account: _own, ...config } = JSON.parse(readFileSync(join(market.requester.home, "config.json"), "utf8"));
   const createUser = (name: string) => {
@@ -32,6 +24,7 @@ test("a Safe's provider works for requesters with external signers", async (t) =
     return { home, env: { QUORATE_PASSPHRASE: "correct horse" } };
   };
   const safe = await createStandInSafe(market.rpc);
+  newcomers.add(safe.address.toLowerCase());
   const provider = createUser("provider");
 
   const agentAddress = await step(t, "one batch file sets the provider up", async () => {
@@ -55,8 +48,6 @@ test("a Safe's provider works for requesters with external signers", async (t) =
   const table = join(folder, "hours.csv");
   writeFileSync(table, "group,amount\nAda,7\nBela,8\n");
   const run = ["job", "run", "totals", "--data", table, "--price", "150", "--spares", "0", "--yes"];
-  // The demo's liar would be on probation after the first job.
-  const honest = market.foundingProviders?.slice(0, 2) ?? [];
   /** A requester who trusts only the Safe's provider and two others. */
   async function connect(name: string, signer: StandInSigner) {
     stops.push(() => signer.close());
@@ -65,7 +56,7 @@ test("a Safe's provider works for requesters with external signers", async (t) =
     const funds = { account: address as `0x${string}`, ether: "1", tokens: 10n ** 9n };
     await createFaucet(market.client, market.deployment.token).fund([funds]);
     await ok(["trust", "allow", safe.address, "--agent", agentAddress], user);
-    for (const { provider } of honest) await ok(["trust", "allow", provider], user);
+    for (const { provider } of market.providers.slice(0, 2)) await ok(["trust", "allow", provider], user);
     signer.prompts.length = 0;
     return user;
   }

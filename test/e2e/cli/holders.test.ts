@@ -1,7 +1,6 @@
 // docs/integrate/holder-rewards.md on a local market: from a token's events to the last claim.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { termsOf } from "@quorate/core";
@@ -12,27 +11,22 @@ import { runJob } from "@quorate/sdk/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { type Address, bytesToHex, erc20Abi, type Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { bundledDevnet } from "../../../scripts/lib/programs.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
+import { temporaryFolder } from "../../integration/sdk/fixture.ts";
 import { step } from "../../support/fixtures.ts";
-import { freePorts } from "../support/free-ports.ts";
 import { changeOneLine, deploy, deployHeldToken, newAddress } from "../support/holders.ts";
+import { market, setAutomine } from "./market.ts";
 import { fails, ok, runHere, startCommand } from "./quorate.ts";
 
 const ARTIFACT = join(root, "artifacts/contracts/examples/RewardDistributor.sol/RewardDistributor.json");
 const TIMEOUT_MS = 120_000;
 
 test("a token's holders are rewarded by data that anybody can check", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-holders-"));
-  const { startLocalMarket } = await bundledDevnet();
-  const options = { folder: join(folder, "market"), port: await freePorts(3), blockTimeMs: 1_000, onStep: () => {} };
-  const market = await startLocalMarket({ ...options, isEverybodyHonest: true });
-  t.after(async () => {
-    await market.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  const folder = await temporaryFolder(t);
   // No transaction here needs to wait for the next block.
-  await market.client.request({ method: "evm_setAutomine", params: [true] } as never);
+  await setAutomine(true);
+  t.after(() => setAutomine(false));
+
   const { home } = market.requester;
   const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
   const user = { home, env: { QUORATE_PASSPHRASE: passphrase } };
