@@ -19,10 +19,10 @@ import {
 } from "@quorate/sdk/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { hexToString } from "viem";
-import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { ExitCode } from "../../../packages/cli/src/framework/exit-codes.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
+import { joinMarket, PASSPHRASE } from "../cli/scripted-market.ts";
 import { PRICE } from "../sdk/fixture.ts";
 import type { RelayMarket } from "../sdk/relay-market.ts";
 
@@ -124,19 +124,10 @@ const series = throughSdk((client, parameters, options) => {
 
 const commandLine: FrontEnd = async (market, home) => {
   const [program, passphraseFile] = [join(home, "main.js"), join(home, "passphrase")];
-  const { version, ...network } = market.network;
-  const config = { version, network: "test", networks: { test: { ...network, confirmations: 1 } } };
-  writeFileSync(join(home, "config.json"), JSON.stringify(config));
-  writeFileSync(passphraseFile, "correct horse battery", { mode: 0o600 });
+  await joinMarket(market, home);
+  writeFileSync(passphraseFile, PASSPHRASE, { mode: 0o600 });
   writeFileSync(program, PROGRAM);
-
-  const output = createOutput({ json: true, stdout: silent, stderr: silent });
-  await createContext({ home, passphraseFile, json: false }, output, new AbortController().signal).createKey(
-    "me",
-    market.privateKey,
-  );
   const globals = ["--home", home, "--passphrase-file", passphraseFile];
-  for (const provider of market.providers) await runInProcess([...globals, "trust", "allow", provider]);
 
   return async (call = {}) => {
     const { seats = 3, quorum = Math.floor(seats / 2) + 1, price = 1 } = call;

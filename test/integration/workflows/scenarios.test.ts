@@ -54,7 +54,6 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   "no funds": { funds: 1n, ends: "FUNDS_MISSING, retryable", paid: [] },
   "a split": { providers: 5, answers: [40, 41, 42], ends: "42", paid: [2, 2] },
-  "a lying quorum": { providers: 6, answers: [41, 41, 41], ends: "42", paid: [2, 2] },
   "a lying quorum, and nobody else": { answers: [41, 41, 41], ends: "RESULT_WRONG", paid: [2] },
   "a higher price after payment": { play: interrupted({}, { price: 2 }), ends: "42", paid: [2] },
   "a higher quorum after payment": {
@@ -69,7 +68,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
   },
   "an engine update after payment": { play: interrupted({ hasOlderEngine: true }, {}), ends: "42", paid: [2] },
-  "a kill at each step of two panels": {
+  "a lying quorum, and a kill at each step of both panels": {
     providers: 6,
     answers: [41, 41, 41],
     play: killAtEachStep,
