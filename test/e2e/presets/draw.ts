@@ -32,7 +32,6 @@ export async function runDraw(market: Market<"draw">): Promise<void> {
   assert.match(stdout, /^Accepted by .* as the result of Fair draw \d+\.\d+\.$/m);
   assert.match(stdout, new RegExp(`round ${ROUND.round} of drand quicknet`));
 
-  await organizer.fail(`${check} --set winners=3`, /CERTIFICATE_REFUSED.*differ from what you require: winners/);
   await organizer.fail(
     `${check} --rules ${rules} --not-before ${AFTER_COMMITMENT}`,
     /CERTIFICATE_REFUSED.*locked before the time/,

@@ -11,7 +11,6 @@ export async function runAnnouncedJob(market: Market<"job">): Promise<void> {
   const requester = market.requesters.job;
   requester.write("rates.js", 'print(quorate.files.text("rates.csv"));');
   const { rules } = await runJson(requester, "job rules rates.js --data rates.csv");
-  const other = await runJson(requester, "job rules rates.js --data rates.csv --arg other");
 
   requester.write("rates.csv", PRINTED);
   const { stdout, stderr } = await runCleanly(requester, "job run rates.js --data rates.csv --yes --json");
@@ -33,9 +32,6 @@ export async function runAnnouncedJob(market: Market<"job">): Promise<void> {
     `${check} --rules ${rules} --engine ${engine} --provider ${providers}`,
   );
   assert.deepEqual([verdict, caveats], ["accepted", []]);
-
-  await requester.fail(`${check} --rules ${other.rules}`, /CERTIFICATE_REFUSED.*doesn't have the rules hash/);
-  await requester.fail(`${check} --engine quickjs@0.32.0+7`, /CERTIFICATE_REFUSED.*didn't run on the engine/);
 }
 
 export async function runBatch({ requesters: { batch: requester } }: Market<"batch">): Promise<void> {

@@ -31,7 +31,7 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
   const market = await launchMarket(t, preset, names);
 
   // Scenarios mostly wait for blocks, so they run side by side.
-  const job = t.test("a job meets only its announced rules, and is shown as printed", () => runAnnouncedJob(market));
+  const job = t.test("a job meets its announced rules, and is shown as printed", () => runAnnouncedJob(market));
   await Promise.all([
     job,
     t.test("a batch of two jobs gives every task's result as printed", () => runBatch(market)),

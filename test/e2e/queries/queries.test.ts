@@ -358,24 +358,10 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
         [anchored.ok, anchored.answer, anchored.anchored, anchored.askerPresent],
         [true, true, true, true],
       );
-      writeFileSync(file("named.json"), JSON.stringify({ kind: "attribute", attribute: "annual income" }));
-      const named = [...verify, ...trusted, "--expect", file("named.json")];
-      assert.match((await fails(named, { code: "STATEMENT_INVALID", exit: 2 }, relying)).message, /name alone/);
-      await fails(
-        [...verify, ...trusted, "--expect", file("receipt.json")],
-        { code: "USAGE_EXPECT", exit: 2 },
-        relying,
-      );
       const offline = await ok([...verify, ...trusted, "--offline"], relying);
       assert.deepEqual([offline.answer, offline.anchored, offline.askerPresent], [true, false, false]);
       assert.match(offline.words as string, /Unanchored/);
       assert.equal(offline.ok, false, "nobody said which statement and person are expected");
-      const inWords = await quorate([...verify, ...trusted, "--offline"], relying);
-      assert.match(String(inWords.stdout), /may have copied it.*\n.* add --as YOUR_NAME/);
-      const naming = await ok([...verify, ...trusted, "--offline", "--as", "Harbor Mortgage"], relying);
-      assert.match(naming.challenge as string, /^For Harbor Mortgage, \d{4}-/);
-      const other = ["--name", "Bo Other", "--birth-date", "1990-05-17", "--document", "X-123 456"];
-      await fails([...verify, ...trusted, ...other, "--offline"], { code: "RECEIPT_PERSON", exit: 4 }, relying);
     },
   );
 

@@ -16,13 +16,15 @@ const ID = ["--name", papers.name, "--birth-date", papers.birthDate, "--document
 
 type Case = {
   readonly receipt?: Partial<MockReceiptParameters>;
+  /** The content of the file for `--expect`. */
+  readonly expected?: unknown;
   readonly flags?: readonly string[];
   readonly endpoints?: (working: readonly string[], broken: string) => readonly string[];
 };
 
 async function verify(
   t: TestContext,
-  { receipt, flags = ID, endpoints = (all) => all }: Case,
+  { receipt, expected = statement, flags = ID, endpoints = (all) => all }: Case,
 ): Promise<[number, string]> {
   const home = mkdtempSync(join(tmpdir(), "quorate-verify-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
@@ -38,7 +40,7 @@ async function verify(
   const network = { chainId, rpc, market, queryMarket: market, verifiers, verificationKeys, agreement: 2 };
   write("config.json", { version: 1, network: "mock", networks: { mock: network } });
   const file = write("receipt.json", mock.receipt({ statement, papers, ...receipt }));
-  const argv = ["query", "verify", file, "--provider", ...providers, "--expect", write("expected.json", statement)];
+  const argv = ["query", "verify", file, "--provider", ...providers, "--expect", write("expected.json", expected)];
   let printed = "";
   const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
   const json = flags.includes("--json");
@@ -57,6 +59,30 @@ test("begins with what isn't known", async (t) => {
   assert.deepEqual([verdict, isYes], ["unanchored", false]);
   assert.match(sentence, /the chain wasn't asked/);
   assert.match((await verify(t, { endpoints: (all) => all.slice(1) }))[1], /good, but only one connection/);
+});
+
+test("says that a receipt may be a copy, and words a challenge for its presenter", async (t) => {
+  assert.match((await verify(t, { flags: ["--offline"] }))[1], /may have copied it.*\n.* add --as YOUR_NAME/);
+
+  const [, printed] = await verify(t, { flags: ["--offline", "--as", "Harbor Mortgage", "--json"] });
+  assert.match(JSON.parse(printed).challenge, /^For Harbor Mortgage, \d{4}-/);
+});
+
+test("takes neither an attribute's name alone nor a receipt as the expected statement", async (t) => {
+  for (const [expected, reason] of [
+    [{ kind: "attribute", attribute: income.name }, /STATEMENT_INVALID.*name alone/],
+    [mockQueryMarket().receipt({ statement, papers }), /USAGE_EXPECT/],
+  ] as const) {
+    const [code, printed] = await verify(t, { expected });
+    assert.equal(code, 2);
+    assert.match(printed, reason);
+  }
+});
+
+test("refuses another person's receipt offline too", async (t) => {
+  const receipt = { papers: { ...papers, name: "Bo Other" } };
+  const [code, printed] = await verify(t, { receipt, flags: [...ID, "--offline", "--json"] });
+  assert.deepEqual([code, JSON.parse(printed).error.code], [4, "RECEIPT_PERSON"]);
 });
 
 test("shows no answer for another person, another question, or when only one of two endpoints answers", async (t) => {

@@ -104,16 +104,24 @@ test("exits with 0 only if every requirement is met", async (t) => {
   for (const unmet of [
     ["--program", "draw"],
     ["--requester", other],
-    ["--rules", "1".repeat(64)],
-    ["--set", "decimal=comma"],
     ["--arg", "a"],
-    ["--engine", "quickjs@0.32.0+6"],
     ["--not-before", "2027-05-01"],
     ["--provider", other],
     ["--requester", market.requester, "--draw", "May raffle"],
   ])
     assert.equal((await check(certificate, ...unmet, "--badge", badge)).code, 4, unmet.join(" "));
   assert.equal(existsSync(badge), false);
+
+  for (const [option, value, reason] of [
+    ["--rules", "1".repeat(64), /CERTIFICATE_REFUSED.*doesn't have the rules hash/],
+    ["--set", "decimal=comma", /CERTIFICATE_REFUSED.*differ from what you require: decimal/],
+    ["--engine", "quickjs@0.32.0+6", /CERTIFICATE_REFUSED.*didn't run on the engine/],
+  ] as const) {
+    const { code, text } = await check(certificate, option, value);
+    assert.equal(code, 4, option);
+    assert.match(text, reason);
+  }
+
   for (const wrong of [
     ["--program", "drwa"],
     ["--provider", "Acme"],
