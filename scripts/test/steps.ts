@@ -50,7 +50,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
 };
 
 /** Steps in which one test or suite walks through a whole guide or market. */
-const LONG_SCENARIOS = /^e2e (acceptance|cli\/cli|launch|presets|queries|start|tutorials)$/;
+const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|start|tutorials)$/;
 
 /** The packages whose unit tests are light enough for `npm test`. The others are in the core tier. */
 const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", "relay", "sdk", "tables", "wire"];
