@@ -7,7 +7,7 @@ import { root } from "./lib/workspace.ts";
 
 const USAGE = `usage: npm run test:web -- [options]
 
-Tests the web app in Chromium with Playwright, against a local market with real agents and real proofs.
+Tests the web app in Chromium with Playwright, against a scripted market and a local one with real agents and proofs.
 
   --only <pattern>        tests whose name matches
   --screenshots <folder>  writes a picture of every page, in both themes and at both widths

@@ -59,18 +59,18 @@ const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", 
 const CORE_SPECS = [
   "cheap-payment",
   "consent-refused",
-  "contract-account",
-  "draw-once",
-  "durable-pay",
-  "earlier-jobs",
-  "other-browser",
   "overdue-question",
   "phone-wallet",
-  "resume-request",
+  "scripted/contract-account",
+  "scripted/draw-once",
+  "scripted/durable-pay",
+  "scripted/earlier-jobs",
+  "scripted/other-browser",
+  "scripted/resume-request",
 ].map((name) => `test/e2e/web/${name}.spec.ts`);
 
-/** In one piece, the other browser tests would fill a shard. Each part starts its own market. */
-const BROWSER_PARTS = 4;
+/** In one piece, the other tests with real agents would unbalance the shards. Each part starts its own market. */
+const BROWSER_PARTS = 2;
 
 /** These only wrap the scenarios of `e2e launch` and `e2e presets`, and have no smaller size. */
 const E2E_WRAPPERS = ["bench launch", "chaos presets"];
@@ -101,7 +101,11 @@ function listFolderSteps(): readonly Step[] {
 
 function listBrowserSteps(): readonly Step[] {
   const needs = { after: ["web build", "compile"], usesSystemPackages: true };
-  const files = findFiles("test/e2e/web/*.spec.ts").filter((file) => !CORE_SPECS.includes(file));
+  const findExtended = (folder: string): readonly string[] =>
+    findFiles(`${folder}/*.spec.ts`).filter((file) => !CORE_SPECS.includes(file));
+  const files = findExtended("test/e2e/web");
+  const scripted = findExtended("test/e2e/web/scripted");
+
   const parts = Array.from(
     { length: BROWSER_PARTS },
     (_, index): Step => ({
@@ -114,6 +118,12 @@ function listBrowserSteps(): readonly Step[] {
 
   return [
     { name: "browser/core", tier: "core", ...needs, work: { kind: "playwright", files: CORE_SPECS, shard: "1/1" } },
+    {
+      name: "browser/scripted",
+      tier: "extended",
+      ...needs,
+      work: { kind: "playwright", files: scripted, shard: "1/1" },
+    },
     ...parts,
   ];
 }

@@ -1,11 +1,13 @@
 // A press on "Ask for consent" always ends in a request or in a reason that stays.
 import type { Page } from "@playwright/test";
-import { reloadWhenSaved } from "./support/drafts.ts";
+import { reloadTooEarly, reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { holdRequests } from "./support/network.ts";
 import { fillIdentity } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
+
+test.use({ hasDelays: true });
 
 const createButton = (page: Page) => page.getByRole("button", { name: "Ask for consent", disabled: false });
 const QUESTION_PAGE = /#\/questions\/0x/;
@@ -89,4 +91,13 @@ test("a press right after typing uses what was typed", async ({ visit, market })
   });
   await expect(page).toHaveURL(QUESTION_PAGE);
   await expect(page.getByText(/at least 90,000 USD/).first()).toBeVisible();
+});
+
+test("the question form warns before a reload would lose a change", async ({ visit }) => {
+  const { page, open } = await visit();
+  await open("#/ask?demo=yes");
+  const value = page.getByRole("textbox", { name: "Value" });
+  await expect(value).toHaveValue("100000");
+  await reloadTooEarly(page, () => value.fill("64000"));
+  await expect(value).toHaveValue("64000");
 });

@@ -7,6 +7,8 @@ import { CHOSEN, chooseOffers, fillInRequest, publishRequest } from "./support/r
 import { connectWallet } from "./support/visitor.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
+test.use({ hasDelays: true });
+
 const GWEI = 10n ** 9n;
 
 test("a payment that no block takes is canceled in the wallet, sent again with a higher fee, and paid once", async ({

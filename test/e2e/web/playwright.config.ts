@@ -1,4 +1,4 @@
-// The web app in Chromium, against a local market with real agents and real proofs. See "Tests" in docs/contribute/web.md.
+// The web app in Chromium, against a scripted market or a whole local one. See "Tests" in docs/contribute/web.md.
 import { defineConfig } from "@playwright/test";
 import { chromiumOptions } from "../../../scripts/lib/chromium.ts";
 

@@ -1,15 +1,12 @@
 import type { Page } from "@playwright/test";
 import { createTestClient, http } from "viem";
-import type { WebMarket } from "./local-market.ts";
-
-/** As the local market starts its chain. */
-const BLOCK_TIME_MS = 1_000;
+import type { JobMarket } from "./local-market.ts";
 
 /** Controls when the local chain makes blocks, and what they cost. */
 export type Chain = {
   pause(): Promise<void>;
   resume(): Promise<void>;
-  /** Mines blocks at once. Each moves the chain's clock by a second. */
+  /** Mines blocks at once. On the local market, each moves the chain's clock by a second. */
   mine(blocks: number): Promise<void>;
   /**
    * Mines the next transaction that a page sends, and no block after it. What the page then shows can't pass before the test has
@@ -25,14 +22,11 @@ export type Chain = {
 };
 
 /** Takes control of a market's chain. */
-export function controlChain({ rpc, client }: WebMarket): Chain {
+export function controlChain({ rpc, client, setMining }: JobMarket): Chain {
   const node = createTestClient({ mode: "hardhat", transport: http(rpc) });
-  const setBlockTime = async (milliseconds: number): Promise<void> => {
-    await node.request({ method: "evm_setIntervalMining", params: [milliseconds] });
-  };
   const setBaseFee = (baseFeePerGas: bigint): Promise<void> => node.setNextBlockBaseFeePerGas({ baseFeePerGas });
-  const pause = (): Promise<void> => setBlockTime(0);
-  const resume = (): Promise<void> => setBlockTime(BLOCK_TIME_MS);
+  const pause = (): Promise<void> => setMining(false);
+  const resume = (): Promise<void> => setMining(true);
   const mine = async (blocks: number): Promise<void> => {
     // `hardhat_mine` would leave out the parent hashes that the app checks.
     for (let mined = 0; mined < blocks; mined++) await node.request({ method: "evm_mine", params: undefined });

@@ -1,5 +1,5 @@
 // Control over the saving of unsent forms.
-import type { Page } from "@playwright/test";
+import { expect, type Page } from "@playwright/test";
 
 /** Reloads once the page no longer warns of unsaved changes. Playwright would accept that warning, and lose them. */
 export async function reloadWhenSaved(page: Page): Promise<void> {
@@ -9,8 +9,23 @@ export async function reloadWhenSaved(page: Page): Promise<void> {
   await page.reload();
 }
 
+/** Makes a change that can't be saved yet, expects a warning on reload, stays, and reloads after it's saved. */
+export async function reloadTooEarly(page: Page, change: () => Promise<void>): Promise<void> {
+  const release = await holdDraftWrites(page);
+  await change();
+
+  const warning = page.waitForEvent("dialog");
+  await page.evaluate(() => void setTimeout(() => location.reload()));
+  const dialog = await warning;
+  expect(dialog.type()).toBe("beforeunload");
+  await dialog.dismiss();
+
+  await release();
+  await reloadWhenSaved(page);
+}
+
 /** Delays all writes of drafts, like a slow disk, until the returned function is called. */
-export async function holdDraftWrites(page: Page): Promise<() => Promise<void>> {
+async function holdDraftWrites(page: Page): Promise<() => Promise<void>> {
   const hold = await page.evaluateHandle(async () => {
     const opening = indexedDB.open("quorate");
     await new Promise((resolve) => opening.addEventListener("success", resolve));

@@ -13,14 +13,14 @@ import { freePorts } from "../../support/free-ports.ts";
 
 const cli = fileURLToPath(new URL("../../../../scripts/quorate.ts", import.meta.url));
 
-/** A running local market with its web app. */
-export type WebMarket = {
+/** As the local market starts its chain. */
+const BLOCK_TIME_MS = 1_000;
+
+/** A running job market with its web app. */
+export type JobMarket = {
   /** Address of the web app. */
   readonly url: string;
-  readonly folder: string;
   readonly network: NetworkConfig;
-  /** What a site needs to check this market's receipts. */
-  readonly site: SiteSettings;
   readonly rpc: string;
   readonly token: Address;
   readonly client: PublicClient;
@@ -29,7 +29,26 @@ export type WebMarket = {
   readonly providers: readonly { readonly provider: Address; readonly organization: string }[];
   /** Sends whole test dollars, and gas money unless the account is a contract. */
   fund(account: Address, amount: number): Promise<void>;
+  /** Tests use the `chain` fixture instead, which turns mining back on. */
+  setMining(isOn: boolean): Promise<void>;
 };
+
+/** A whole local market, with real agents and data providers. */
+export type WebMarket = JobMarket & {
+  readonly folder: string;
+  /** What a site needs to check this market's receipts. */
+  readonly site: SiteSettings;
+};
+
+/** Implements {@link JobMarket.fund}. */
+export async function fundAccount(
+  { client, token }: Pick<JobMarket, "client" | "token">,
+  account: Address,
+  amount: number,
+): Promise<void> {
+  const isContract = (await client.getCode({ address: account })) !== undefined;
+  await createFaucet(client, token).fund([{ account, tokens: dollars(amount), ...(!isContract && { ether: "5" }) }]);
+}
 
 /** Connects to the market that runs in a folder. */
 export function connectToMarket(folder: string): WebMarket {
@@ -52,11 +71,9 @@ export function connectToMarket(folder: string): WebMarket {
       provider: read(slug, "agent.json").provider,
       organization: name,
     })),
-    async fund(account, amount) {
-      const isContract = (await client.getCode({ address: account })) !== undefined;
-      await createFaucet(client, token).fund([
-        { account, tokens: dollars(amount), ...(!isContract && { ether: "5" }) },
-      ]);
+    fund: (account, amount) => fundAccount({ client, token }, account, amount),
+    async setMining(isOn) {
+      await client.request({ method: "evm_setIntervalMining", params: [isOn ? BLOCK_TIME_MS : 0] } as never);
     },
   };
 }

@@ -1,9 +1,9 @@
 import { parseSiteConfig, type SiteConfig, startWeb } from "@quorate/web";
-import type { WebMarket } from "./local-market.ts";
+import type { JobMarket } from "./local-market.ts";
 
 /** Serves the app for a market a second time, with an operator's settings. */
 export async function startSite(
-  market: WebMarket,
+  market: JobMarket,
   settings: Partial<SiteConfig>,
 ): Promise<AsyncDisposable & { readonly url: string }> {
   const config = parseSiteConfig({ version: 1, networks: [market.network], ...settings });

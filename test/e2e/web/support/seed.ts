@@ -26,7 +26,7 @@ import { type Address, createWalletClient, defineChain, type Hex, http } from "v
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { dollars } from "../../../../packages/devnet/src/organizations.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
-import type { WebMarket } from "./local-market.ts";
+import type { JobMarket, WebMarket } from "./local-market.ts";
 
 /** Somebody who has used the app before. */
 export type User = {
@@ -39,7 +39,7 @@ const TIMEOUT_MS = 120_000;
 const DAY_MS = 86_400_000;
 
 /** A client of the job market or the query market that signs with a key. */
-export function marketClient({ network, rpc, client }: WebMarket, market: Address, privateKey: Hex): MarketClient {
+export function marketClient({ network, rpc, client }: JobMarket, market: Address, privateKey: Hex): MarketClient {
   const { chainId, name } = network;
   const nativeCurrency = { name: "Ether", symbol: "ETH", decimals: 18 };
   const chain = defineChain({ id: chainId, name, nativeCurrency, rpcUrls: { default: { http: [rpc] } } });
@@ -62,8 +62,8 @@ export type SeededRequester = {
 
 /** Seeds a requester without jobs. */
 export async function seedRequester(
-  market: WebMarket,
-  allow: WebMarket["providers"] = market.providers.slice(0, 3),
+  market: JobMarket,
+  allow: JobMarket["providers"] = market.providers.slice(0, 3),
 ): Promise<SeededRequester> {
   const { network, relays, token } = market;
   const privateKey = generatePrivateKey();

@@ -2,7 +2,7 @@ import type { BrowserContext, BrowserContextOptions, Page } from "@playwright/te
 import type { Address, Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { holdPress } from "./hold-press.ts";
-import type { WebMarket } from "./local-market.ts";
+import type { JobMarket } from "./local-market.ts";
 import { sizes } from "./looks.ts";
 import type { User } from "./seed.ts";
 import { walletScripts } from "./wallet.ts";
@@ -51,7 +51,7 @@ export type Visitor = {
 };
 
 /** Options of a visitor's browser context. */
-export function contextOptions(market: WebMarket, options: VisitorOptions): BrowserContextOptions {
+export function contextOptions(market: JobMarket, options: VisitorOptions): BrowserContextOptions {
   const { size = "desktop", colorScheme = "light", language, user, hasTouch = false } = options;
   return {
     viewport: sizes[size],
@@ -64,7 +64,7 @@ export function contextOptions(market: WebMarket, options: VisitorOptions): Brow
 }
 
 /** The app's database (packages/web/app/data/db.ts) with a user's records. */
-function storageState(market: WebMarket, { stored }: User): NonNullable<BrowserContextOptions["storageState"]> {
+function storageState(market: JobMarket, { stored }: User): NonNullable<BrowserContextOptions["storageState"]> {
   const empty = { jobs: {}, queries: {}, subjects: {}, drafts: {}, settings: {}, logs: {}, cursors: {} };
   const stores = Object.entries({ ...empty, ...stored }).map(([name, entries]) => ({
     name,
@@ -95,7 +95,7 @@ export function collectProblems(context: BrowserContext, problems: string[], exp
 /** Puts a visitor's wallet into a new context, and opens a tab. */
 export async function createVisitor(
   context: BrowserContext,
-  market: WebMarket,
+  market: JobMarket,
   options: VisitorOptions,
 ): Promise<Visitor> {
   const wallet = await installWallet(context, market, options);
@@ -148,7 +148,7 @@ export async function closeContext(context: BrowserContext): Promise<void> {
 
 async function installWallet(
   context: BrowserContext,
-  market: WebMarket,
+  market: JobMarket,
   {
     user,
     wallet = user && { privateKey: user.privateKey, isConnected: true },

@@ -40,6 +40,8 @@ declare global {
   interface Window {
     testWalletSettings: WalletSettings;
     testWallet: PageWallet;
+    /** Holds back an answer. Set by delays.ts. */
+    delayWallet?: () => Promise<void>;
   }
 }
 
@@ -232,7 +234,7 @@ async function request({ method, params }: { method: string; params?: unknown })
 }
 
 const provider = {
-  request,
+  request: (call: Parameters<typeof request>[0]) => request(call).finally(window.delayWallet),
   on: (name: string, listener: (value: unknown) => void) => {
     listeners.set(name, (listeners.get(name) ?? new Set()).add(listener));
   },

@@ -1,5 +1,5 @@
-import { expect, test } from "./support/fixtures.ts";
-import { checkPage } from "./support/looks.ts";
+import { checkPage } from "../support/looks.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("an error is a German sentence with its raw text folded, and the focus stays in the checkout", async ({
   visit,

@@ -1,6 +1,6 @@
 import type { Route } from "@playwright/test";
-import { expect, test } from "./support/fixtures.ts";
-import { setWalletMode } from "./support/wallet.ts";
+import { setWalletMode } from "../support/wallet.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("a wallet that declines or is on another network is noticed, and can be switched", async ({ visit, market }) => {
   const { page, open, prompts } = await visit({ wallet: { startsOn: 1 }, dollars: 100 });

@@ -1,5 +1,5 @@
-import { expect, test } from "./support/fixtures.ts";
-import { fillInRequest, publishRequest } from "./support/request-form.ts";
+import { fillInRequest, publishRequest } from "../support/request-form.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("a price that no provider accepts is explained while waiting for offers", async ({ visit }) => {
   const visitor = await visit({ wallet: "funded" });

@@ -1,15 +1,15 @@
 import type { Locator, Page } from "@playwright/test";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { deployAccount } from "./support/contract-account.ts";
-import { expect, test, type Visit } from "./support/fixtures.ts";
-import type { WebMarket } from "./support/local-market.ts";
-import { startSite } from "./support/own-site.ts";
-import { AGREED, CHOSEN, chooseOffers, fillInRequest, getPayButton, publishRequest } from "./support/request-form.ts";
-import type { Visitor } from "./support/visitor.ts";
-import { setWalletMode } from "./support/wallet.ts";
+import { deployAccount } from "../support/contract-account.ts";
+import type { JobMarket } from "../support/local-market.ts";
+import { startSite } from "../support/own-site.ts";
+import { AGREED, CHOSEN, chooseOffers, fillInRequest, getPayButton, publishRequest } from "../support/request-form.ts";
+import type { Visitor } from "../support/visitor.ts";
+import { setWalletMode } from "../support/wallet.ts";
+import { expect, test, type Visit } from "./fixtures.ts";
 
 /** Publishes a request of a contract account and leads it to the button that opens the job. */
-async function collectOffers(visit: Visit, market: WebMarket, batches: boolean): Promise<Visitor> {
+async function collectOffers(visit: Visit, market: JobMarket, batches: boolean): Promise<Visitor> {
   const privateKey = generatePrivateKey();
   const contract = await deployAccount(market, privateKeyToAccount(privateKey).address);
   const visitor = await visit({ wallet: { privateKey, contract, batches } });

@@ -1,22 +1,11 @@
 import { parseAbiItem } from "viem";
-import { startColludingMarket } from "./support/colluding-market.ts";
-import { test as base, expect } from "./support/fixtures.ts";
-import { START_TIMEOUT_MS } from "./support/local-market.ts";
-import { assertPlain, savePicture } from "./support/looks.ts";
-import { fillInRequest, selectProviders } from "./support/request-form.ts";
-import { connectWallet } from "./support/visitor.ts";
-import { setWalletMode } from "./support/wallet.ts";
+import { assertPlain, savePicture } from "../support/looks.ts";
+import { fillInRequest, selectProviders } from "../support/request-form.ts";
+import { connectWallet } from "../support/visitor.ts";
+import { setWalletMode } from "../support/wallet.ts";
+import { expect, test } from "./fixtures.ts";
 
-const test = base.extend({
-  market: [
-    // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern
-    async ({}, use) => {
-      await using market = await startColludingMarket();
-      await use(market);
-    },
-    { scope: "worker", timeout: 2 * START_TIMEOUT_MS },
-  ],
-});
+test.use({ liarCount: 2 });
 
 const deposited = parseAbiItem(
   "event Deposited(address indexed token, address indexed account, address payer, uint96 amount)",

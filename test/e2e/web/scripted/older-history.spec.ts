@@ -1,7 +1,7 @@
-import { expect, test, type Visit } from "./support/fixtures.ts";
-import type { WebMarket } from "./support/local-market.ts";
-import { seedRequester } from "./support/seed.ts";
-import type { Visitor } from "./support/visitor.ts";
+import type { JobMarket } from "../support/local-market.ts";
+import { seedRequester } from "../support/seed.ts";
+import type { Visitor } from "../support/visitor.ts";
+import { expect, test, type Visit } from "./fixtures.ts";
 
 test("older history comes from an index that matches the chain, and from no other", async ({
   visit,
@@ -52,7 +52,7 @@ type Answer = { readonly id: number; readonly result?: unknown };
 /** Somebody whose app knows an index: the local chain itself by another name, whose answers for logs are changed. */
 async function visitWithIndex(
   visit: Visit,
-  market: WebMarket,
+  market: JobMarket,
   tell: (logs: unknown) => unknown,
 ): Promise<{ readonly visitor: Visitor; readonly asked: () => number }> {
   const { network } = market;

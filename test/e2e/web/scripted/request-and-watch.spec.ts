@@ -1,5 +1,4 @@
-import { expect, test } from "./support/fixtures.ts";
-import { holdCalls } from "./support/network.ts";
+import { holdCalls } from "../support/network.ts";
 import {
   AGREED,
   CHOSEN,
@@ -10,9 +9,10 @@ import {
   selectProviders,
   setPriceLimit,
   takeExample,
-} from "./support/request-form.ts";
-import { seedRequester } from "./support/seed.ts";
-import { setWalletMode } from "./support/wallet.ts";
+} from "../support/request-form.ts";
+import { seedRequester } from "../support/seed.ts";
+import { setWalletMode } from "../support/wallet.ts";
+import { expect, test } from "./fixtures.ts";
 
 /** Yearly volatility in per cent, as the local market's own reference has it. */
 const VOLATILITY: Readonly<Record<string, string>> = {

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { toDenseLinkPart } from "@quorate/core";
 import { readTable } from "@quorate/tables";
-import { reloadWhenSaved } from "./support/drafts.ts";
-import { expect, test } from "./support/fixtures.ts";
-import { savePicture } from "./support/looks.ts";
-import { selectProviders } from "./support/request-form.ts";
+import { reloadWhenSaved } from "../support/drafts.ts";
+import { savePicture } from "../support/looks.ts";
+import { selectProviders } from "../support/request-form.ts";
+import { expect, test } from "./fixtures.ts";
 
 const BROKEN = 'export default () => { throw new Error("No rate was given."); };';
 const MENDED = 'export default ({ files }) => [{ note: "=1+1", line: files.text("may.csv").split("\\n")[1] }];';
@@ -13,7 +13,10 @@ const TABLE = Buffer.from("Straße;Stand\r\nMühlweg;10,5\r\n", "latin1");
 
 const linkTo = (name: string, text: string): string => `#/request?code=${toDenseLinkPart({ name, text, args: "" })}`;
 
-test("a program from a link fails at three providers, says why, and is fixed in the editor", async ({ visit }) => {
+test("a program from a link fails at three providers, says why, and is fixed in the editor", async ({
+  visit,
+  chain,
+}) => {
   const { page, context, open, connect, tab } = await visit({ wallet: "funded" });
   await context.addInitScript(() => {
     document.hasFocus = () => false;
@@ -39,8 +42,10 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await selectProviders(page);
   await expect(page.getByRole("button", { name: "The preview failed" })).toBeDisabled();
   await page.getByText("Send it without a successful preview.").click();
+  await chain.pauseAfterNextTransaction(page);
   await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();
   await page.getByRole("button", { name: "Tell me when it's done" }).click();
+  await chain.resume();
   const logs = page.getByRole("region", { name: "Logs" });
   await expect(logs.getByText("No rate was given.")).toBeVisible();
   await page.waitForFunction(

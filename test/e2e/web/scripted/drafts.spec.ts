@@ -1,40 +1,19 @@
 // Unsent forms on a slow or full disk.
 import type { Page } from "@playwright/test";
-import { file } from "./support/batch-form.ts";
-import { failWritesOf, holdDraftWrites, reloadWhenSaved } from "./support/drafts.ts";
-import { expect, test } from "./support/fixtures.ts";
-import { takeExample } from "./support/request-form.ts";
+import { file } from "../support/batch-form.ts";
+import { failWritesOf, reloadTooEarly, reloadWhenSaved } from "../support/drafts.ts";
+import { takeExample } from "../support/request-form.ts";
+import { expect, test } from "./fixtures.ts";
 
 const getFiles = (page: Page) => page.getByRole("list", { name: "Data files" });
 
-/** Makes a change that can't be saved yet, expects a warning on reload, stays, and reloads after it's saved. */
-async function reloadTooEarly(page: Page, change: () => Promise<void>): Promise<void> {
-  const release = await holdDraftWrites(page);
-  await change();
-
-  const warning = page.waitForEvent("dialog");
-  await page.evaluate(() => void setTimeout(() => location.reload()));
-  const dialog = await warning;
-  expect(dialog.type()).toBe("beforeunload");
-  await dialog.dismiss();
-
-  await release();
-  await reloadWhenSaved(page);
-}
-
-test("both forms warn before a reload would lose a change", async ({ visit }) => {
+test("the job form warns before a reload would lose a change", async ({ visit }) => {
   const { page, open } = await visit();
 
   await open("#/request");
   await expect(page.getByRole("button", { name: "Examples with public data" })).toBeVisible();
   await reloadTooEarly(page, () => takeExample(page, "A year of weather in Seattle"));
   await expect(getFiles(page)).toContainText("seattle-weather.csv");
-
-  await open("#/ask?demo=yes");
-  const value = page.getByRole("textbox", { name: "Value" });
-  await expect(value).toHaveValue("100000");
-  await reloadTooEarly(page, () => value.fill("64000"));
-  await expect(value).toHaveValue("64000");
 });
 
 test("a job's settings are never saved without its files", async ({ visit }) => {

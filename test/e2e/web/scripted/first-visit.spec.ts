@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { publishProgram, signProgram } from "@quorate/sdk";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { writeWorkbook } from "../../../packages/web/app/parts/workbook.ts";
-import { reloadWhenSaved } from "./support/drafts.ts";
-import { expect, test } from "./support/fixtures.ts";
-import type { WebMarket } from "./support/local-market.ts";
-import { arrive, looks } from "./support/newcomer.ts";
-import { AGREED } from "./support/request-form.ts";
+import { writeWorkbook } from "../../../../packages/web/app/parts/workbook.ts";
+import { reloadWhenSaved } from "../support/drafts.ts";
+import type { JobMarket } from "../support/local-market.ts";
+import { arrive, looks } from "../support/newcomer.ts";
+import { AGREED } from "../support/request-form.ts";
+import { expect, test } from "./fixtures.ts";
 
 /** Numbers as text, as they come out of many programs. */
 const ROWS = [
@@ -118,7 +118,7 @@ async function drop(page: Page, name: string, buffer: Buffer): Promise<void> {
 }
 
 /** Somebody puts a program on the relays. Returns its name, which no other has. */
-async function publish({ relays }: WebMarket): Promise<string> {
+async function publish({ relays }: JobMarket): Promise<string> {
   const name = `square-${randomInt(1e9)}`;
   const author = privateKeyToAccount(generatePrivateKey());
   const program = await signProgram(

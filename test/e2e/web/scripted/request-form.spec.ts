@@ -1,8 +1,9 @@
 // The pay button appears only for content that has run in this browser.
-import { expect, test } from "./support/fixtures.ts";
-import { checkPage } from "./support/looks.ts";
-import { holdRequests } from "./support/network.ts";
-import { getPayButton } from "./support/request-form.ts";
+
+import { checkPage } from "../support/looks.ts";
+import { holdRequests } from "../support/network.ts";
+import { getPayButton } from "../support/request-form.ts";
+import { expect, test } from "./fixtures.ts";
 
 const file = (name: string, text: string) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
 

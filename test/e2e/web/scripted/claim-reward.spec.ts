@@ -7,10 +7,10 @@ import { newestEngine } from "@quorate/sandbox";
 import { encodeCertificate, makePackage } from "@quorate/sdk";
 import { type Address, bytesToHex, erc20Abi, type Hex } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
-import { root } from "../../../scripts/lib/workspace.ts";
-import { chooseFile } from "./support/files.ts";
-import { expect, test } from "./support/fixtures.ts";
-import { marketClient, seedRequester } from "./support/seed.ts";
+import { root } from "../../../../scripts/lib/workspace.ts";
+import { chooseFile } from "../support/files.ts";
+import { marketClient, seedRequester } from "../support/seed.ts";
+import { expect, test } from "./fixtures.ts";
 
 const ARTIFACT = join(root, "artifacts/contracts/examples/RewardDistributor.sol/RewardDistributor.json");
 const TIMEOUT_MS = 120_000;

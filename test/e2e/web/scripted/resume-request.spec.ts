@@ -1,9 +1,9 @@
 import type { Page } from "@playwright/test";
 import { parseAbiItem } from "viem";
-import { reloadWhenSaved } from "./support/drafts.ts";
-import { expect, test } from "./support/fixtures.ts";
-import { AGREED, CHOSEN, chooseOffers, setPriceLimit, takeExample } from "./support/request-form.ts";
-import { setWalletMode } from "./support/wallet.ts";
+import { reloadWhenSaved } from "../support/drafts.ts";
+import { AGREED, CHOSEN, chooseOffers, setPriceLimit, takeExample } from "../support/request-form.ts";
+import { setWalletMode } from "../support/wallet.ts";
+import { expect, test } from "./fixtures.ts";
 
 const deposited = parseAbiItem(
   "event Deposited(address indexed token, address indexed account, address payer, uint96 amount)",

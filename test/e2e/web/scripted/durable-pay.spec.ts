@@ -2,12 +2,12 @@
 import type { Locator, Page } from "@playwright/test";
 import { jobMarketAbi } from "@quorate/abi";
 import type { Hex } from "viem";
-import { expect, test, type Visit } from "./support/fixtures.ts";
-import type { WebMarket } from "./support/local-market.ts";
-import { checkPage, savePicture } from "./support/looks.ts";
-import { AGREED, getPayButton, jobOfPage } from "./support/request-form.ts";
-import type { Visitor } from "./support/visitor.ts";
-import { setWalletMode } from "./support/wallet.ts";
+import type { JobMarket } from "../support/local-market.ts";
+import { checkPage, savePicture } from "../support/looks.ts";
+import { AGREED, getPayButton, jobOfPage } from "../support/request-form.ts";
+import type { Visitor } from "../support/visitor.ts";
+import { setWalletMode } from "../support/wallet.ts";
+import { expect, test, type Visit } from "./fixtures.ts";
 
 const EXAMPLE = "#/request?program=totals&example=yes";
 
@@ -37,7 +37,7 @@ async function payUntilPermit({ page, prompts }: Visitor): Promise<Hex> {
   return await jobOfPage(page);
 }
 
-async function countPayments({ client, network }: WebMarket, jobId: Hex): Promise<number> {
+async function countPayments({ client, network }: JobMarket, jobId: Hex): Promise<number> {
   const filter = { address: network.market, abi: jobMarketAbi, args: { jobId }, fromBlock: 0n };
   return (await client.getContractEvents({ ...filter, eventName: "JobOpened" })).length;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { expect, test } from "./support/fixtures.ts";
-import { AGREED, CHOSEN, chooseOffers, fillInRequest, publishRequest } from "./support/request-form.ts";
+import { AGREED, CHOSEN, chooseOffers, fillInRequest, publishRequest } from "../support/request-form.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("a job whose keys come from the wallet opens in other browsers with the same wallet", async ({
   visit,

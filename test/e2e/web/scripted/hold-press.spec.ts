@@ -1,4 +1,4 @@
-import { expect, test } from "./support/fixtures.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("a story's click reaches a button that moves while it's pressed", async ({ visit }) => {
   const { page, open } = await visit();

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
-import { realDraw } from "../../integration/sdk/unfair-jobs.ts";
-import { chooseFile } from "./support/files.ts";
-import { expect, test } from "./support/fixtures.ts";
-import { assertAccessible, checkPage, savePicture, sizes } from "./support/looks.ts";
-import { readCode } from "./support/read-code.ts";
-import { seedRequester } from "./support/seed.ts";
+import { realDraw } from "../../../integration/sdk/unfair-jobs.ts";
+import { chooseFile } from "../support/files.ts";
+import { assertAccessible, checkPage, savePicture, sizes } from "../support/looks.ts";
+import { readCode } from "../support/read-code.ts";
+import { seedRequester } from "../support/seed.ts";
+import { expect, test } from "./fixtures.ts";
 
 const ACCEPTED = /^Accepted by 3 of 3 providers\./;
 

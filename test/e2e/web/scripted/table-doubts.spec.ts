@@ -1,5 +1,5 @@
 // The page asks what a table leaves open, and says what it read.
-import { expect, test } from "./support/fixtures.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("a sum appears only once the doubts about its table are answered", async ({ visit }) => {
   const { page, open } = await visit();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { expect, test } from "./support/fixtures.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("a list is drawn once, even if the page is reloaded before a block has its transaction", async ({
   visit,

@@ -1,8 +1,8 @@
 // Earlier versions saved a job's record and no run, as the SDK's single steps still do.
 import { decodeJobRecord, encodeJobRecord, type JobRecord } from "@quorate/sdk";
-import { expect, test } from "./support/fixtures.ts";
-import { AGREED, CHOSEN } from "./support/request-form.ts";
-import { seedRequester } from "./support/seed.ts";
+import { AGREED, CHOSEN } from "../support/request-form.ts";
+import { seedRequester } from "../support/seed.ts";
+import { expect, test } from "./fixtures.ts";
 
 test("jobs that an earlier version saved continue from every stage, and each is paid once", async ({
   visit,
