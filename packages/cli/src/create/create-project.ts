@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { FatalError, shellWord } from "@quorate/core";
 import { isFolder } from "@quorate/core/node";
+import { isCheckout } from "../checkout.ts";
 import type { Context } from "../framework/context.ts";
 import { getInstallation } from "../parts.ts";
 import { packInstallation } from "./pack-installation.ts";
@@ -29,7 +30,8 @@ export async function createProject({ output, signal }: Context, template: strin
     cpSync(join(root, "examples", template), project, { recursive: true, filter });
     writeFileSync(join(project, ".gitignore"), IGNORED.map((name) => `/${name}\n`).join(""));
 
-    output.progress("packing quorate for the project");
+    const work = isCheckout(root) ? "building quorate, which can take a minute" : "packing quorate for the project";
+    output.progress(work);
     addDependency(project, await packInstallation(root, draft, signal));
 
     // Packing takes a while.

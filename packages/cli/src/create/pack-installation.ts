@@ -53,6 +53,9 @@ async function writeTarball(folder: string, tarball: string, signal: AbortSignal
       noMtime: true,
       strict: true,
       filter(path, stats) {
+        // tar can go on reading after its output is closed.
+        if (signal.aborted) return false;
+
         // pnpm hard-links identical files, and npm doesn't unpack links.
         Object.assign(stats, { nlink: 1 });
         return !LEFTOVERS.test(path);
