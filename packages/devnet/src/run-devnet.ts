@@ -156,12 +156,11 @@ async function runDemo(
   const runQueries = async (end: AbortSignal): Promise<QueriesSummary | undefined> => {
     if (services === undefined || lender === undefined) return undefined;
     const { startQueryActors, runQueryScenarios } = await import("./queries/index.ts");
-    const actors = await startQueryActors(market, services, lender);
+    const actors = await startQueryActors(market, services, lender, end);
     return runQueryScenarios({ ...services, ...actors, clock }, queryNarrator, end).catch(keepFailure);
   };
 
-  if (!verbose)
-    jobNarrator.step("the demo takes about two minutes. --no-demo skips it, and --verbose shows every step");
+  if (!verbose) jobNarrator.step("the demo takes a few minutes. --no-demo skips it, and --verbose shows every step");
   const [jobs, queries] = await runBoth(signal, (end) => [
     clock
       .track(runJobScenarios(market, clock, jobNarrator, end))

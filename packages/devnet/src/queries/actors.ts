@@ -93,6 +93,7 @@ export async function startQueryActors(
   { folder }: LocalMarket,
   services: QueryServices,
   { lenderHome, desk, deskDeployment }: LenderSetup,
+  signal: AbortSignal,
 ): Promise<QueryActors> {
   const { site, players } = services;
 
@@ -103,7 +104,6 @@ export async function startQueryActors(
     services.start("lender", "lender-process", [lenderFile]),
     "The lender",
   );
-  const signal = AbortSignal.timeout(START_TIMEOUT_MS * 2);
   await lender.until("ready", START_TIMEOUT_MS, signal);
 
   const wallets = Object.fromEntries(Object.keys(players).map((slug) => [slug, generatePrivateKey()]));
