@@ -3,6 +3,7 @@
 export { fileCheckStore } from "./checks/file-check-store.ts";
 export { type AccountFolder, getJobProtection, listAccountFolders } from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
+export { openConnection } from "./connect/connect.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { nameInPackage } from "./load/read-files.ts";

@@ -1,19 +1,17 @@
 import { resolve } from "node:path";
-import { type Address, addressSetting, FatalError, type Logger, silentLogger, urlSetting } from "@quorate/core";
+import { type Address, addressSetting, type Logger, silentLogger, urlSetting } from "@quorate/core";
 import * as z from "zod";
-import type { MarketClient, Paymaster } from "../client.ts";
+import type { Paymaster } from "../client.ts";
 import { createConnection, type MarketConnection, withSigner } from "../connection/connection.ts";
-import { fileRunStore } from "../jobs/storage/file-run-store.ts";
-import type { RunStore } from "../jobs/storage/run-store.ts";
-import type { Network } from "../network.ts";
-import type { TrustPolicy } from "../trust/policy.ts";
-import { type AccountFolder, createAccountFolder, getDefaultRoot } from "./account-folders.ts";
-import { openSendingStore } from "./account-journal.ts";
+import type { JobSettings } from "../connection/job-client.ts";
+import { readHistory } from "../connection/read-history.ts";
 import { loadToken, type Token, withTokenFormat } from "./amounts.ts";
-import { findNetwork, getDefaultHome } from "./find-network.ts";
+import { getDefaultHome } from "./find-network.ts";
+import { findMarket, type Market } from "./market.ts";
 import { checkOptions } from "./options.ts";
-import { deriveStoreSecrets, toStoreKey } from "./store-secrets.ts";
-import { resolveTrust, type Trust } from "./trust.ts";
+import { referenceRun, run } from "./runners.ts";
+import { type AccountStores, openStores } from "./stores.ts";
+import type { Trust } from "./trust.ts";
 import { connectWallet, type Wallet } from "./wallet.ts";
 
 /** Options of `connect`. */
@@ -46,20 +44,13 @@ export type ConnectOptions = {
 
 /** What the calls of a connection share. */
 export type ConnectionContext = {
-  readonly network: Network;
-  /** The job market's client. */
-  readonly client: MarketClient;
+  readonly market: Market;
   readonly connection: MarketConnection;
   /** Undefined if neither the network nor the caller names one. */
   readonly token: Token | undefined;
-  readonly trustPolicy: TrustPolicy;
-  readonly folder: AccountFolder;
-  /** How files with keys are encrypted. Empty if the wallet can't provide a key. */
-  readonly encryption: { readonly passphrase?: string; readonly key?: Uint8Array };
-  /** From `deriveRequesterSecrets`. Empty with a passphrase. */
-  readonly secrets: readonly Uint8Array[];
-  readonly runStore: RunStore;
-  readonly logger: Logger;
+  readonly stores: AccountStores;
+  /** How programs run on this machine, and the providers' track records. */
+  readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "history" | "via">;
   warn(message: string): void;
 };
 
@@ -81,50 +72,22 @@ const schema = z.strictObject({
 /** Finds the network, checks the wallet, and opens the stores. */
 export async function createContext(options: ConnectOptions): Promise<ConnectionContext> {
   checkOptions("connect", schema, options);
-  const { rpc, paymaster, passphrase, home = getDefaultHome(), logger = silentLogger } = options;
+  const { paymaster, passphrase, directory, logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
 
-  const found = findNetwork(options.network, home);
-  const network = rpc === undefined ? found.network : { ...found.network, rpc: [rpc].flat() };
-  if (network.relays.length === 0)
-    throw new FatalError(
-      "CONFIG_NO_RELAY",
-      "The network has no relay, and jobs need one. Add its URL to the network's relays.",
-    );
-  const trustPolicy = resolveTrust(options.trust, found);
+  const { market, home } = findMarket(options, options.home ?? getDefaultHome());
+  const { network } = market;
 
   const { publicClient, wallet } = await connectWallet(network, options.wallet);
   const reader = createConnection(network, publicClient, logger);
   const address = options.token ?? network.token;
   const token = address && (await loadToken(reader.jobs, address, warn));
 
-  const stateFolder = resolve(found.folder ?? home);
-  const root = options.directory ?? getDefaultRoot(stateFolder);
-  const owner = { account: wallet.account.address, fromBlock: network.fromBlock };
-  const folder = await createAccountFolder(root, reader.jobs, owner);
-  const sending = openSendingStore(stateFolder, folder, options.directory === undefined ? undefined : folder.path);
+  const storeOptions = { home: resolve(home), directory, passphrase, fromBlock: network.fromBlock, warn };
+  const { stores, sending } = await openStores({ ...reader.jobs, wallet }, storeOptions);
   const jobs = withTokenFormat(reader.jobs, token);
   const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster });
 
-  const secrets = passphrase === undefined ? await deriveStoreSecrets(connection.jobs, folder.path, warn) : [];
-  const key = secrets[0] && toStoreKey(secrets[0]);
-  if (key === undefined && passphrase === undefined)
-    warn(
-      `This wallet's signatures vary or may be seen by others, so the keys in ${folder.path} aren't encrypted. ` +
-        "To encrypt keys, pass a passphrase and an empty directory.",
-    );
-
-  return {
-    network,
-    client: connection.jobs,
-    connection,
-    token,
-    trustPolicy,
-    folder,
-    encryption: { ...(passphrase && { passphrase }), ...(key && { key }) },
-    secrets,
-    runStore: fileRunStore({ directory: folder.runs }),
-    logger,
-    warn,
-  };
+  const history = await readHistory(connection, market.trustPolicy, wallet.account.address);
+  return { market, connection, token, stores, jobs: { run, referenceRun, history }, warn };
 }

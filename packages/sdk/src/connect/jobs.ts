@@ -93,13 +93,15 @@ export type JobCalls = {
 };
 
 /** Binds the job workflows to a connection. */
-export function createJobCalls(context: ConnectionContext, client: JobClient): JobCalls {
+export function createJobCalls(context: ConnectionContext, getClient: () => JobClient): JobCalls {
   const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
   // With every seat filled, a spare that nobody offers at this price isn't worth minutes of waiting.
   const defaults = { diagnose, waitForSpares: false };
 
   return {
     async estimateJob(request, options) {
+      await context.market.refresh?.(options?.signal);
+      const client = getClient();
       checkOptions("estimateJob", jobSchema, request);
       const terms = parseTerms(context, request);
       const price = request.maxPrice === undefined ? {} : parsePrice(context, request);
@@ -115,6 +117,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       return { ...estimate, limits: pkg.manifest.limits, warnings, tables: loaded.tables };
     },
     async runJob(request, options = {}) {
+      await context.market.refresh?.(options?.signal);
+      const client = getClient();
       checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
       checkOptions("runJob", runOptionsSchema, options, { first: jobSchema });
       const parameters = { ...pickOptions(request, RUN_PARAMETERS), ...parsePricedTerms(context, request) };
@@ -127,6 +131,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       return { ...(await running), warnings, tables };
     },
     async runBatch(request, options = {}) {
+      await context.market.refresh?.(options?.signal);
+      const client = getClient();
       checkOptions("runBatch", batchSchema, request, { second: batchOptionsSchema });
       checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
       const terms = parsePricedTerms(context, request);
@@ -160,9 +166,11 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
     },
     async cancelJob(jobId, options = {}) {
       checkOptions("cancelJob", cancelSchema, { ...options, jobId });
-      return cancelJob(client, jobId, options);
+      return cancelJob(getClient(), jobId, options);
     },
     async runSeries(request, options) {
+      await context.market.refresh?.(options?.signal);
+      const client = getClient();
       checkOptions("runSeries", seriesSchema, request, { second: seriesOptionsSchema });
       checkOptions("runSeries", seriesOptionsSchema, options, { first: seriesSchema });
       const budget = toBaseUnits(request.budget, "budget", requireToken(context.token));
@@ -187,7 +195,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
 type Terms = { readonly options: Omit<JobOptions, "priceCeiling">; readonly maxTotal: bigint | undefined };
 
 function parseTerms(context: ConnectionContext, request: EstimateRequest): Terms {
-  requireTrust(context.trustPolicy);
+  requireTrust(context.market.trustPolicy);
   const token = requireToken(context.token);
   const parse = (name: "bond" | "settlementFee" | "carrierFee" | "maxTotal"): bigint | undefined =>
     request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
@@ -275,7 +283,7 @@ async function sizeForEstimate(
 
 /** Replaces a placeholder seed with a real one. Other packages are returned unchanged. */
 async function withSeed(
-  { network, client: market }: ConnectionContext,
+  { market: { network }, connection: { jobs: market } }: ConnectionContext,
   client: JobClient,
   pkg: LoadedProgram,
   { program, draw, label, localRun, autoLimits }: JobRequest & { readonly autoLimits: AutoLimits },

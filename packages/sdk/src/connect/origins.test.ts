@@ -32,10 +32,10 @@ function connect(ends: number[] = []): JobCalls {
   const client = { client: { ...chain, public: createPublicClient({ transport }) }, runStore: memoryRunStore() };
   const context = {
     token: { address: testAddress(2), symbol: "tUSD", decimals: 6 },
-    trustPolicy: parseTrustPolicy({ version: 1, accept: "anyone" }),
+    market: { trustPolicy: parseTrustPolicy({ version: 1, accept: "anyone" }) },
     warn: assert.fail,
   };
-  return createJobCalls(context as unknown as ConnectionContext, client as unknown as JobClient);
+  return createJobCalls(context as unknown as ConnectionContext, () => client as unknown as JobClient);
 }
 
 test("a draw and a batch need a block, because they have to continue with the same data", async () => {

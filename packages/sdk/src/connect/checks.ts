@@ -1,0 +1,37 @@
+import { FatalError } from "@quorate/core";
+import type { CheckClient, Checks } from "../checks/types.ts";
+import type { QueryClient } from "../queries/types.ts";
+import type { ConnectionContext } from "./context.ts";
+
+/** Creates a connection's client for the query workflows. */
+export function openQueryClient({ connection, market, stores }: ConnectionContext): QueryClient {
+  const { queryStore, sending } = stores.queries;
+  return { client: connection.jobs, network: market.network, queryStore, sending, logger: connection.logger };
+}
+
+/** Binds the checks to a connection. */
+export function createCheckCalls(context: ConnectionContext, queries: QueryClient): Checks {
+  const { market, token, connection, stores } = context;
+  const getClient = (): CheckClient => ({
+    ...queries,
+    ...stores.queries,
+    network: { ...market.network, token: token?.address },
+    relays: connection.getRelays(),
+  });
+
+  // Programs that only run jobs never load the proof library, which is under the GPL.
+  const load = () => import("../checks/index.ts").catch(explainMissingProofs);
+  return {
+    startCheck: async (parameters, options) => (await load()).startCheck(getClient(), parameters, options),
+    finishCheck: async (id, options) => (await load()).finishCheck(getClient(), id, options),
+  };
+}
+
+function explainMissingProofs(cause: NodeJS.ErrnoException): never {
+  if (cause.code !== "ERR_MODULE_NOT_FOUND") throw cause;
+  throw new FatalError(
+    "QUERIES_NOT_INSTALLED",
+    "Checks need the proof library, which is under the GPL. Install the full package quorate, or @quorate/proofs.",
+    { cause },
+  );
+}
