@@ -528,6 +528,24 @@ describe("subscription", () => {
     stop.abort();
   });
 
+  it("follows a list of relays that changes, and repeats no message", async (t) => {
+    const [first, second] = [new MemoryRelay(), new MemoryRelay()];
+    first.messages = offers.slice(0, 1).map(json);
+    second.messages = offers.slice(0, 2).map(json);
+    let current = 0;
+    const { client } = market([first, second], { getUrls: () => [`http://relay${current}.test/base`] });
+
+    const iterator = client.subscribe(jobId, { signal: t.signal })[Symbol.asyncIterator]();
+    assert.deepEqual((await iterator.next()).value, offers[0]);
+    const next = iterator.next();
+    await until(() => first.calls.length > 1);
+    current = 1;
+    assert.deepEqual((await next).value, offers[1]);
+    await iterator.return?.(undefined);
+
+    assert.deepEqual((await client.publish(offers[2] as Envelope)).accepted, ["http://relay1.test/base"]);
+  });
+
   it("returns when aborted, before or during a wait", async () => {
     const relay = new MemoryRelay();
     const { client } = market([relay], { waitMs: 20_000 });

@@ -47,10 +47,9 @@ const hasProfile = (record: ProfileRecord | undefined): boolean => record !== un
  * @throws FatalError `INVALID_RELAY_URL` for a URL that isn't HTTP or HTTPS, or unless there are 1 to 16 URLs.
  */
 export function createRelayClient(options: RelayClientOptions): RelayClient {
-  const urls = [...new Set(options.urls.map(normalizeUrl))];
-  if (urls.length === 0 || urls.length > MAX_RELAYS) {
-    throw new FatalError("INVALID_RELAY_URL", `A client needs 1 to ${MAX_RELAYS} relays, but got ${urls.length}.`);
-  }
+  const initial = parseUrls(options.urls);
+  const getUrls = (): readonly string[] => (options.getUrls === undefined ? initial : parseUrls(options.getUrls()));
+  const isFixed = options.getUrls === undefined;
 
   const {
     domain,
@@ -66,7 +65,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   const clocks = watchClocks(given, clock);
   const fetch_ = clocks.fetch;
   const verified = new VerifiedMessages();
-  const fanOut = createFanOut({ urls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
+  const fanOut = createFanOut({ getUrls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
   const { withSignal, probeAll, askAll, writeAll } = fanOut;
 
   function send(method: "POST" | "PUT", url: string, json: string, signal: AbortSignal): Promise<unknown> {
@@ -75,7 +74,9 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   }
 
   return {
-    urls,
+    get urls() {
+      return getUrls();
+    },
     domain,
     clockBehindS: clocks.behindS,
     ...createBlockCalls(fanOut, fetch_, timeoutMs),
@@ -90,7 +91,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
 
     subscribe: (topic: Hex, subscribeOptions: SubscribeOptions = {}): Subscription =>
       createSubscription(
-        { urls, domain, fetch: fetch_, clock, logger, signal: options.signal, timeoutMs, waitMs, verified },
+        { getUrls, isFixed, domain, fetch: fetch_, clock, logger, signal: options.signal, timeoutMs, waitMs, verified },
         topic,
         subscribeOptions,
       ),
@@ -199,6 +200,12 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         );
       }),
   };
+}
+
+function parseUrls(texts: readonly string[]): readonly string[] {
+  const urls = [...new Set(texts.map(normalizeUrl))];
+  if (urls.length > 0 && urls.length <= MAX_RELAYS) return urls;
+  throw new FatalError("INVALID_RELAY_URL", `A client needs 1 to ${MAX_RELAYS} relays, but got ${urls.length}.`);
 }
 
 function normalizeUrl(text: string): string {

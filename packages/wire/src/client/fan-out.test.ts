@@ -15,7 +15,7 @@ function holdOneRelay(t: TestContext) {
   t.after(release);
 
   const limits = { timeoutMs: 3_600_000, attempts: 1, graceMs: 5, signal: undefined };
-  const { askAll } = createFanOut({ urls: [HELD, QUICK], logger: recordingLogger(), ...limits });
+  const { askAll } = createFanOut({ getUrls: () => [HELD, QUICK], logger: recordingLogger(), ...limits });
   const read = async (quickAnswer: string, signal = t.signal): Promise<readonly string[]> => {
     const call = async (url: string): Promise<string> =>
       url === QUICK ? quickAnswer : new Promise((resolve) => waiting.push(() => resolve("held")));

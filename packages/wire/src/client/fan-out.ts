@@ -20,7 +20,7 @@ type Lag = "slow" | "overdue" | "silent";
 const SHORT_GRACE = 0.1;
 
 type FanOutOptions = {
-  readonly urls: readonly string[];
+  readonly getUrls: () => readonly string[];
   readonly logger: Logger;
   readonly timeoutMs: number;
   readonly attempts: number;
@@ -62,9 +62,9 @@ export type FanOut = {
 
 /** Creates the fan-out of one client. */
 export function createFanOut(options: FanOutOptions): FanOut {
-  const { urls, logger, timeoutMs, attempts, graceMs } = options;
+  const { getUrls, logger, timeoutMs, attempts, graceMs } = options;
   /** Consecutive failures per relay. Blocks are requested from healthy relays first. */
-  const failures = new Map<string, number>(urls.map((url) => [url, 0]));
+  const failures = new Map<string, number>();
   const lags = new Map<string, Lag>();
 
   const isUnresponsive = (url: string): boolean => lags.get(url) === "overdue" || lags.get(url) === "silent";
@@ -108,6 +108,7 @@ export function createFanOut(options: FanOutOptions): FanOut {
     call: (url: string) => Promise<T>,
     getWaitMs: (url: string, answer: T) => number,
   ): Promise<readonly Outcome<T>[]> {
+    const urls = getUrls();
     const outcomes = new Map<string, Outcome<T>>();
     const deadlines = new Map<string, number>(urls.map((url) => [url, Infinity]));
     const changed = new Pulse();
@@ -179,7 +180,7 @@ export function createFanOut(options: FanOutOptions): FanOut {
     signal: AbortSignal | undefined,
     ask: (url: string, cid: string, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const order = [...urls].sort((a, b) => (failures.get(a) ?? 0) - (failures.get(b) ?? 0));
+    const order = [...getUrls()].sort((a, b) => (failures.get(a) ?? 0) - (failures.get(b) ?? 0));
     return withSignal(signal, (inner) =>
       hedgeRequests(cid, order, inner, async (url, limited) => {
         const outcome = await attempt(url, () => withRetries(attempts, limited, () => ask(url, cid, limited)));

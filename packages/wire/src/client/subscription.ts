@@ -15,7 +15,9 @@ import type { RelayCursors, SubscribeOptions, Subscription } from "./types.ts";
 
 /** What a subscription needs from its client. */
 export type SubscriptionContext = {
-  readonly urls: readonly string[];
+  readonly getUrls: () => readonly string[];
+  /** Whether the relays never change. */
+  readonly isFixed: boolean;
   readonly domain: MarketDomain;
   readonly fetch: typeof fetch;
   readonly clock: Clock;
@@ -33,12 +35,15 @@ const MAX_REMEMBERED = 20_000;
 /** An empty response faster than this means that the relay didn't long-poll. */
 const INSTANT_MS = 250;
 
+/** How often a subscription looks for added and removed relays. */
+const URLS_POLL_MS = 1_000;
+
 const MIN_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 30_000;
 
 /** One relay's new messages, waiting for the consumer. */
 type Batch = {
-  readonly relay: number;
+  readonly url: string;
   readonly messages: readonly CheckedMessage[];
   readonly cursor: Cursor;
   readonly taken: () => void;
@@ -71,7 +76,7 @@ export function createSubscription(
   options: SubscribeOptions = {},
 ): Subscription {
   const cursors = new Map<string, Cursor>();
-  for (const url of context.urls) {
+  for (const url of context.getUrls()) {
     const cursor = options.after?.[url];
     if (cursor !== undefined) cursors.set(url, cursor);
   }
@@ -99,29 +104,48 @@ async function* follow(
     if (one.aborted) return;
     one.addEventListener("abort", onAbort, { once: true });
   }
-  const delivered = context.urls.map(() => new SeenDigests());
-  const yielded = context.urls.map(() => new SeenDigests());
+
+  const readers = new Map<string, AbortController>();
+  const yielded = new Map<string, SeenDigests>();
   const batches: Batch[] = [];
   let wake = (): void => {};
-  stop.signal.addEventListener("abort", () => wake(), { once: true });
-  const readers = context.urls.map((url, relay) =>
-    readRelay(context, url, topic, cursors.get(url), delivered[relay] as SeenDigests, stop.signal, (offered) => {
-      return new Promise<void>((taken) => {
-        batches.push({ relay, ...offered, taken });
+  let defect: unknown;
+
+  const startReader = (url: string): void => {
+    const reader = new AbortController();
+    readers.set(url, reader);
+    if (!yielded.has(url)) yielded.set(url, new SeenDigests());
+
+    const offer = (offered: Pick<Batch, "messages" | "cursor">): Promise<void> =>
+      new Promise((taken) => {
+        batches.push({ url, ...offered, taken });
         wake();
       });
-    }),
-  );
-  // A reader returns only when stopped. Anything else is a bug that must surface.
-  let defect: unknown;
-  for (const reader of readers) {
-    reader.catch((error: unknown) => {
+    // A reader returns only when stopped. Anything else is a bug that must surface.
+    readRelay(context, url, topic, cursors.get(url), new SeenDigests(), reader.signal, offer).catch((error) => {
       defect = error;
       wake();
     });
-  }
+  };
+  const updateReaders = (urls = context.getUrls()): void => {
+    for (const url of urls) if (!readers.has(url)) startReader(url);
+    for (const [url, reader] of readers) {
+      if (urls.includes(url)) continue;
+      reader.abort();
+      readers.delete(url);
+    }
+  };
+
+  const timer = context.isFixed ? undefined : setInterval(() => wake(), URLS_POLL_MS);
+  stop.signal.addEventListener("abort", () => {
+    clearInterval(timer);
+    updateReaders([]);
+    wake();
+  });
+
   try {
     while (!stop.signal.aborted) {
+      updateReaders();
       if (defect !== undefined) throw defect;
       const batch = batches.shift();
       if (batch === undefined) {
@@ -132,12 +156,12 @@ async function* follow(
         continue;
       }
       for (const { digest, envelope } of batch.messages) {
-        if (yielded.some((memory) => memory.has(digest))) continue;
-        yielded[batch.relay]?.add(digest);
+        if ([...yielded.values()].some((memory) => memory.has(digest))) continue;
+        yielded.get(batch.url)?.add(digest);
         yield envelope;
         if (stop.signal.aborted) return;
       }
-      cursors.set(context.urls[batch.relay] as string, batch.cursor);
+      cursors.set(batch.url, batch.cursor);
       batch.taken();
     }
   } finally {

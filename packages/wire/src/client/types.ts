@@ -8,6 +8,8 @@ import type { TermsStatement } from "../provider-terms.ts";
 export type RelayClientOptions = {
   /** Base URLs, 1 to 16. Duplicates are ignored. */
   readonly urls: readonly string[];
+  /** Replaces `urls` with a list that changes. Each call uses the current one, and subscriptions follow it. */
+  readonly getUrls?: (() => readonly string[]) | undefined;
   /** The market whose messages to accept. All others are ignored. */
   readonly domain: MarketDomain;
   /** `fetch` to use; the global one by default. */
