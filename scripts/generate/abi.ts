@@ -1,10 +1,12 @@
 // packages/abi/src: ABIs `as const`, and the artifacts that deploy.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { poseidonContract } from "circomlibjs";
 import { type Hex, keccak256 } from "viem";
 import { prettyJson } from "../lib/check.ts";
 import { root } from "../lib/workspace.ts";
+import { formatBuilds } from "./builds.ts";
 
 /** Contracts whose ABI gets its own file in packages/abi/src. */
 const PUBLISHED = [
@@ -134,7 +136,15 @@ ${copyleft.map(({ artifact, words }) => abiText(artifact, "") + artifactText(art
   const hashes = verifiers.map(({ circuit, deployedBytecode }) => {
     return `  ${circuit.includes("-") ? `"${circuit}"` : circuit}: "${keccak256(deployedBytecode as Hex)}",\n`;
   });
+  const recognized = {
+    jobMarket: readArtifact("contracts/JobMarket"),
+    queryMarket: readArtifact("contracts/QueryMarket"),
+    jobOrders: readArtifact("contracts/JobOrders"),
+    testToken: readArtifact("test/contracts/tokens/TestToken"),
+    poseidon: poseidonArtifact(2),
+  };
   return {
+    "packages/sdk/src/generated/builds.ts": banner("the compiled contracts") + formatBuilds(recognized, verifiers),
     ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`packages/abi/src/${name}.ts`, text])),
     "packages/receipt-check/src/generated/code-hashes.ts": `${banner(...verifierSources)}
 /** Hashes of the deployed code of the verifiers for development, by circuit. */

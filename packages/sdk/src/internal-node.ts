@@ -1,10 +1,17 @@
 // Like `internal.ts`, for what needs Node's modules.
 
 export { fileCheckStore } from "./checks/file-check-store.ts";
-export { type AccountFolder, getJobProtection, listAccountFolders } from "./connect/account-folders.ts";
+export {
+  type AccountFolder,
+  getJobProtection,
+  getQueryProtection,
+  listAccountFolders,
+} from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
 export { openConnection } from "./connect/connect.ts";
+export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
+export { download } from "./internal/download.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { nameInPackage } from "./load/read-files.ts";
 export { describeAmbiguity } from "./load/table-ambiguities.ts";

@@ -1,5 +1,6 @@
 // For the command line, the agent and the web app. Any release may change these.
 export { mintTestTokens } from "./actions/mint-test-tokens.ts";
+export type { CheckHooks } from "./checks/types.ts";
 export {
   type ConnectionSettings,
   type ConnectionSigner,
@@ -36,6 +37,7 @@ export { checkRunKey } from "./jobs/storage/run-store.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
 export { requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";
+export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { MAX_LABEL } from "./requester/storage/record.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";

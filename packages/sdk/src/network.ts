@@ -41,7 +41,7 @@ export type Network = {
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
   /** Verification keys from a trusted setup, as snarkjs exports them, by circuit or code hash. */
   readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
-  /** The verifiers that data providers use by default, by circuit. */
+  /** The current verifiers, by circuit. With one, new queries take only the circuit's last hash in `verifiers`. */
   readonly verifierAddresses?: Readonly<Record<string, Address>> | undefined;
   /** The transactions that deployed the markets, for verifying their bytecode. */
   readonly deployments?:

@@ -59,6 +59,8 @@ export type NetworkConfig = {
   readonly jobOrders?: Address | undefined;
   /** Code hashes of verifiers to accept besides the built-in ones, by circuit. */
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
+  /** The current verifiers, by circuit. With one, new queries take only the circuit's last hash in `verifiers`. */
+  readonly verifierAddresses?: Readonly<Record<string, Address>> | undefined;
   /** Verification keys from a trusted setup, as snarkjs exports them, by circuit or code hash. */
   readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
   /** The tokens that the app offers. Forms start with the first one. */
@@ -112,6 +114,7 @@ export const networkSchema: z.ZodType<NetworkConfig, unknown> = z.strictObject({
   queryMarket: addressSetting.optional(),
   jobOrders: addressSetting.optional(),
   verifiers: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), z.array(hashSetting)).optional(),
+  verifierAddresses: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), addressSetting).optional(),
   verificationKeys: z.record(z.string().regex(/^[a-z0-9-]{1,66}$/), publishedKey).optional(),
   tokens: z
     .array(

@@ -10,7 +10,8 @@ import { domainStatus, parseImportMapping, readDomainEarnings } from "@quorate/d
 import { developmentVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs";
 import { checkReceipt } from "@quorate/receipt-check";
 import { checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
-import { type CheckClient, getCheck } from "@quorate/sdk/internal/checks";
+import type { CheckClient } from "@quorate/sdk/internal/checks";
+import { getFingerprint, isAuthentic, selectNews } from "@quorate/sdk/internal/directory";
 import { fileCheckStore } from "@quorate/sdk/internal/node";
 import { listRuns } from "@quorate/sdk/jobs";
 import { fileQueryStore, fileRunStore } from "@quorate/sdk/node";
@@ -20,9 +21,6 @@ import { startLimitedNode, testHash } from "@quorate/testkit";
 import { keyFile } from "../../../packages/cli/src/account/key-files.ts";
 import { getSavedDefinitionPath, readDefinition } from "../../../packages/cli/src/data-provider/create.ts";
 import { readDataProviderSettings } from "../../../packages/cli/src/data-provider/settings.ts";
-import { isAuthentic } from "../../../packages/cli/src/directory/deployment.ts";
-import { selectNews } from "../../../packages/cli/src/directory/directory.ts";
-import { getFingerprint } from "../../../packages/cli/src/directory/link.ts";
 import { readDirectory, readMembership } from "../../../packages/cli/src/directory/store.ts";
 import { type Context, createContext } from "../../../packages/cli/src/framework/context.ts";
 import { readLatest } from "../../../packages/cli/src/job/map/latest-map.ts";
@@ -35,6 +33,7 @@ import { run } from "../../../packages/cli/src/program.ts";
 import { policyFile, readProvider } from "../../../packages/cli/src/provider/settings.ts";
 import { getFileSecrets, queryFolder } from "../../../packages/cli/src/query/queries.ts";
 import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
+import { loadCheck, viewCheck } from "../../../packages/sdk/src/checks/record.ts";
 import { STORED_RELEASES, unpackForTest } from "../../support/released.ts";
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
@@ -152,7 +151,11 @@ describe("what release 9c138307 stored", () => {
       // Reading a check needs no chain and no relay.
       const checkStore = fileCheckStore({ directory: join(directory, "checks"), ...secrets });
       const client: Pick<CheckClient, "network" | "checkStore"> = { network: context.network().network, checkStore };
-      for (const check of checks) assert.partialDeepStrictEqual(await getCheck(client as CheckClient, check.id), check);
+      for (const check of checks)
+        assert.partialDeepStrictEqual(
+          viewCheck((await loadCheck(client as CheckClient, check.id)) ?? assert.fail()),
+          check,
+        );
     });
 
   for (const name of ["launcher", "member", "data-provider"])

@@ -4,6 +4,7 @@ import { nodeTransport, quorumRead, viemBlockSource } from "@quorate/chain";
 import { type Block, blocksOf, systemClock, unixSeconds } from "@quorate/core";
 import { listProviders } from "@quorate/sdk";
 import { failover, limitSignal } from "@quorate/sdk/internal";
+import { fetchDirectory } from "@quorate/sdk/internal/directory";
 import {
   createDomainClient,
   createRelayClient,
@@ -14,7 +15,6 @@ import {
 } from "@quorate/wire";
 import { createPublicClient, custom, type Transport, zeroHash } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { fetchDirectory } from "../../../packages/cli/src/directory/sync.ts";
 
 const SHORT_MS = 200;
 /** Enough to verify a profile on a busy machine. */

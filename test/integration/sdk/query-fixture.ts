@@ -45,7 +45,7 @@ import type { Chain } from "./fixture.ts";
 
 /** A verifier that accepts everything by returning 1. These tests aren't about proofs. */
 const YES_CODE: Hex = "0x600160005260206000f3";
-const YES_VERIFIER: Address = getAddress(`0x${"5e".repeat(20)}`);
+export const YES_VERIFIER: Address = getAddress(`0x${"5e".repeat(20)}`);
 export const YES_CODE_HASH: Hex = keccak256(YES_CODE);
 
 export const PRICE = 2_000_000n;
@@ -247,12 +247,16 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
       throw new Error("the subject's message is not signed");
     }
     if (Math.abs(request.at - Date.now() / 1_000) > MAX_SUBJECT_SKEW_S) return undefined;
+    const isStranger = String(subject?.key) !== String(request.subjectKey);
+    if (request.action === "enrol" && request.code === undefined && isStranger) return undefined;
     const reply = await subjectReply(request);
     return { sealed: await sealSubjectReply(reply, request.replyKey, context) };
   }
 
   async function subjectReply(request: Awaited<ReturnType<typeof openSubjectRequest>>): Promise<SubjectReply> {
     if (request.action === "enrol") {
+      if (request.code === undefined)
+        return { kind: "enrolled", person, subjectId: subjectIdOf(request.subjectKey, person) };
       if (request.code !== CODE)
         return { kind: "refused", code: "ENROLMENT_CODE_UNKNOWN", message: "Nobody has this code." };
       const subjectId = subjectIdOf(request.subjectKey, person);

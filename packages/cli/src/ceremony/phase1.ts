@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { isQuorateError, RetryableError } from "@quorate/core";
-import { download } from "../input/download.ts";
+import { download } from "@quorate/sdk/internal/node";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { ceremonyError, getPhase1Path } from "./folder.ts";
 import { sha256 } from "./transcript.ts";

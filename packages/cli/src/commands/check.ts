@@ -207,7 +207,7 @@ async function certifyPublic(context: Context, jobId: Hex): Promise<Certificate>
 /** A certificate link contains the certificate. Any other URL is downloaded. */
 async function readLink(link: string, signal: AbortSignal): Promise<string> {
   if (link.includes("#")) return link;
-  const bytes = await (await import("../input/download.ts")).download(link, MAX_CERTIFICATE_BYTES, signal);
+  const bytes = await (await import("@quorate/sdk/internal/node")).download(link, MAX_CERTIFICATE_BYTES, signal);
   if (bytes === undefined) throw new FatalError("USAGE_FILE", `There is no certificate at ${link}. Check the address.`);
   return new TextDecoder().decode(bytes);
 }

@@ -1,5 +1,5 @@
 import { type Address, FatalError, type Hex, isQuorateError, RetryableError } from "@quorate/core";
-import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
+import type { QueryRecord } from "@quorate/sdk/queries";
 import { type Command, Option } from "commander";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";
@@ -8,8 +8,10 @@ import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseDuration } from "../input/units.ts";
 import { check } from "../query/check.ts";
+import { connectQueries } from "../query/connect-queries.ts";
 import { confirmQuote, requireConfirmable, withResumeHint } from "../query/paying.ts";
-import { findQueryId, getQueryClient, loadDataset, loadQueries } from "../query/queries.ts";
+import { loadDataset, loadQueries } from "../query/queries.ts";
+import { findQueryId } from "../query/query-stores.ts";
 import {
   type IdentityOptions,
   parseIdentityDocument,
@@ -18,6 +20,7 @@ import {
   withIdentityOptions,
   withStatementOptions,
 } from "../query/statement-options.ts";
+import { status } from "../query/status.ts";
 import { verify } from "../query/verify-receipt.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 
@@ -32,6 +35,7 @@ type AskOptions = StatementOptions &
     readonly label?: string;
     readonly out?: string;
     readonly consent?: string;
+    readonly withoutKey?: boolean;
     readonly yes?: boolean;
   };
 
@@ -73,6 +77,7 @@ export function queryCommand(command: Command): void {
     .option("--label <text>", "private label for the query")
     .option("--out <file>", "file for the request (default: standard output)")
     .option("--consent <file>", "file with the person's consent")
+    .option("--without-key", "pay even if the network has no key to verify the answer's proof")
     .option("-y, --yes", "pay without asking first")
     .action(
       action(async (context, query: string | undefined, options: AskOptions) => {
@@ -83,30 +88,8 @@ export function queryCommand(command: Command): void {
 
   command
     .command("status [query]")
-    .description("show the status of your queries")
-    .action(
-      action(async (context, query: string | undefined) => {
-        const { sdk } = await loadQueries();
-        const asker = sdk.getAsker(await getQueryClient(context, { signs: false }));
-        const next = (view: QueryView): string[] => nextCommand(context, view, sdk.getQueryStatus(view));
-        if (query !== undefined) {
-          const view = await asker.resume(findQueryId(context, query));
-          context.output.result(view, describeView(view, next(view)));
-          return;
-        }
-        const views: QueryView[] = [];
-        for (const { queryId } of await asker.list()) views.push(await asker.resume(queryId));
-        context.output.result(
-          { queries: views },
-          views.length === 0
-            ? ["This key has no queries yet. Start with: quorate query ask --help"]
-            : views.flatMap((view) => [
-                `${view.queryId}  ${view.stage.padEnd(8)}  ${view.statement}`,
-                ...(view.stage === "answered" ? [] : next(view).map((command) => `  Next: ${command}`)),
-              ]),
-        );
-      }),
-    );
+    .description("show the status of your queries, including those from the SDK")
+    .action(action(status));
 
   command
     .command("answer <query>")
@@ -129,9 +112,9 @@ export function queryCommand(command: Command): void {
         const queryId = findQueryId(context, query);
         const { proofs, sdk } = await loadQueries();
         if (options.challenge !== undefined) proofs.checkChallengeDestination(options.challenge);
-        const asker = sdk.getAsker(await getQueryClient(context, { signs: options.challenge !== undefined }));
-        const receipt = await asker.receipt(queryId);
-        const keyRisk = proofs.findKeyRisk(receipt, sdk.getTrustedProofs(context.network().network).verificationKeys);
+        const client = await connectQueries(context, queryId);
+        const receipt = await sdk.getAsker(client).receipt(queryId);
+        const keyRisk = proofs.findKeyRisk(receipt, sdk.getTrustedProofs(client.network).verificationKeys);
         if (keyRisk !== undefined) context.output.warn(proofs.describeKeyRisk(keyRisk));
 
         const signature =
@@ -203,7 +186,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   const statement = parseStatementOptions(options, (input) => sdk.buildStatement(input, dataset.definition, now));
   output.step(`the query: whether ${proofs.describeStatement(statement)}`);
 
-  const client = await getQueryClient(context, { signs: true });
+  const client = await connectQueries(context);
   const named =
     (options.token ?? options.maxPrice) === undefined
       ? undefined
@@ -262,7 +245,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
     options.consent === undefined
       ? undefined
       : fromFile(options.consent, "consent", (json) => sdk.parseConsentFile(json, queryId));
-  const client = await getQueryClient(context, { signs: true });
+  const client = await connectQueries(context, queryId);
 
   const again = options.consent === undefined ? "" : " --consent FILE";
   const asked = await withResumeHint(context, `ask ${queryId}${again} --yes`, () =>
@@ -271,7 +254,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       { queryId, consent },
       {
         signal,
-        withoutKey: true,
+        withoutKey: options.withoutKey,
         confirm: ({ quote }) => confirmQuote(context, quote, options.yes === true),
         onEvent({ type }) {
           if (type === "quoting") output.progress("sending the query to the provider");
@@ -293,7 +276,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
   const { output } = context;
   const waitSeconds = wait === undefined ? undefined : parseDuration(wait, "--wait");
   const { sdk } = await loadQueries();
-  const client = await getQueryClient(context, { signs: true });
+  const client = await connectQueries(context, queryId);
 
   const limit = new AbortController();
   const pending = new RetryableError(
@@ -311,6 +294,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
       sdk.finishQuery(client, queryId, {
         signal: AbortSignal.any([context.signal, limit.signal]),
         withoutProof,
+        // It's paid for, so an unverified answer with a warning is better than none.
         withoutKey: true,
         onEvent(event) {
           if (event.type !== "status") return;
@@ -359,22 +343,4 @@ function fromFile<T>(file: string, what: "card" | "consent", parse: (json: unkno
     if (what === "card") throw new FatalError("USAGE_CARD", `${file} cannot be used. ${cause.message}`, { cause });
     throw new FatalError("USAGE_CONSENT", `${file} cannot be used. ${cause.message}`, { cause });
   }
-}
-
-/** The command that continues a query, if there is one. */
-function nextCommand(context: Context, { queryId }: QueryView, { step, next }: QueryStatus): string[] {
-  if (next === undefined) return [];
-  const words = `${next === "startQuery" ? "ask" : "answer"} ${queryId.slice(0, 10)}`;
-  return [context.next(`query ${words}${step === "consent" ? " --consent FILE" : ""}`)];
-}
-
-function describeView(view: QueryView, next: readonly string[]): string[] {
-  const { queryId, stage, statement, provider, label, deadline } = view;
-  return [
-    `Query     ${queryId}${label === undefined ? "" : `  ${label}`}`,
-    `Statement ${statement}`,
-    `Provider  ${provider}`,
-    `Stage     ${stage}${deadline === undefined ? "" : `, until ${new Date(deadline * 1_000).toISOString()}`}`,
-    ...next.map((command) => `Next      ${command}`),
-  ];
 }

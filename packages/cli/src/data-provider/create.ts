@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { datasetIdOf, FatalError, isQuorateError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
+import { isVerifierReplaced } from "@quorate/sdk/internal";
 import { encodeProfile } from "@quorate/wire";
 import { type Address, getAddress, type Hex, isAddressEqual } from "viem";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
@@ -9,7 +10,6 @@ import { chooseToken, createToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseDuration } from "../input/units.ts";
-import { isReplaced } from "../network/ceremony.ts";
 import { loadQueries } from "../query/queries.ts";
 import { getDefaultCoinRate } from "../server/coin-rate.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
@@ -117,7 +117,7 @@ export async function createDataProvider(
   // All datasets share the proving keys.
   const hasNewKeys = keys?.artifactsDir !== knownProver?.artifactsDir;
   const isCurrent = given.every(
-    ({ circuit }, index) => !isReplaced(context.network().network, circuit, codeHashes[index] as Hex),
+    ({ circuit }, index) => !isVerifierReplaced(context.network().network, circuit, codeHashes[index] as Hex),
   );
   const offers = hasNewKeys && isCurrent ? await replaceVerifiers(context, merged) : merged;
   if (known?.offers.some(({ verifier }, index) => verifier.toLowerCase() !== offers[index]?.verifier.toLowerCase()))

@@ -1,8 +1,9 @@
 // After a new ceremony, offers and proving keys move together: a proof with the wrong keys costs a bond.
+
+import { isVerifierReplaced } from "@quorate/sdk/internal";
 import { type Address, keccak256 } from "viem";
 import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
-import { isReplaced } from "../network/ceremony.ts";
 import { fetchKeyFiles, findKeyFolder } from "../network/key-files.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import type { OfferSettings } from "./settings.ts";
@@ -18,7 +19,7 @@ export async function replaceVerifiers(
     if (verifier === undefined || verifier.toLowerCase() === offer.verifier.toLowerCase()) return offer;
 
     const code = await (await context.queryReader()).public.getCode({ address: offer.verifier as Address });
-    return isReplaced(network, offer.circuit, keccak256(code ?? "0x")) ? { ...offer, verifier } : offer;
+    return isVerifierReplaced(network, offer.circuit, keccak256(code ?? "0x")) ? { ...offer, verifier } : offer;
   });
   return await Promise.all(replacing);
 }

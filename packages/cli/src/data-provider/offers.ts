@@ -1,11 +1,11 @@
 import { FatalError } from "@quorate/core";
-import type { DatasetDefinition } from "@quorate/proofs";
+import type { Circuit, DatasetDefinition } from "@quorate/proofs";
 import type { MarketClient } from "@quorate/sdk";
 import { type Address, type Hex, keccak256 } from "viem";
 import { getDefaultAmounts, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
-import { getAcceptedVerifiers } from "../query/queries.ts";
+import { loadQueries } from "../query/queries.ts";
 import type { OfferSettings } from "./settings.ts";
 import { defaults, type InitOptions } from "./setup-options.ts";
 
@@ -97,9 +97,10 @@ export async function requireVerifier(
   verifier: Address,
 ): Promise<Hex> {
   const code = await client.public.getCode({ address: verifier });
-  const known = await getAcceptedVerifiers(context.network().network);
+  const { proofs, sdk } = await loadQueries();
+  const known = sdk.getTrustedProofs(context.network().network).verifiers[circuit as Circuit];
   const found = keccak256(code ?? "0x");
-  if (known[circuit as keyof typeof known].some((hash) => hash === found)) return found;
+  if (known.includes(found) && proofs.isNonMalleable(circuit as Circuit, found)) return found;
   throw new FatalError(
     "VERIFIER_UNKNOWN",
     `${verifier} isn't a known verifier of ${circuit} (code hash ${found}). ` +

@@ -1,6 +1,5 @@
-import { fetchDeployments, findReplacement, type Served } from "../directory/deployment.ts";
-import type { Deployment } from "../directory/directory.ts";
-import { getFingerprint } from "../directory/link.ts";
+import type { Deployment } from "@quorate/sdk/internal/directory";
+import { fetchDeployments, findReplacement, getFingerprint, type Served } from "@quorate/sdk/internal/directory";
 import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import type { Finding } from "./finding.ts";

@@ -1,16 +1,15 @@
 // Checks of the relays, the providers and the data providers.
 import type { Address } from "@quorate/core";
 import { getAccount, getAuthorization, listProviders } from "@quorate/sdk";
-import { connectRelays, limitSignal } from "@quorate/sdk/internal";
+import { connectRelays, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
+import { listMembers, listUrls } from "@quorate/sdk/internal/directory";
+import { download } from "@quorate/sdk/internal/node";
 import { type DomainInfo, domainInfoSchema } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { chooseToken, listNetworkTokens } from "../chain/token.ts";
-import { listMembers, listUrls } from "../directory/directory.ts";
 import { findProposedFounders } from "../directory/founders.ts";
 import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
-import { download } from "../input/download.ts";
-import { isReplaced } from "../network/ceremony.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { estimateDefaultBond } from "../provider/tokens.ts";
 import type { Network } from "../state/config.ts";
@@ -176,7 +175,7 @@ export async function judgeDataProvider(
   // An agent in a container keeps answering after its operator has left.
   const offers = info.datasets.flatMap((dataset) => dataset.offers);
   if (offers.some(({ bond }) => bond > 0n) && !(await hasDeposit())) return warn(describeLeft("data-provider"));
-  if (!offers.some(({ circuit, verifierCodeHash }) => isReplaced(network, circuit, verifierCodeHash)))
+  if (!offers.some(({ circuit, verifierCodeHash }) => isVerifierReplaced(network, circuit, verifierCodeHash)))
     return { status: "ok", text: "answers" };
   return warn(
     "Its offers use keys that the market has replaced. Its operator has to join with the current link, " +

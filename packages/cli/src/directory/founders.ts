@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
+import { REFRESH_TIMEOUT_MS } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { listNetworkTokens } from "../chain/token.ts";
@@ -14,9 +15,6 @@ import { writeConfig } from "../state/config.ts";
 import { readTrust, writeTrust } from "../state/trust-file.ts";
 import { findDirectory, readDirectory, readMembership, updateMembership } from "./store.ts";
 import { syncDirectory } from "./sync.ts";
-
-/** A job shouldn't wait long for a server that hangs. */
-const REFRESH_TIMEOUT_MS = 3_000;
 
 /** The launcher's list, if it isn't the one that this member has confirmed. */
 export function findProposedFounders(context: Context): readonly FoundingProvider[] | undefined {

@@ -2,12 +2,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
+import { type Directory, directorySchema, readMarketFile } from "@quorate/sdk/internal/directory";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";
-import { readJsonFile } from "../input/json-file.ts";
 import type { WebOptions } from "../network/options.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
-import { type Directory, directorySchema } from "./directory.ts";
 
 type Place = Pick<Context, "home" | "network">;
 
@@ -84,15 +83,7 @@ export function updateMembership(place: Place, changes: Membership): void {
 }
 
 function read<T>(place: Place, name: string, schema: z.ZodType<T, unknown>): T | undefined {
-  const file = join(getMarketFolder(place), name);
-  if (!existsSync(file)) return undefined;
-
-  const { data } = schema.safeParse(readJsonFile(file, "file of your market"));
-  if (data !== undefined) return data;
-  throw new FatalError(
-    "CONFIG_INVALID",
-    `${file} is damaged, or from a newer version. Upgrade, or move it away and run quorate join LINK again.`,
-  );
+  return readMarketFile(join(getMarketFolder(place), name), schema);
 }
 
 function write(place: Place, name: string, value: object): void {

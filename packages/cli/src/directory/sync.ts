@@ -1,55 +1,25 @@
 // Exchanges a market's directory with its servers.
 import { isDeepStrictEqual } from "node:util";
-import { FatalError, pause, RetryableError } from "@quorate/core";
+import { pause } from "@quorate/core";
 import { limitSignal } from "@quorate/sdk/internal";
-import { type Context, reloadContext } from "../framework/context.ts";
-import { download } from "../input/download.ts";
-import { writeConfig } from "../state/config.ts";
 import {
+  DIRECTORY_PATH,
   type Directory,
-  directorySchema,
   type Entry,
+  fetchDirectory,
   findEntry,
-  listUrls,
+  followServers,
   mergeStatements,
   type Statements,
   selectNews,
   signStatement,
-} from "./directory.ts";
+} from "@quorate/sdk/internal/directory";
+import { type Context, reloadContext } from "../framework/context.ts";
+import { writeConfig } from "../state/config.ts";
 import { readDirectory, readMembership, updateMembership, writeDirectory } from "./store.ts";
 
-export const DIRECTORY_PATH = "/directory.json";
-
-const MAX_DIRECTORY_BYTES = 1024 ** 2;
 const TIMEOUT_MS = 10_000;
 const SYNC_EVERY_MS = 10_000;
-
-/** The most that a provider's profile can list. */
-const MAX_RELAYS = 8;
-
-/**
- * Downloads a server's directory, unverified.
- *
- * @throws RetryableError `FILE_UNREACHABLE`; FatalError `USAGE_NETWORK`
- */
-export async function fetchDirectory(
-  server: string,
-  signal: AbortSignal,
-  timeoutMs: number = TIMEOUT_MS,
-): Promise<Directory> {
-  const timeout = AbortSignal.timeout(timeoutMs);
-  const limited = AbortSignal.any([signal, timeout]);
-  const bytes = await download(`${server}${DIRECTORY_PATH}`, MAX_DIRECTORY_BYTES, limited, "error").catch((cause) => {
-    if (signal.aborted || !timeout.aborted) throw cause;
-    throw new RetryableError("FILE_UNREACHABLE", `${server} didn't answer in time.`, { cause });
-  });
-
-  try {
-    return directorySchema.parse(JSON.parse(new TextDecoder().decode(bytes)));
-  } catch (cause) {
-    throw new FatalError("USAGE_NETWORK", `${server} serves no market that this version can join.`, { cause });
-  }
-}
 
 /** Saves the statements that are valid and new, and updates the network's relays to the members' servers. */
 export async function addStatements(context: Context, statements: Statements): Promise<void> {
@@ -66,12 +36,8 @@ export async function addStatements(context: Context, statements: Statements): P
 
 function updateRelays({ home, config, network: select }: Context, before: Directory, after: Directory): void {
   const { name, network } = select();
-  const [former, current] = [listUrls(before, "server", network.relays), listUrls(after, "server", network.relays)];
-
-  const kept = network.relays.filter((url) => current.includes(url) || !former.includes(url));
-  const added = current.filter((url) => !former.includes(url));
-  const relays = [...new Set([...kept, ...added])].slice(0, Math.max(MAX_RELAYS, kept.length));
-  if (relays.length === 0 || isDeepStrictEqual(relays, network.relays)) return;
+  const relays = followServers(network.relays, before, after);
+  if (isDeepStrictEqual(relays, network.relays)) return;
 
   writeConfig(home, { ...config, networks: { ...config.networks, [name]: { ...network, relays } } });
 }

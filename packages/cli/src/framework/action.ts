@@ -34,7 +34,7 @@ function getWatchedStreams(command: Command): readonly NodeJS.WriteStream[] {
 }
 
 /** The commands that start work, and so need the market's current servers and founders. */
-const STARTS_WORK: readonly string[] = ["job run", "job request", "job map", "job repeat", "query check"];
+const STARTS_WORK: readonly string[] = ["job run", "job request", "job map", "job repeat"];
 
 async function withMarketNews(context: Context, command: Command): Promise<Context> {
   const startsWork = STARTS_WORK.includes(`${command.parent?.name()} ${command.name()}`);

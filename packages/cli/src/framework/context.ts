@@ -28,6 +28,8 @@ export type GlobalOptions = {
   readonly json: boolean;
   /** Only commands that follow a job have it. */
   readonly verbose?: boolean;
+  /** Only commands that ask for confirmation have it. */
+  readonly yes?: boolean;
   /** Only commands that a Safe can run have it. */
   readonly safeFile?: string;
 };

@@ -1,8 +1,6 @@
 import { formatGasMoney } from "@quorate/chain";
 import { type Address, FatalError } from "@quorate/core";
 import { type FoundingProvider, sendGasMoney } from "@quorate/sdk";
-import { getAddress, isAddressEqual } from "viem";
-import { payShortfall } from "../chain/pay-once.ts";
 import {
   type Directory,
   type Entry,
@@ -11,7 +9,9 @@ import {
   MAX_MEMBERS,
   type Roster,
   signStatement,
-} from "../directory/directory.ts";
+} from "@quorate/sdk/internal/directory";
+import { getAddress, isAddressEqual } from "viem";
+import { payShortfall } from "../chain/pay-once.ts";
 import { adoptFounders } from "../directory/founders.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { addStatements, syncDirectory } from "../directory/sync.ts";

@@ -6,16 +6,19 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
 import { type TestContext, test } from "node:test";
+import {
+  type Deployment,
+  type Entry,
+  formatLink,
+  signDeployment,
+  signStatement,
+} from "@quorate/sdk/internal/directory";
 import { getContractAddress, numberToHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { signDeployment } from "../directory/deployment.ts";
-import { type Deployment, type Entry, signStatement } from "../directory/directory.ts";
-import { formatLink } from "../directory/link.ts";
 import { writeDirectory } from "../directory/store.ts";
 import { type Context, createContext } from "../framework/context.ts";
 import { addNetwork } from "../network/settings.ts";
 import { createOutput } from "../output/output.ts";
-import { getAskingNetwork } from "../query/queries.ts";
 import { join } from "./join.ts";
 
 const launcher = privateKeyToAccount(numberToHex(1, { size: 32 }));
@@ -69,11 +72,4 @@ test("refuses an old link if a member's server has a newer deployment", async (t
   const server = await serve(t, newer);
   const outdated = await serve(t, older, [await signStatement(older, launcher, { roles: [], server }, undefined)]);
   await assert.rejects(joinAt(await createMember(t), outdated, older), new RegExp(formatLink(server, newer)));
-});
-
-test("in a joined market, new queries take only the current verifier, and receipts keep the others", async (t) => {
-  const member = await createMember(t, newer);
-  assert.deepEqual(getAskingNetwork(member).verifiers, { scorecard: [newHash] });
-  assert.deepEqual(member.network().network.verifiers, { scorecard: [oldHash, newHash] });
-  assert.deepEqual(getAskingNetwork(await createMember(t)).verifiers, { scorecard: [oldHash, newHash] });
 });

@@ -1,14 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
-import { developmentVerifiers } from "@quorate/receipt-check/questions";
-import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { parseNetworkFile } from "@quorate/sdk";
+import {
+  type Deployment,
+  type Directory,
+  fetchDeployments,
+  findReplacement,
+  getFingerprint,
+  listUrls,
+  parseLink,
+  resolveLink,
+} from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { findDataProviderSettings } from "../data-provider/settings.ts";
-import { fetchDeployments, findReplacement, isAuthentic } from "../directory/deployment.ts";
-import { type Deployment, type Directory, listUrls, mergeStatements, selectNews } from "../directory/directory.ts";
-import { getFingerprint, parseLink } from "../directory/link.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
-import { addStatements, fetchDirectory, syncDirectory } from "../directory/sync.ts";
+import { addStatements, syncDirectory } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { confirm } from "../job/request/panel.ts";
 import { describeKeys } from "../network/ceremony.ts";
@@ -17,29 +23,16 @@ import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
 import { requireOwnStateFolder } from "./own-folder.ts";
 import { checkRoleOptions, type RoleOptions, takeRole } from "./roles.ts";
-import { hasTestMoney } from "./test-money.ts";
 
 export type JoinOptions = RoleOptions & Pick<NetworkOptions, "rpc" | "agreement">;
 
 /** `quorate join`: adds a link's market, and sets up a role in it. A rerun does whatever is missing. */
 export async function join(typed: Context, link: string, options: JoinOptions): Promise<void> {
-  const { server, fingerprint } = parseLink(link);
+  const { server } = parseLink(link);
   checkRoleOptions(options);
 
-  const offered = await fetchDirectory(server, typed.signal);
+  const offered = await resolveLink(link, typed.signal);
   const { deployment } = offered;
-  if (getFingerprint(deployment) !== fingerprint)
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `${server} serves another deployment than the link names. Nothing was changed. ` +
-        "Ask a member you trust for the current link.",
-    );
-  if (!(await isAuthentic(deployment)))
-    throw new FatalError(
-      "USAGE_NETWORK",
-      "The account that created this market didn't sign the link's deployment, so its keys could be anyone's. " +
-        "Nothing was changed. Ask a member you trust for the current link.",
-    );
   await refuseReplaced(typed, server, offered);
 
   const context = await addMarket(typed, server, deployment, options);
@@ -54,9 +47,7 @@ export async function join(typed: Context, link: string, options: JoinOptions): 
 
 /** A newcomer knows no deployment to compare with, but the market's other servers do. */
 async function refuseReplaced({ signal }: Context, server: string, offered: Directory): Promise<void> {
-  const empty: Directory = { version: 1, deployment: offered.deployment, entries: [] };
-  const verified = mergeStatements(empty, await selectNews(empty, offered));
-  const others = listUrls(verified, "server", [server]).filter((url) => url !== server);
+  const others = listUrls(offered, "server", [server]).filter((url) => url !== server);
 
   const newer = await findReplacement(offered.deployment, await fetchDeployments(others, signal));
   if (newer !== undefined)
@@ -97,7 +88,6 @@ async function addMarket(
       `Your network "${name}" is another market. Name this one with --network NAME.`,
     );
   requireOwnStateFolder(typed, name);
-  refuseTestKeys(file);
 
   output.step(`market ${file.market} on ${getChainName(file)}, launched by ${deployment.launcher}`);
   if (saved !== undefined) await confirmChange(reloadContext(typed, { network: name }), deployment, options);
@@ -109,18 +99,6 @@ async function addMarket(
 
   const isDefault = reloadContext(typed).config.network === name;
   return reloadContext(typed, isDefault ? {} : { network: name });
-}
-
-/** The test verifiers' constructor refuses other chains, but anyone can deploy their code with another constructor. */
-function refuseTestKeys({ chainId, verifiers = {} }: NetworkFile): void {
-  const testHashes = Object.values(developmentVerifiers).flat();
-  const hashes = Object.values(verifiers).flat();
-  if (hasTestMoney(chainId) || !hashes.some((hash) => testHashes.includes(hash))) return;
-
-  throw new FatalError(
-    "USAGE_NETWORK",
-    `This market accepts test keys, so anyone can forge its answers, and chain ${chainId} is no testnet. Nothing was changed.`,
-  );
 }
 
 /** Only the known launcher can replace a deployment, and only with a newer one. */

@@ -2,11 +2,16 @@ import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { formatGasMoney } from "@quorate/chain";
 import { FatalError, isLoopbackUrl, shellWord } from "@quorate/core";
+import {
+  type Deployment,
+  formatLink,
+  isCreator,
+  parseOrigin,
+  signDeployment,
+  signStatement,
+} from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { listNetworkTokens } from "../chain/token.ts";
-import { isCreator, signDeployment } from "../directory/deployment.ts";
-import { type Deployment, signStatement } from "../directory/directory.ts";
-import { formatLink, parseOrigin } from "../directory/link.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
 import { addStatements } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";

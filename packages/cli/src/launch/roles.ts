@@ -3,13 +3,12 @@
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
+import { findEntry, isMemberName, parseOrigin, type Role } from "@quorate/sdk/internal/directory";
 import { zeroAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { findKey, listKeyNames } from "../account/key-files.ts";
 import { dataProviderFolder, findDataProviderSettings } from "../data-provider/settings.ts";
-import { findEntry, isMemberName, type Role } from "../directory/directory.ts";
 import { adoptFounders, confirmFounders } from "../directory/founders.ts";
-import { parseOrigin } from "../directory/link.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { syncDirectory, updateEntry } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";

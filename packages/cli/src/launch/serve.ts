@@ -1,8 +1,7 @@
 import { isLoopbackUrl } from "@quorate/core";
+import { formatLink, listMembers, parseOrigin } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { runRelay } from "../commands/relay.ts";
-import { listMembers } from "../directory/directory.ts";
-import { formatLink, parseOrigin } from "../directory/link.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { syncDirectory, updateEntry } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";

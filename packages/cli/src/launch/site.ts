@@ -1,11 +1,11 @@
 // What a market's server adds to its relay: the directory, the network file, the proving keys and the web app.
 import { randomBytes } from "node:crypto";
 import type { RequestListener } from "node:http";
+import { DIRECTORY_PATH, updateSchema } from "@quorate/sdk/internal/directory";
 import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service";
 import express, { type ErrorRequestHandler, type RequestHandler } from "express";
-import { updateSchema } from "../directory/directory.ts";
 import { readDirectory, readMembership } from "../directory/store.ts";
-import { addStatements, DIRECTORY_PATH, followDirectory } from "../directory/sync.ts";
+import { addStatements, followDirectory } from "../directory/sync.ts";
 import { type Context, createContext, reloadContext } from "../framework/context.ts";
 import { buildNetworkFile, buildWebConfig, loadWeb } from "../network/file.ts";
 import { listKeyFiles } from "../network/key-files.ts";

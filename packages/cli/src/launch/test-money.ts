@@ -4,11 +4,11 @@ import { TEST_CHAINS } from "@quorate/chain";
 import { type Address, type Hex, pause } from "@quorate/core";
 import { getFunds } from "@quorate/sdk";
 import { mintTestTokens } from "@quorate/sdk/internal";
+import { matchesBuild, testTokenBuild } from "@quorate/sdk/internal/directory";
 import { encodeDeployData } from "viem";
 import { payShortfall } from "../chain/pay-once.ts";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
-import { matchesBuild } from "../network/verify.ts";
 
 const TEST_TOKEN = { name: "Quorate test token", symbol: "TEST", decimals: 6 } as const;
 
@@ -35,7 +35,7 @@ export async function fillWallet(context: Context, account: Address): Promise<vo
 
   const reader = await context.reader();
   const code = await reader.public.getCode({ address: token });
-  if (!matchesBuild(code ?? "0x", testTokenArtifact.deployedBytecode)) return;
+  if (!matchesBuild(code ?? "0x", testTokenBuild)) return;
 
   const { decimals, format } = await readToken(context, token);
   const target = WALLET_TOKENS * 10n ** BigInt(decimals);

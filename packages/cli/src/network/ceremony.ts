@@ -99,17 +99,6 @@ export function addKeys(network: KeySettings, ceremony: Ceremony): KeySettings {
   return { verifiers, verificationKeys };
 }
 
-/** Whether a later ceremony has replaced a verifier. Hashes that were listed by hand have no order. */
-export function isReplaced(
-  { verifiers, verifierAddresses }: Pick<Network, "verifiers" | "verifierAddresses">,
-  circuit: string,
-  codeHash: Hex,
-): boolean {
-  const hashes = (verifiers?.[circuit] ?? []).map((hash) => hash.toLowerCase());
-  const hash = codeHash.toLowerCase();
-  return verifierAddresses?.[circuit] !== undefined && hashes.includes(hash) && hash !== hashes.at(-1);
-}
-
 /**
  * Says who made the keys of every verifier that a network accepts, and warns of those that aren't safe.
  *

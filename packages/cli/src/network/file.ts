@@ -1,7 +1,7 @@
 import { FatalError, originSetting, projectIdSetting, urlSetting } from "@quorate/core";
 import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { listUrls } from "@quorate/sdk/internal/directory";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
-import { listUrls } from "../directory/directory.ts";
 import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -76,7 +76,6 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
     jobOrdersDeployment: _jobOrdersDeployment,
     previousJobOrders: _previous,
     previousJobOrdersDeployment: _previousDeployment,
-    verifierAddresses: _addresses,
     ...shared
   } = getSharedSettings(network);
 

@@ -1,7 +1,7 @@
+import { jobOrdersV1Build, matchesBuild } from "@quorate/sdk/internal/directory";
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
 import { type Deployments, openDeployments } from "./deployments.ts";
-import { isJobOrdersV1 } from "./job-orders-v1.ts";
 import { saveNetwork } from "./settings.ts";
 import { creationCodes, describeUnconfirmed, verifyBytecode } from "./verify.ts";
 
@@ -40,7 +40,7 @@ async function hasVersion1(context: Context, { jobOrders }: Network): Promise<bo
   if (jobOrders === undefined) return false;
 
   const client = await context.reader();
-  return isJobOrdersV1((await client.public.getCode({ address: jobOrders })) ?? "0x");
+  return matchesBuild((await client.public.getCode({ address: jobOrders })) ?? "0x", jobOrdersV1Build);
 }
 
 function retireJobOrders({ jobOrders, jobOrdersDeployment, ...network }: Network): Network {

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import { download } from "@quorate/sdk/internal/node";
 import { listContributors, parseTranscript, sha256, TRANSCRIPT } from "../ceremony/transcript.ts";
 import type { Context } from "../framework/context.ts";
-import { download } from "../input/download.ts";
 import { loadQueries } from "../query/queries.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import type { Network } from "../state/config.ts";

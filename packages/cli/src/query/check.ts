@@ -1,16 +1,15 @@
-import { join } from "node:path";
 import { FatalError, type Hex, shellWord } from "@quorate/core";
 import type { CheckResult, StartCheckParameters, StartedCheck } from "@quorate/sdk";
-import type { CheckClient, TestPersonName } from "@quorate/sdk/internal/checks";
-import { fileCheckStore } from "@quorate/sdk/internal/node";
-import type { RunQueryOptions } from "@quorate/sdk/queries";
+import type { CheckHooks } from "@quorate/sdk/internal";
+import type { TestPersonName } from "@quorate/sdk/internal/checks";
+import { connect } from "../chain/connect.ts";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken } from "../chain/token.ts";
-import type { Context } from "../framework/context.ts";
+import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { parseDuration } from "../input/units.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { confirmQuote, requireConfirmable, withResumeHint } from "./paying.ts";
-import { getFileSecrets, getQueryClient, loadQueries, queryFolder } from "./queries.ts";
+import { loadQueries } from "./queries.ts";
 import {
   type IdentityOptions,
   parseIdentityDocument,
@@ -44,28 +43,29 @@ export async function check(context: Context, given: string | undefined, options
   const { output, signal } = context;
   const { out, yes = false, ...question } = options;
   await loadQueries();
-  const { finishCheck, getCheck, startCheck } = await import("@quorate/sdk/internal/checks");
 
   const isResumed = given !== undefined && Object.keys(question).length === 0;
   const target = isResumed ? given : { ...(await parseQuestion(context, question)), id: given };
   requireConfirmable(context, options);
+  requireQueryMarket(context);
 
-  const client = await getCheckClient(context);
-  const started =
-    typeof target === "string" ? await getCheck(client, target) : await startCheck(client, target, { signal });
-  output.step(`check ${started.id}: whether ${started.statement}`);
-  if (question.testPerson === undefined) await showLink(context, started);
-
-  const resume = `check ${shellWord(started.id)}${yes ? " --yes" : ""}${out ? ` --out ${shellWord(out)}` : ""}`;
-  const hooks: RunQueryOptions = {
-    confirm: ({ quote }) => confirmQuote(context, quote, yes, context.next(`query ${resume}`)),
+  const resume = (): string => `check ${shellWord(id)}${yes ? " --yes" : ""}${out ? ` --out ${shellWord(out)}` : ""}`;
+  const checks: CheckHooks = {
+    async onLoaded(started) {
+      output.step(`check ${started.id}: whether ${started.statement}`);
+      if (question.testPerson === undefined) await showLink(context, started);
+    },
+    confirm: ({ quote }) => confirmQuote(context, quote, yes, context.next(`query ${resume()}`)),
     onEvent({ type }) {
       if (type === "quoting") output.step("the person consented");
       if (type === "paying") showSending(context, "asking: the contract will hold your payment");
       if (type === "asked") output.progress("waiting for the data provider's proof");
     },
   };
-  const result = await withResumeHint(context, resume, () => finishCheck(client, started.id, { signal }, hooks));
+
+  const connection = await connect(context, { checks });
+  const id = typeof target === "string" ? target : (await connection.startCheck(target, { signal })).id;
+  const result = await withResumeHint(context, resume(), () => connection.finishCheck(id, { signal }));
   showResult(context, result, out);
 }
 
@@ -99,16 +99,6 @@ async function parseQuestion(context: Context, options: QuestionOptions): Promis
     app,
     expiresInS,
     answerAs: testPerson,
-  };
-}
-
-async function getCheckClient(context: Context): Promise<CheckClient> {
-  return {
-    ...(await getQueryClient(context, { signs: true })),
-    network: context.network().network,
-    relays: (await context.connection()).getRelays(),
-    checkStore: fileCheckStore({ directory: join(queryFolder(context), "checks"), ...(await getFileSecrets(context)) }),
-    sending: context.sending,
   };
 }
 

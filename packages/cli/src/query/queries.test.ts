@@ -8,8 +8,6 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import * as proofs from "@quorate/proofs";
 import { buildStatement } from "@quorate/sdk/queries";
 import { assertCode } from "@quorate/testkit";
-import { networkSchema } from "../state/config.ts";
-import { getAcceptedVerifiers } from "./queries.ts";
 import { parseIdentityDocument, parseStatementOptions, type StatementOptions } from "./statement-options.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate statements "));
@@ -83,22 +81,6 @@ test("an identity document needs all three fields or none", async () => {
   const identity = { name: "Ada", birthDate: "1990-05-17", document: "X-1" };
   assert.deepEqual(parseIdentityDocument(identity), { name: "Ada", birthDate: "1990-05-17", documentNumber: "X-1" });
   await assertCode(() => parseIdentityDocument({ name: "Ada", document: "X-1" }), "USAGE_PAPERS");
-});
-
-test("accepts development verifiers only on local chains, and others only if configured", async () => {
-  const hash = `0x${"AB".repeat(32)}`;
-  const network = (chainId: number): ReturnType<typeof networkSchema.parse> =>
-    networkSchema.parse({
-      chainId,
-      rpc: ["http://127.0.0.1:9"],
-      market: `0x${"11".repeat(20)}`,
-      verifiers: { scorecard: [hash] },
-    });
-  const local = await getAcceptedVerifiers(network(31_337));
-  assert.equal(local["sealed-answer"].length, 1);
-  assert.deepEqual(local.scorecard.slice(1), [hash.toLowerCase()]);
-  assert.notEqual(local.scorecard[0], local["sealed-answer"][0]);
-  assert.deepEqual(await getAcceptedVerifiers(network(1)), { "sealed-answer": [], scorecard: [hash.toLowerCase()] });
 });
 
 test("without the GPL packages, queries say what to install and everything else works", () => {

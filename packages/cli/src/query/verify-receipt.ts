@@ -3,6 +3,7 @@ import { type Address, FatalError, type Hex, RetryableError } from "@quorate/cor
 import type { Receipt, Statement } from "@quorate/proofs";
 import { numberToHex } from "viem";
 import { connect } from "../chain/rpc-clients.ts";
+import { openMarket } from "../directory/market.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
@@ -34,7 +35,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const identity = parseIdentityDocument(options);
   requireSignedChallenge(options);
 
-  const { network, market } = resolveTrustedMarket(context, receipt, options);
+  const { network, market } = await resolveTrustedMarket(context, receipt, options);
   // Without a network file, only the built-in verifiers are known.
   const { verifiers = proofs.developmentVerifiers } = network;
   const accepted = {
@@ -124,14 +125,14 @@ function requireSignedChallenge(options: VerifyOptions): void {
 }
 
 /** The trusted market and its RPC endpoints, from the network or, if none is configured, from the options. */
-function resolveTrustedMarket(
+async function resolveTrustedMarket(
   context: Context,
   { chainId, market: named }: Receipt,
   { market, rpc = [], offline }: VerifyOptions,
-): { readonly network: TrustedMarket; readonly market: Address } {
+): Promise<{ readonly network: TrustedMarket; readonly market: Address }> {
   const isConfigured = Object.keys(context.config.networks).length > 0;
   if (market === undefined && rpc.length === 0 && (isConfigured || context.options.network !== undefined))
-    return { network: context.network().network, market: requireQueryMarket(context) };
+    return { network: (await openMarket(context)).network, market: requireQueryMarket(context) };
   const trusted = market === undefined ? undefined : parseAddress(market, "--market");
   // Offline, only the proof is checked, whichever market it was for.
   if (offline === true) return { network: { chainId, rpc }, market: trusted ?? named };

@@ -6,7 +6,7 @@ import { getAsker, getTrustedProofs } from "../queries/client.ts";
 import { checkUnknown, validateFinish } from "./parameters.ts";
 import { receiveOutcome } from "./receive-outcome.ts";
 import { loadCheck, viewCheck } from "./record.ts";
-import type { CheckAccepts, CheckClient, CheckResult, FinishCheckOptions, StartedCheck } from "./types.ts";
+import type { CheckAccepts, CheckClient, CheckHooks, CheckResult, FinishCheckOptions } from "./types.ts";
 
 /** The errors that end a query for good, with nothing paid or the payment refunded. */
 const ENDINGS: Readonly<Record<string, "expired" | "unanswered">> = {
@@ -25,7 +25,7 @@ export async function finishCheck(
   client: CheckClient,
   id: string,
   options: FinishCheckOptions = {},
-  hooks: Pick<RunQueryOptions, "onEvent" | "confirm"> = {},
+  hooks: CheckHooks = {},
 ): Promise<CheckResult> {
   validateFinish(options);
   const { signal, wait = true } = options;
@@ -33,6 +33,7 @@ export async function finishCheck(
   if (record === undefined) throw checkUnknown();
 
   const check = viewCheck(record);
+  await hooks.onLoaded?.(check);
   const isLate = (): boolean => unixSeconds(client.clock ?? systemClock) >= record.deadline;
   const outcome = record.outcome ?? (await receiveOutcome(client, record, options));
   if (outcome === undefined) return { ...check, status: wait || isLate() ? "expired" : "pending" };
@@ -42,7 +43,7 @@ export async function finishCheck(
     ((await hooks.confirm?.(proposal)) ?? true) && !isLate();
   try {
     const { answer, keyRisk, keyWarning } = await runQuery(client, outcome, {
-      ...hooks,
+      onEvent: hooks.onEvent,
       confirm,
       ...(signal && { signal }),
     });
@@ -55,23 +56,13 @@ export async function finishCheck(
       ...(keyRisk && { keyRisk, keyWarning }),
     };
   } catch (error) {
-    if (isQuorateError(error, "QUERY_DECLINED") && isLate()) return { ...check, status: "expired" };
+    const isUnpaid = isQuorateError(error, "QUERY_DECLINED") || isQuorateError(error, "VERIFIER_UNKNOWN");
+    if (isUnpaid && isLate()) return { ...check, status: "expired" };
 
     const status = isQuorateError(error) ? ENDINGS[error.code] : undefined;
     if (status === undefined) throw error;
     return { ...check, status };
   }
-}
-
-/**
- * Returns a stored check's link again.
- *
- * @throws FatalError `CHECK_UNKNOWN`
- */
-export async function getCheck(client: CheckClient, id: string): Promise<StartedCheck> {
-  const record = await loadCheck(client, id);
-  if (record === undefined) throw checkUnknown();
-  return viewCheck(record);
 }
 
 /** These members of the receipt come from the asker's own record. */

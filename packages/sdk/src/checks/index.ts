@@ -1,5 +1,5 @@
 // For `connect`, the command line, the local market and the web app. Any release may change these.
-export { finishCheck, getCheck } from "./finish-check.ts";
+export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";
 export { sendReply } from "./reply.ts";
 export { completeRequest, sendAgreement } from "./respond.ts";

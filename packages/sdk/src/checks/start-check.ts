@@ -44,6 +44,7 @@ async function createCheck(
   signal: AbortSignal | undefined,
 ): Promise<CheckRecord> {
   const { identityDocument, returnUrl, expiresInS = Number.POSITIVE_INFINITY } = parameters;
+  await client.refresh?.(signal);
   const context = createAskerContext(toAskerOptions(client));
   const app = parameters.app ?? (await findApp(client, signal));
   const providerUrl = parameters.providerUrl ?? (await requireLocalProvider(client, { ...parameters, app }, signal));

@@ -1,4 +1,5 @@
 // `connect` imports these types, so they can't depend on the GPL packages.
+import type { Quote } from "@quorate/core";
 import type {
   ExpectedStatement,
   IdentityDocument,
@@ -110,9 +111,17 @@ export type Checks = {
   /**
    * Waits for the consent, pays, and verifies the proof. Repeat it at any time, also after a restart: it pays once.
    *
-   * @throws FatalError `CHECK_UNKNOWN`; RetryableError if funds are missing, or a server can't be reached.
+   * @throws FatalError `CHECK_UNKNOWN`, `VERIFIER_UNKNOWN` if the market replaced its keys before the payment;
+   *   RetryableError if funds are missing, or a server can't be reached.
    */
   finishCheck(id: string, options?: FinishCheckOptions): Promise<CheckResult>;
+};
+
+/** How the command line shows a check's progress, and asks before paying. */
+export type CheckHooks = {
+  readonly onLoaded?: (check: StartedCheck) => Promise<void>;
+  readonly onEvent?: (event: { readonly type: string }) => void;
+  readonly confirm?: (proposal: { readonly quote: Quote }) => Promise<boolean>;
 };
 
 /** What checks need beyond a query client. */

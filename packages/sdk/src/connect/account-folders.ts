@@ -65,6 +65,16 @@ export function listAccountFolders(home: string): readonly AccountFolder[] {
   );
 }
 
+/** What a folder's queries are encrypted with. */
+export async function getQueryProtection(folder: AccountFolder): Promise<"signature" | "passphrase" | "none"> {
+  const files = sealedFiles({ directory: join(folder.path, "queries"), what: "query" });
+  if (await files.needsKey()) return "signature";
+
+  const [first] = await files.ids();
+  const found = first && (await files.peek(first));
+  return found === undefined || "text" in found ? "none" : "passphrase";
+}
+
 /** What a job's file is encrypted with. */
 export async function getJobProtection(
   folder: AccountFolder,

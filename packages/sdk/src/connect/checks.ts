@@ -6,7 +6,8 @@ import type { ConnectionContext } from "./context.ts";
 /** Creates a connection's client for the query workflows. */
 export function openQueryClient({ connection, market, stores }: ConnectionContext): QueryClient {
   const { queryStore, sending } = stores.queries;
-  return { client: connection.jobs, network: market.network, queryStore, sending, logger: connection.logger };
+  const { network, refresh } = market;
+  return { client: connection.jobs, network, refresh, queryStore, sending, logger: connection.logger };
 }
 
 /** Binds the checks to a connection. */
@@ -15,7 +16,9 @@ export function createCheckCalls(context: ConnectionContext, queries: QueryClien
   const getClient = (): CheckClient => ({
     ...queries,
     ...stores.queries,
-    network: { ...market.network, token: token?.address },
+    get network() {
+      return { ...market.network, token: token?.address ?? market.network.token };
+    },
     relays: connection.getRelays(),
   });
 
@@ -23,7 +26,7 @@ export function createCheckCalls(context: ConnectionContext, queries: QueryClien
   const load = () => import("../checks/index.ts").catch(explainMissingProofs);
   return {
     startCheck: async (parameters, options) => (await load()).startCheck(getClient(), parameters, options),
-    finishCheck: async (id, options) => (await load()).finishCheck(getClient(), id, options),
+    finishCheck: async (id, options) => (await load()).finishCheck(getClient(), id, options, context.checks),
   };
 }
 

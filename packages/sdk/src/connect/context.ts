@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { type Address, addressSetting, type Logger, silentLogger, urlSetting } from "@quorate/core";
 import * as z from "zod";
+import type { CheckHooks } from "../checks/types.ts";
 import type { Paymaster } from "../client.ts";
 import { createConnection, type MarketConnection, withSigner } from "../connection/connection.ts";
 import type { JobSettings } from "../connection/job-client.ts";
@@ -17,8 +18,8 @@ import { connectWallet, type Wallet } from "./wallet.ts";
 /** Options of `connect`. */
 export type ConnectOptions = {
   /**
-   * The path of a network file, its content, or the name that `quorate network add` saved it under. `local` is the
-   * local market.
+   * A market's link, the path of a network file, its content, or its name on the command line. `local` is the local
+   * market. With a link or a joined market's name, the connection follows its servers, founders and verifiers.
    */
   readonly network: string | object;
   /** Pays for jobs. */
@@ -51,6 +52,7 @@ export type ConnectionContext = {
   readonly stores: AccountStores;
   /** How programs run on this machine, and the providers' track records. */
   readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "history" | "via">;
+  readonly checks?: CheckHooks | undefined;
   warn(message: string): void;
 };
 
@@ -75,7 +77,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const { paymaster, passphrase, directory, logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
 
-  const { market, home } = findMarket(options, options.home ?? getDefaultHome());
+  const { market, home } = await findMarket({ ...options, home: options.home ?? getDefaultHome(), warn });
   const { network } = market;
 
   const { publicClient, wallet } = await connectWallet(network, options.wallet);

@@ -5,7 +5,7 @@ import { chainOf, isLocalChain } from "@quorate/chain";
 import { decodeText, FatalError } from "@quorate/core";
 import { readWrittenJson } from "@quorate/core/node";
 import * as z from "zod";
-import { NETWORK_NAME, type Network, networkSchema, parseNetworkFile } from "../network.ts";
+import { NETWORK_NAME, type Network, type NetworkFile, networkSchema, parseNetworkFile } from "../network.ts";
 
 /** A network, and where it came from. */
 export type FoundNetwork = {
@@ -34,9 +34,13 @@ export function getDefaultHome(): string {
 export function findNetwork(source: string | object, home: string): FoundNetwork {
   if (typeof source === "string" && NETWORK_NAME.test(source)) return findByName(source, home);
 
-  const file = parseNetworkFile(readSource(source));
+  return { network: completeNetwork(parseNetworkFile(readSource(source))) };
+}
+
+/** Adds the defaults for what a network file leaves to each member. */
+export function completeNetwork(file: NetworkFile): Network {
   const confirmations = isLocalChain(file.chainId) ? 1 : (chainOf(file.chainId)?.confirmations ?? 2);
-  return { network: { rpc: [], ...file, confirmations } };
+  return { rpc: [], ...file, confirmations };
 }
 
 function readSource(source: string | object): unknown {

@@ -1,36 +1,74 @@
 import { FatalError } from "@quorate/core";
-import type { Network } from "../network.ts";
-import type { TrustPolicy } from "../trust/policy.ts";
+import type { Membership } from "../directory/apply-news.ts";
+import { followMarket, type Market } from "../directory/follow-market.ts";
+import { openDirectoryStore } from "./directory-store.ts";
 import { findNetwork } from "./find-network.ts";
+import { findJoined } from "./joined-market.ts";
+import { joinByLink } from "./linked-market.ts";
 import { resolveTrust, type Trust } from "./trust.ts";
+import type { Wallet } from "./wallet.ts";
 
-/** What a connection knows about its market. */
-export type Market = {
-  readonly network: Network;
-  readonly trustPolicy: TrustPolicy;
-  /** Updates both. Every call that starts work calls it first. */
-  refresh?(signal?: AbortSignal): Promise<void>;
-};
+export type { Market };
 
-type MarketOptions = {
+type MarketOptions = Parameters<typeof openDirectoryStore>[0] & {
   readonly network: string | object;
+  readonly wallet: Wallet;
   readonly rpc?: string | readonly string[] | undefined;
   readonly trust?: Trust | undefined;
+  warn(message: string): void;
 };
 
 /**
- * Finds a market, and the state folder that has it.
+ * Finds a market, and the state folder that has it. It follows the market's directory, if there is one.
  *
- * @throws FatalError `CONFIG_NO_RELAY`; what `findNetwork` and `resolveTrust` throw.
+ * @throws FatalError `CONFIG_NO_RELAY`; what `findNetwork`, `joinByLink` and `resolveTrust` throw.
  */
-export function findMarket(options: MarketOptions, home: string): { readonly market: Market; readonly home: string } {
-  const found = findNetwork(options.network, home);
-  const network = options.rpc === undefined ? found.network : { ...found.network, rpc: [options.rpc].flat() };
+export async function findMarket(options: MarketOptions): Promise<{ readonly market: Market; readonly home: string }> {
+  const { network: source, warn } = options;
+  const rpc = options.rpc === undefined ? undefined : [options.rpc].flat();
+  const text = typeof source === "string" || source instanceof URL ? String(source) : "";
+
+  if (/^\s*https?:\/\//i.test(text)) {
+    const store = openDirectoryStore(options);
+    const joined = await joinByLink(text, { ...options, rpc: rpc ?? [], store });
+    const member = { ...joined, ...resolveTrust(options.trust, joined) };
+    return { market: await follow({ readMembership: () => member, store, warn }), home: options.home };
+  }
+
+  const found = findNetwork(source, options.home);
+  const network = { ...found.network, ...(rpc && { rpc }) };
   if (network.relays.length === 0)
     throw new FatalError(
       "CONFIG_NO_RELAY",
       "The network has no relay, and jobs need one. Add its URL to the network's relays.",
     );
 
-  return { market: { network, trustPolicy: resolveTrust(options.trust, found) }, home: found.folder ?? home };
+  const home = found.folder ?? options.home;
+  const trust = resolveTrust(options.trust, found);
+  const joined = found.folder === undefined ? undefined : findJoined(home, text);
+  if (joined === undefined) return { market: { network, trustPolicy: trust.trustPolicy }, home };
+
+  const readMembership = trackFolder(home, text, { ...joined, ...trust, network });
+  return { market: await follow({ readMembership, store: openDirectoryStore({ ...options, home }), warn }), home };
+}
+
+async function follow(options: Parameters<typeof followMarket>[0]): Promise<Market> {
+  const market = await followMarket(options);
+  await market.refresh();
+  return market;
+}
+
+/** Rereads a state folder at each call, for as long as the name stands for the same market. */
+function trackFolder(home: string, name: string, first: Membership): () => Membership {
+  const { chainId, market, rpc } = first.network;
+  let member = first;
+  return () => {
+    const joined = findJoined(home, name);
+    const found = joined && findNetwork(name, home);
+    if (found?.network.chainId !== chainId || found.network.market !== market) return member;
+
+    const trust = first.founders === "ignore" ? {} : resolveTrust(undefined, found);
+    member = { ...member, ...joined, ...trust, network: { ...found.network, rpc } };
+    return member;
+  };
 }

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
+import type { Membership } from "../directory/apply-news.ts";
 import { parseTrustPolicy, type TrustPolicy } from "../trust/policy.ts";
 import { type FoundNetwork, readJsonFile } from "./find-network.ts";
 
@@ -13,14 +14,24 @@ export type Trust = readonly Address[] | string | { readonly version: 1; readonl
  *
  * @throws FatalError `TRUST_POLICY_INVALID`, `USAGE_FILE`
  */
-export function resolveTrust(trust: Trust | undefined, { network, folder }: FoundNetwork): TrustPolicy {
-  if (Array.isArray(trust)) return parseTrustPolicy({ version: 1, allow: trust.map((provider) => ({ provider })) });
-  if (trust !== undefined) return parseTrustPolicy(typeof trust === "string" ? readJsonFile(trust) : trust);
+export function resolveTrust(
+  trust: Trust | undefined,
+  { network, folder }: FoundNetwork,
+): Pick<Membership, "trustPolicy" | "founders"> {
+  if (trust !== undefined) return { trustPolicy: parseTrust(trust), founders: "ignore" };
+
   const file = folder && join(folder, "trust.json");
   const saved = parseTrustPolicy(file && existsSync(file) ? readJsonFile(file) : { version: 1 });
-  if (trustsSomeone(saved)) return saved;
-  const founders = network.foundingProviders ?? [];
-  return { ...saved, allow: founders.map(({ provider, name }) => ({ provider, organization: name })) };
+  if (trustsSomeone(saved)) return { trustPolicy: saved, founders: "narrow" };
+
+  const allow = (network.foundingProviders ?? []).map(({ provider, name }) => ({ provider, organization: name }));
+  // The owner of a state folder confirms new founders on the command line.
+  return { trustPolicy: { ...saved, allow }, founders: folder === undefined ? "follow" : "narrow" };
+}
+
+function parseTrust(trust: Trust): TrustPolicy {
+  if (Array.isArray(trust)) return parseTrustPolicy({ version: 1, allow: trust.map((provider) => ({ provider })) });
+  return parseTrustPolicy(typeof trust === "string" ? readJsonFile(trust) : trust);
 }
 
 function trustsSomeone({ accept, allow }: TrustPolicy): boolean {

@@ -37,7 +37,7 @@ export async function connectWallet(
   if (transport === undefined)
     throw new FatalError(
       "USAGE_NETWORK",
-      'The network file lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).',
+      'The network lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).',
     );
 
   const publicClient = createNetworkClient(network, transport);
@@ -86,7 +86,8 @@ async function getChainId(client: { getChainId(): Promise<number> }, what: strin
   }
 }
 
-function requireChain(what: string, found: number, required: number): void {
+/** @throws FatalError `WRONG_CHAIN` */
+export function requireChain(what: string, found: number, required: number): void {
   if (found === required) return;
   throw new FatalError(
     "WRONG_CHAIN",

@@ -76,7 +76,8 @@ export function withSigner(connection: MarketConnection, signer: ConnectionSigne
   return { ...connection, jobs: { ...jobs, ...signing }, queries: queries && { ...queries, ...signing } };
 }
 
-/** Creates the client of a network's relays, which needs no RPC endpoint. */
-export function connectRelays({ relays, chainId, market }: ConnectionSettings, logger: Logger): RelayClient {
-  return createRelayClient({ urls: relays, domain: { chainId, market }, logger });
+/** Creates the client of a network's relays, which needs no RPC endpoint. It follows changes of `network.relays`. */
+export function connectRelays(network: ConnectionSettings, logger: Logger): RelayClient {
+  const { relays, chainId, market } = network;
+  return createRelayClient({ urls: relays, getUrls: () => network.relays, domain: { chainId, market }, logger });
 }

@@ -10,6 +10,7 @@ import {
 import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 import { type Asker, type AskerOptions, createAsker } from "./asker/create-asker.ts";
+import { isVerifierReplaced } from "./replaced-verifier.ts";
 import type { QueryClient, QueryNetwork } from "./types.ts";
 
 /** The verifiers and verification keys that a network accepts. Local chains also accept those for development. */
@@ -60,5 +61,9 @@ export function toAskerOptions(client: QueryClient): AskerOptions {
     client: getQueryMarket(client),
     store: queryStore,
     confirmations: network.confirmations ?? 1,
+    async isReplaced({ circuit, verifierCodeHash }, signal) {
+      await client.refresh?.(signal);
+      return isVerifierReplaced(client.network, circuit, verifierCodeHash);
+    },
   };
 }

@@ -1,6 +1,6 @@
 import { type Clock, FatalError, type Logger, type MarketDomain, Mutex } from "@quorate/core";
 import type { KnownVerifiers, VerificationKeys } from "@quorate/proofs";
-import type { DomainClient } from "@quorate/wire";
+import type { DomainClient, DomainOffer } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 import type { QueryRecord } from "./storage/record.ts";
@@ -15,6 +15,7 @@ export type AskerContext = {
   readonly verifiers: KnownVerifiers;
   /** Keys from a trusted setup, for verifying proofs. */
   readonly verificationKeys?: VerificationKeys | undefined;
+  readonly isReplaced?: ((offer: DomainOffer, signal?: AbortSignal) => Promise<boolean>) | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Blocks to wait for an answer or a transaction, including its own. */
@@ -74,4 +75,21 @@ export async function requireQuery(context: AskerContext, queryId: Hex): Promise
     );
   }
   return record;
+}
+
+/**
+ * Stops an unpaid query whose verifier was replaced, since its keys may be compromised.
+ *
+ * @throws FatalError `VERIFIER_UNKNOWN`
+ */
+export async function refuseReplaced(context: AskerContext, offer: DomainOffer, signal?: AbortSignal): Promise<void> {
+  if (!(await context.isReplaced?.(offer, signal))) return;
+
+  const { verifier, circuit, verifierCodeHash: found } = offer;
+  throw new FatalError(
+    "VERIFIER_UNKNOWN",
+    `The market has replaced the keys of the verifier ${verifier}. You haven't paid. ` +
+      "Start a new query once the data provider has moved to the current keys.",
+    { details: { verifier, circuit, found } },
+  );
 }

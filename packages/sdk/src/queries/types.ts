@@ -12,7 +12,9 @@ export type QueryNetwork = {
   readonly token?: Address | undefined;
   /** Code hashes of the accepted verifier contracts, by circuit. */
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
-  /** Their published verification keys, by circuit or code hash. */
+  /** The current verifiers, by circuit. With one, new queries take only the circuit's last hash in `verifiers`. */
+  readonly verifierAddresses?: Readonly<Record<string, Address>> | undefined;
+  /** The published verification keys, by circuit or code hash. */
   readonly verificationKeys?: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
   readonly confirmations?: number | undefined;
 };
@@ -22,6 +24,8 @@ export type QueryClient = {
   /** The RPC endpoints and the wallet. Its `market` is ignored. */
   readonly client: MarketClient;
   readonly network: QueryNetwork;
+  /** Updates `network`. It's called before a query is written, sent and paid for. */
+  readonly refresh?: ((signal?: AbortSignal) => Promise<void>) | undefined;
   /** Holds each query's decryption key and progress. */
   readonly queryStore: QueryStore;
   /** Wraps every step that signs or sends, for example in a lock that other processes see. */

@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { addNewerKeys } from "@quorate/sdk/internal";
 import { useQuery } from "@tanstack/react-query";
 import { type NetworkConfig, parseNetwork, parseSiteConfig, type SiteConfig } from "../../src/config.ts";
 import { useSetting } from "../data/settings.ts";
@@ -27,10 +28,17 @@ export function networkKey(network: Pick<NetworkConfig, "chainId" | "market" | "
   return [network.chainId, network.market, network.queryMarket ?? ""].join("-").toLowerCase();
 }
 
-async function fetchSite(): Promise<SiteConfig & { readonly createConnectors: CreateConnectors }> {
+/** A network with the verifiers that the site has for its market, since a copy misses later ceremonies. */
+export function withSiteKeys(network: NetworkConfig, site: SiteConfig): NetworkConfig {
+  const served = site.networks.find((each) => networkKey(each) === networkKey(network));
+  return served?.verifierAddresses === undefined ? network : addNewerKeys(network, served);
+}
+
+/** Downloads the site's current configuration. */
+export async function fetchSiteConfig(signal: AbortSignal | null = null): Promise<SiteConfig> {
   let json: unknown;
   try {
-    const response = await fetch(new URL("config.json", document.baseURI), { cache: "no-store" });
+    const response = await fetch(new URL("config.json", document.baseURI), { cache: "no-store", signal });
     if (!response.ok) throw new Error(`status ${response.status}`);
     json = await response.json();
   } catch (cause) {
@@ -40,7 +48,11 @@ async function fetchSite(): Promise<SiteConfig & { readonly createConnectors: Cr
       { cause, docsPath: "operate/web-app.md#configuration" },
     );
   }
-  const site = parseSiteConfig(json);
+  return parseSiteConfig(json);
+}
+
+async function fetchSite(): Promise<SiteConfig & { readonly createConnectors: CreateConnectors }> {
+  const site = await fetchSiteConfig();
   applyFramePolicy(site);
   return { ...site, createConnectors: await loadConnectors(site) };
 }
@@ -51,7 +63,7 @@ export function useNetworks(): { readonly networks: Networks | undefined; readon
   const added = useSetting<readonly unknown[]>("networks");
   const chosen = useSetting<string>("network");
   if (site.data === undefined || !added.isLoaded || !chosen.isLoaded) return { networks: undefined, error: site.error };
-  const own = (added.value ?? []).flatMap(readable);
+  const own = (added.value ?? []).flatMap(readable).map((network) => withSiteKeys(network, site.data));
   const ownKeys = own.map(networkKey);
   const all = [...own, ...site.data.networks.filter((network) => !ownKeys.includes(networkKey(network)))];
   const [first] = site.data.networks;

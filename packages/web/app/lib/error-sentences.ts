@@ -32,6 +32,10 @@ const sentences: readonly Sentence[] = [
     text: "The data provider isn't answering. Try again later.",
   },
   {
+    codes: /^(VERIFIER_UNKNOWN|VERIFICATION_KEY_MISSING)$/,
+    text: "The data provider's keys are unknown or out of date. Reload the page, and ask again. If that doesn't help, tell whoever runs this site.",
+  },
+  {
     codes: /^(FUNDS_MISSING|TOKEN_BALANCE_TOO_LOW|INSUFFICIENT_FREE_BALANCE)$/,
     text: "Your account doesn't have enough tokens for this. Top it up, and try again.",
   },

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FatalError, isSafeFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
-import { download } from "../../input/download.ts";
+import { download } from "@quorate/sdk/internal/node";
 import { toLocalName } from "../result/file-names.ts";
 
 /** The placeholder for the period in paths, URLs and arguments. */

@@ -7,7 +7,7 @@ import { getBlockHead } from "../../internal/reading/head.ts";
 import type { Funding } from "../../internal/sending/pay-and-send.ts";
 import { resolvePending } from "../../internal/sending/resolve-pending.ts";
 import { type JournaledSender, withProgress } from "../../internal/sending/send-journal.ts";
-import { type AskerContext, requireQuery } from "../context.ts";
+import { type AskerContext, refuseReplaced, requireQuery } from "../context.ts";
 import type { QueryPurpose, QueryRecord } from "../storage/record.ts";
 
 /** Options of calls that send a transaction. */
@@ -82,6 +82,7 @@ export async function askQuery(
   const finished = await resolvePending(sender, "ask");
   if (finished !== undefined) return asked(finished.hash, true);
   if (quote.expiry <= (await getBlockHead(client)).timestamp) throw quoteExpired();
+  await refuseReplaced(context, record.offer, options.signal);
 
   // Pages that only show a query don't load this.
   const { payAndSend } = await import("../../internal/sending/pay-and-send.ts");

@@ -7,7 +7,7 @@ import {
   type Receipt,
   type VerificationKeys,
 } from "@quorate/proofs";
-import { createDomainClient, type SignedQuote } from "@quorate/wire";
+import { createDomainClient, type DomainOffer, type SignedQuote } from "@quorate/wire";
 import type { Hex } from "viem";
 import { getMarketDomain, type MarketClient } from "../../client.ts";
 import { type AskerContext, exclusively, requireQuery } from "../context.ts";
@@ -38,6 +38,8 @@ export type AskerOptions = {
   readonly verifiers: KnownVerifiers;
   /** Verification keys from a trusted setup (see `parseVerificationKey`). The development keys are built in. */
   readonly verificationKeys?: VerificationKeys;
+  /** Whether a ceremony has replaced an offer's verifier, which then only serves paid queries. Default: never. */
+  readonly isReplaced?: (offer: DomainOffer, signal?: AbortSignal) => Promise<boolean>;
   readonly clock?: Clock;
   readonly logger?: Logger;
   /** Blocks to wait for an answer or a transaction, including its own. Default 1. */
@@ -141,6 +143,7 @@ export function createAskerContext(options: AskerOptions): AskerContext {
     store: options.store,
     verifiers: options.verifiers,
     verificationKeys: options.verificationKeys,
+    isReplaced: options.isReplaced,
     clock: options.clock ?? systemClock,
     logger: options.logger ?? silentLogger,
     confirmations: options.confirmations ?? 1,

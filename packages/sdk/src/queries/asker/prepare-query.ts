@@ -29,7 +29,7 @@ import { describeAmount } from "../../internal/describe-amount.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { read } from "../../internal/reading/read.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
-import type { AskerContext } from "../context.ts";
+import { type AskerContext, refuseReplaced } from "../context.ts";
 import { type FetchedDataset, fetchDataset, findOffer } from "../fetch-dataset.ts";
 import type { QueryDraft, QueryRecord } from "../storage/record.ts";
 import { isSamePerson } from "./is-same-person.ts";
@@ -120,7 +120,7 @@ export type DraftParameters = Omit<PrepareQueryParameters, "papers" | "cardPaper
 
 type OfferedStatement = { readonly listed: FetchedDataset; readonly statement: Statement; readonly offer: DomainOffer };
 
-/** Checks that the provider answers a statement, within the price limit and with a known verifier. */
+/** Checks that the provider answers a statement, within the price limit and with the current verifier. */
 export async function requireAnswerable(context: AskerContext, parameters: DraftParameters): Promise<OfferedStatement> {
   const { client, domain, clock } = context;
   const { providerUrl, dataset, signal } = parameters;
@@ -135,6 +135,7 @@ export async function requireAnswerable(context: AskerContext, parameters: Draft
   const { circuit } = encodeStatement(statement);
   const offer = requireOffer(context, listed, circuit, parameters);
   await requireVerifier(context, offer, context.verifiers[circuit]);
+  await refuseReplaced(context, offer, signal);
   signal?.throwIfAborted();
   return { listed, statement, offer };
 }

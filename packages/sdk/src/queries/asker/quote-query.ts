@@ -14,10 +14,12 @@ import type { SigningWallet } from "../../client.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import { verifySigner } from "../../internal/verify-signer.ts";
-import { type AskerContext, addToQuery, requireQuery } from "../context.ts";
+import { type AskerContext, addToQuery, refuseReplaced, requireQuery } from "../context.ts";
 import type { QueryRecord } from "../storage/record.ts";
 import { quoteExpired } from "./ask-query.ts";
 import { findQuote } from "./find-quote.ts";
+
+const UNPAID = ["CANNOT_ANSWER", "QUESTION_KEY_EXPIRED", "VERIFIER_UNKNOWN"] as const;
 
 /**
  * Sends the encrypted query to the provider, and gets its quote. The ciphertext is stored first, so that a retry
@@ -39,8 +41,8 @@ export async function quoteQuery(
   try {
     return await requestQuote(context, record, consent, signal);
   } catch (error) {
-    if (!isQuorateError(error, "CANNOT_ANSWER") && !isQuorateError(error, "QUESTION_KEY_EXPIRED")) throw error;
-    // Both errors claim that nothing was paid, which a store restored from a backup can't know.
+    if (!UNPAID.some((code) => isQuorateError(error, code))) throw error;
+    // These errors claim that nothing was paid, which a store restored from a backup can't know.
     const asked = await findQuote(context, record);
     if (asked?.quote === undefined) throw error;
     return asked.quote;
@@ -55,6 +57,7 @@ async function requestQuote(
 ): Promise<SignedQuote> {
   const { queryId } = known;
   if (known.refusedAt !== undefined) throw cannotAnswer();
+  await refuseReplaced(context, known.offer, signal);
 
   const storeMessage = async (root: bigint, sealedConsent: string): Promise<QueryRecord> => {
     const message = await sealMessage(context, { ...known, root }, sealedConsent);

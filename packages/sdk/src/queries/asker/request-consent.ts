@@ -89,6 +89,7 @@ export async function requestConsent(
 
   const { papers, person } = parameters;
   const card = parseSubjectCard(readCard(parameters.card), getMarketDomain(getQueryMarket(client)));
+  await client.refresh?.(signal);
   const terms = await resolveTerms(client, { ...parameters, dataset: parameters.dataset ?? card.dataset }, signal);
   const subject = { papers, person, subjectKey: card.subjectKey, cardPapers: card.papers };
   const prepared = await getAsker(client).prepare({ ...terms, ...subject });

@@ -74,8 +74,8 @@ const OPTIONS: OptionNames<RunQueryOptions> = {
  * and decrypts. If no answer comes in time, it reclaims the payment and throws. Call it again after any interruption: a
  * query is paid once.
  *
- * @throws FatalError `CANNOT_ANSWER`, `QUERY_DECLINED`, `VERIFICATION_KEY_MISSING` (nothing was paid); `QUERY_EXPIRED`
- *   (the payment is back); RetryableError if the provider or the chain can't be reached.
+ * @throws FatalError `CANNOT_ANSWER`, `QUERY_DECLINED`, `VERIFICATION_KEY_MISSING`, `VERIFIER_UNKNOWN` (nothing was
+ *   paid); `QUERY_EXPIRED` (the payment is back); RetryableError if the provider or the chain can't be reached.
  */
 export async function runQuery(
   client: QueryClient,
@@ -154,7 +154,7 @@ export async function finishQuery(
     const view = await asker.wait(queryId, { ...options, onChange });
     if (view.stage === "answered") {
       await requireKey(client, queryId, options);
-      return { ...view, ...(await asker.answer(queryId, options)) };
+      return { ...view, ...(await getAsker(client).answer(queryId, options)) };
     }
 
     const refunded = await sending(client, queryId, options, () => asker.refund(queryId, options)).catch(
@@ -188,9 +188,18 @@ function sending<T>(
 }
 
 /** Refuses a query whose proof couldn't be verified, before the consent is used up. */
-async function requireKey(client: QueryClient, queryId: Hex, { withoutKey }: RunQueryOptions): Promise<void> {
-  const record = withoutKey === true ? undefined : await client.queryStore.get(queryId);
-  if (record !== undefined) requireVerificationKey(client, record.offer, queryId);
+async function requireKey(client: QueryClient, queryId: Hex, { withoutKey, signal }: RunQueryOptions): Promise<void> {
+  const record = await client.queryStore.get(queryId);
+  if (record === undefined || hasKey(client, record.offer)) return;
+
+  // Another process may have begun the query under newer keys.
+  await client.refresh?.(signal);
+  if (withoutKey !== true) requireVerificationKey(client, record.offer, queryId);
+}
+
+function hasKey({ network }: QueryClient, { circuit, verifierCodeHash }: DomainOffer): boolean {
+  const { verificationKeys } = getTrustedProofs(network);
+  return verificationKeyFor(circuit as Circuit, verifierCodeHash, verificationKeys) !== undefined;
 }
 
 /**
@@ -199,9 +208,9 @@ async function requireKey(client: QueryClient, queryId: Hex, { withoutKey }: Run
  * @throws FatalError `VERIFICATION_KEY_MISSING`
  */
 export function requireVerificationKey(client: QueryClient, offer: DomainOffer, queryId?: Hex): void {
-  const { circuit, verifier, verifierCodeHash } = offer;
-  const { verificationKeys } = getTrustedProofs(client.network);
-  if (verificationKeyFor(circuit as Circuit, verifierCodeHash, verificationKeys) !== undefined) return;
+  if (hasKey(client, offer)) return;
+
+  const { verifier } = offer;
   throw new FatalError(
     "VERIFICATION_KEY_MISSING",
     `The network has no verification key for the verifier ${verifier}, so the answer's proof can't be checked. ` +

@@ -67,6 +67,7 @@ export function parseNetworkDraft(draft: NetworkDraft, base: NetworkConfig | und
     ...(queryMarket === "" ? {} : { queryMarket }),
     ...(base?.jobOrders === undefined || base.market !== draft.market.trim() ? {} : { jobOrders: base.jobOrders }),
     ...(base?.verifiers === undefined ? {} : { verifiers: base.verifiers }),
+    ...(base?.verifierAddresses === undefined ? {} : { verifierAddresses: base.verifierAddresses }),
     ...(base?.verificationKeys === undefined ? {} : { verificationKeys: base.verificationKeys }),
     ...(base?.agreement === undefined || base.rpc.join() !== lines(draft.rpc).join()
       ? {}

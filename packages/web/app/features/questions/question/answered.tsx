@@ -34,8 +34,8 @@ export function Answered({ record, view, statement }: OwnQuestion & { readonly s
           ) : (
             <Note tone="warn">
               <p>
-                This app doesn't have the key to check the proof, so the answer may be wrong. Tell whoever runs this
-                site.
+                This app doesn't have the key to check the proof, so the answer may be wrong. Reload the page. If that
+                doesn't help, tell whoever runs this site.
               </p>
             </Note>
           )}

@@ -32,7 +32,7 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
       await startQuery(
         client as QueryClient,
         { queryId: record.queryId, consent: consent?.consent },
-        { signal, raiseFee, nothingIsPending, withoutKey: true },
+        { signal, raiseFee, nothingIsPending, withoutKey: view.stage === "asking" },
       );
     },
   });

@@ -15,6 +15,8 @@ export async function download(
     new RetryableError("FILE_UNREACHABLE", `${address} can't be read: ${why}.`, { cause });
   try {
     const response = await fetch(address, { signal, redirect });
+    // An unread body would keep its connection open.
+    if (!response.ok) await response.body?.cancel();
     if (response.status === 404) return undefined;
     if (!response.ok) throw away(`the server answered with status ${response.status}`);
     const chunks: Uint8Array[] = [];

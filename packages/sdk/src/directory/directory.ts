@@ -10,9 +10,9 @@ import {
   typedDomain,
   urlSetting,
 } from "@quorate/core";
-import { type FoundingProvider, NETWORK_NAME, parseNetworkFile } from "@quorate/sdk";
 import { isAddressEqual, type LocalAccount, type TypedDataDefinition, verifyTypedData } from "viem";
 import * as z from "zod";
+import { type FoundingProvider, NETWORK_NAME, parseNetworkFile } from "../network.ts";
 
 /** What the link pins. */
 export type Deployment = {
@@ -32,6 +32,7 @@ type Signed = {
   readonly signature: Hex;
 };
 
+/** What a member does in the market. */
 export type Role = "requester" | "provider" | "data-provider";
 
 /** What a member says about itself. */
@@ -50,11 +51,17 @@ export type Roster = Signed & {
   readonly members: readonly Address[];
 };
 
+/** The part of a directory that changes without a new link. */
 export type Statements = { readonly roster?: Roster | undefined; readonly entries: readonly Entry[] };
 
+/** What a server hands out. */
 export type Directory = Statements & { readonly version: 1; readonly deployment: Deployment };
 
+/** The most accounts that a roster admits. */
 export const MAX_MEMBERS = 64;
+
+/** The most that a provider's profile can list. */
+const MAX_RELAYS = 8;
 
 /** Anyone can add an entry, so only this many of strangers are kept. */
 export const MAX_STRANGERS = 64;
@@ -89,6 +96,7 @@ const roster = z
 /** What one request may add to a server's directory. */
 export const updateSchema: z.ZodType<Statements, unknown> = z.object({ roster, entries: z.array(entrySchema).max(1) });
 
+/** Checks the form of a directory, but no signature. */
 export const directorySchema: z.ZodType<Directory, unknown> = z.object({
   version: z.literal(1),
   deployment: z.object({
@@ -159,10 +167,16 @@ export function mergeStatements(directory: Directory, news: Statements): Directo
   return { ...merged, entries: [...listMembers(merged), ...listStrangers(merged).slice(-MAX_STRANGERS)] };
 }
 
+/** Adds the statements that are new and correctly signed. */
+export async function addVerified(directory: Directory, statements: Statements): Promise<Directory> {
+  return mergeStatements(directory, await selectNews(directory, statements));
+}
+
 function isNewer(statement: Signed, known: Signed | undefined): boolean {
   return statement.sequence > (known?.sequence ?? 0);
 }
 
+/** An account's entry, if it has one. */
 export function findEntry({ entries }: Statements, account: Address): Entry | undefined {
   return entries.find(({ signer }) => isAddressEqual(signer, account));
 }
@@ -194,4 +208,14 @@ export function listUrls(
     return !lacksTls(url) || relays.some(lacksTls);
   };
   return [...new Set(listMembers(directory).flatMap((entry) => entry[kind] ?? []))].filter(isAllowed);
+}
+
+/** Applies a change of the members' servers to a list of relays. Those that the user chose stay, and so does the last. */
+export function followServers(relays: readonly string[], before: Directory, after: Directory): readonly string[] {
+  const [former, current] = [listUrls(before, "server", relays), listUrls(after, "server", relays)];
+  const kept = relays.filter((url) => current.includes(url) || !former.includes(url));
+  const added = current.filter((url) => !former.includes(url));
+
+  const followed = [...new Set([...kept, ...added])].slice(0, Math.max(MAX_RELAYS, kept.length));
+  return followed.length === 0 ? relays : followed;
 }

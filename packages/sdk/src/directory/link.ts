@@ -12,7 +12,11 @@ export function formatLink(server: string, deployment: Deployment): string {
   return `${server}/join/${getFingerprint(deployment)}`;
 }
 
-/** @throws FatalError `USAGE_NETWORK` */
+/**
+ * Splits a market's link.
+ *
+ * @throws FatalError `USAGE_NETWORK`
+ */
 export function parseLink(link: string): { readonly server: string; readonly fingerprint: string } {
   const [, server, fingerprint] = /^(.+)\/join\/([0-9a-f]{40})\/?$/i.exec(link.trim()) ?? [];
   if (server === undefined || fingerprint === undefined)

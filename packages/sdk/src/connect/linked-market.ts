@@ -1,0 +1,62 @@
+// Joins a market by its link, with the checks of `quorate join`.
+import { nodeTransport } from "@quorate/chain";
+import type { PublicClient } from "viem";
+import { createNetworkClient } from "../connection/public-client.ts";
+import { resolveLink } from "../directory/deployment.ts";
+import { type Directory, followServers } from "../directory/directory.ts";
+import { parseLink } from "../directory/link.ts";
+import { loadDirectory } from "../directory/saved-directory.ts";
+import { describeUnconfirmed, verifyContracts } from "../directory/verify-contracts.ts";
+import type { RunStore } from "../jobs/storage/run-store.ts";
+import { type Network, parseNetworkFile } from "../network.ts";
+import { completeNetwork } from "./find-network.ts";
+import { connectWallet, requireChain, type Wallet } from "./wallet.ts";
+
+type LinkOptions = {
+  readonly rpc: readonly string[];
+  readonly wallet: Wallet;
+  readonly store: RunStore;
+  warn(message: string): void;
+};
+
+/**
+ * Finds a link's market in the store, or else downloads and verifies it.
+ *
+ * @throws What `resolveLink`, `connectWallet` and `verifyContracts` throw.
+ */
+export async function joinByLink(
+  link: string,
+  { rpc, wallet, store, warn }: LinkOptions,
+): Promise<{ readonly network: Network; readonly directory: Directory }> {
+  const { server, fingerprint } = parseLink(link);
+  const saved = await loadDirectory(store, fingerprint);
+  const directory = saved?.joined ?? (await resolveLink(link));
+
+  // Whatever a deployment claims, the endpoints are the member's choice.
+  const network = {
+    ...completeNetwork(parseNetworkFile(directory.deployment.network)),
+    rpc,
+    relays: followServers([server], { ...directory, entries: [] }, directory),
+    foundingProviders: directory.roster?.founders,
+  };
+  if (saved !== undefined) return { network, directory };
+
+  const doubt = describeUnconfirmed(network, await verifyContracts(network, await listEndpoints(network, wallet)));
+  if (doubt !== undefined) warn(doubt);
+  return { network, directory };
+}
+
+/** Each endpoint that responds, so that none can vouch for code that another disputes. */
+async function listEndpoints(network: Network, wallet: Wallet): Promise<readonly (readonly [string, PublicClient])[]> {
+  const probing = network.rpc.map(async (url) => {
+    const node = createNetworkClient(network, nodeTransport(url, { timeout: 15_000, retryCount: 0 }));
+    const chainId = await node.getChainId().catch(() => undefined);
+    if (chainId === undefined) return [];
+
+    requireChain("RPC endpoint", chainId, network.chainId);
+    return [[new URL(url).host, node] as const];
+  });
+
+  const nodes = (await Promise.all(probing)).flat();
+  return nodes.length > 0 ? nodes : [["your RPC endpoint", (await connectWallet(network, wallet)).publicClient]];
+}

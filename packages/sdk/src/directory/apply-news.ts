@@ -1,0 +1,100 @@
+// What a newer directory changes for a member: its servers, verifiers and founders, and never its contracts.
+
+import { type Address, isAddressEqual } from "viem";
+import { type Network, parseNetworkFile } from "../network.ts";
+import { addNewerKeys } from "../queries/replaced-verifier.ts";
+import type { TrustPolicy } from "../trust/policy.ts";
+import { findReplacement, hasUnsafeKeys } from "./deployment.ts";
+import { addVerified, type Directory, followServers, listMembers } from "./directory.ts";
+import { formatLink } from "./link.ts";
+
+/** What a member has chosen and confirmed. */
+export type Membership = {
+  readonly network: Network;
+  /** The directory that `network` reflects. */
+  readonly directory: Directory;
+  readonly trustPolicy: TrustPolicy;
+  /**
+   * What the launcher's list of founders does to `trustPolicy`.
+   *
+   * - `follow`: it's the list of trusted providers.
+   * - `narrow`: a removed founder is no longer trusted, and a new one waits for confirmation.
+   * - `ignore`: nothing.
+   */
+  readonly founders: "follow" | "narrow" | "ignore";
+  /** The sequence of a roster that the member declined, which changes nobody's trust. */
+  readonly declined?: number | undefined;
+};
+
+/** Adds what is newer and correctly signed in an untrusted copy. Strangers' entries aren't worth verifying. */
+export async function mergeCopy(known: Directory, copy: Directory): Promise<Directory> {
+  const newer = await findReplacement(known.deployment, [{ server: "", deployment: copy.deployment }]);
+  const deployment = newer === undefined || hasUnsafeKeys(newer.deployment) ? known.deployment : newer.deployment;
+
+  const withRoster = await addVerified({ ...known, deployment }, { roster: copy.roster, entries: [] });
+  return await addVerified(withRoster, { entries: listMembers({ ...withRoster, entries: copy.entries }) });
+}
+
+export function updateNetwork({ network, directory }: Membership, latest: Directory): Network {
+  const isRedeployed = latest.deployment.sequence > directory.deployment.sequence;
+  return {
+    ...(isRedeployed ? addNewerKeys(network, parseNetworkFile(latest.deployment.network)) : network),
+    relays: followServers(network.relays, directory, latest),
+    foundingProviders: latest.roster?.founders ?? network.foundingProviders,
+  };
+}
+
+export function updateTrust(
+  { network, trustPolicy, founders, declined }: Membership,
+  { roster }: Directory,
+): TrustPolicy {
+  if (founders === "ignore" || roster === undefined || roster.sequence === declined) return trustPolicy;
+  if (founders === "follow")
+    return { ...trustPolicy, allow: roster.founders.map(({ provider, name }) => ({ provider, organization: name })) };
+
+  const removed = listMissing(network.foundingProviders ?? [], roster.founders);
+  return { ...trustPolicy, allow: listMissing(trustPolicy.allow, removed) };
+}
+
+/** What a member should know about the changes since it joined, in sentences. */
+export function describeNews(member: Membership, latest: Directory): readonly string[] {
+  const [before, after] = [member.trustPolicy.allow, updateTrust(member, latest).allow];
+  const news = [
+    ...listMissing(before, after).map(
+      ({ provider }) => `The launcher has removed the founding provider ${provider}, so it's no longer trusted.`,
+    ),
+    ...listMissing(after, before).map(
+      ({ provider }) =>
+        `The launcher has added the founding provider ${provider}, which may now run and read your jobs.`,
+    ),
+    ...listUnconfirmed(member, latest).map(
+      ({ provider }) =>
+        `The launcher proposes the founding provider ${provider}. To review it, run: quorate trust founders`,
+    ),
+  ];
+  if (latest.deployment.sequence <= member.directory.deployment.sequence) return news;
+
+  const link = formatLink(updateNetwork(member, latest).relays[0] as string, latest.deployment);
+  return [
+    ...news,
+    `The launcher has replaced the market's deployment, and new queries use its verifiers. Join or connect with ${link}`,
+  ];
+}
+
+function listUnconfirmed(
+  { network, trustPolicy, founders, declined }: Membership,
+  { roster }: Directory,
+): readonly Listed[] {
+  if (founders !== "narrow" || roster === undefined || roster.sequence === declined) return [];
+  return listMissing(roster.founders, [
+    ...(network.foundingProviders ?? []),
+    ...trustPolicy.allow,
+    ...trustPolicy.deny,
+  ]);
+}
+
+type Listed = { readonly provider: Address };
+
+function listMissing<T extends Listed>(list: readonly T[], others: readonly Listed[]): readonly T[] {
+  return list.filter(({ provider }) => !others.some((other) => isAddressEqual(other.provider, provider)));
+}
