@@ -110,6 +110,22 @@ describe("imports", () => {
     assert.deepEqual(checkFrontEnd("packages/cli/src/a.ts", own), []);
   });
 
+  it("keeps the single steps of a query out of the command line and the web app", () => {
+    const steps = [
+      'import { createAsker } from "@quorate/sdk/queries";',
+      'const { finishCheck } = await import("@quorate/sdk/internal/checks");',
+      "sdk.createAsker(options);",
+      "(asker as Asker).ask(id);",
+      "sdk.getAsker(client).quote(id);",
+      "const { refund } = useAsker();",
+    ];
+    const workflows = "connection.finishCheck(id); sdk.startQuery(); asker.receipt(id); const { quote } = proposal;";
+    for (const path of ["packages/cli/src/a.ts", "packages/web/app/A.tsx"]) {
+      for (const code of steps) assert.match(checkFrontEnd(path, code).join(), /or runQuery$/, code);
+      assert.deepEqual(checkFrontEnd(path, workflows), []);
+    }
+  });
+
   it("includes the front-end check, and reports unneeded exceptions", async () => {
     const sources = { "web/src/index.ts": "requester.openJob();", "web/src/a.test.ts": "requester.openJob();" };
     assert.deepEqual(await findings(sources), [

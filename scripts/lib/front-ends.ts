@@ -25,6 +25,13 @@ const FEE_ARITHMETIC = [
 const JOB_STEPS = ["requestJob", "continueRequest", "collectOffers", "selectOffers", "openJob", "openJobs"];
 const RESTRICTED = new Set([...FEE_ARITHMETIC, ...JOB_STEPS]);
 
+/** The local market's scripted lender may take single steps. */
+const USER_FRONT_ENDS = /^packages\/(cli|web)\//;
+/** A check comes from the connection, and an asker from `getAsker`, so that both know the current verifiers. */
+const QUERY_IMPORTS = ["createAsker", "startCheck", "finishCheck", "ask", "encodeAsk", "expire", "encodeExpire"];
+/** The methods of an asker that write, send or pay. The others only read. */
+const QUERY_STEPS = ["prepare", "quote", "ask", "refund"];
+
 /** Restricted names that a file may use. Each needs a reason. */
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // A person picks providers from a live table of offers, which has to outlast `gatherOffers`. The SDK selects again
@@ -33,7 +40,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "packages/web/app/features/request/job/offers/offers.ts": ["selectOffers"],
 };
 
-/** Findings where a front end computes fees, or builds a workflow from the single steps of a job. */
+/** Findings where a front end computes fees, or builds a workflow from the single steps of a job or query. */
 export function checkFrontEnd(
   path: string,
   code: string,
@@ -44,6 +51,7 @@ export function checkFrontEnd(
   const visit = (node: ts.Node): void => {
     const name = getUsedName(node);
     if (name !== undefined && RESTRICTED.has(name)) used.add(name);
+    if (name !== undefined && USER_FRONT_ENDS.test(path) && isQueryStep(node, name)) used.add(name);
     // Arrays have a `map` too.
     if (name === "map" && /^[\w.?]*requester\??\.map\(/i.test(node.getText())) used.add(name);
     ts.forEachChild(node, visit);
@@ -53,9 +61,25 @@ export function checkFrontEnd(
   return [
     ...[...used]
       .filter((name) => !allowed.includes(name))
-      .map((name) => `${path}: ${name} belongs in the SDK's workflows: use @quorate/sdk/jobs`),
+      .map((name) => `${path}: ${name} belongs in the SDK's workflows: use ${getAdvice(name)}`),
     ...allowed.filter((name) => !used.has(name)).map((name) => `${path}: no longer uses ${name}: remove the exception`),
   ];
+}
+
+function isQueryStep(node: ts.Node, name: string): boolean {
+  if (ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) return QUERY_IMPORTS.includes(name);
+
+  // Both lists have common words, so it depends on whose member it is.
+  const { parent } = node.parent;
+  const declared = ts.isBindingElement(node) && ts.isVariableDeclaration(parent) ? parent.initializer : undefined;
+  const owner = (ts.isCallExpression(node) ? node.expression : declared)?.getText() ?? "";
+  if (QUERY_STEPS.includes(name) && /asker/i.test(owner)) return true;
+  return QUERY_IMPORTS.includes(name) && /\bsdk\b/.test(owner);
+}
+
+function getAdvice(name: string): string {
+  const isOfQuery = [...QUERY_IMPORTS, ...QUERY_STEPS].includes(name);
+  return isOfQuery ? "the connection's checks, requestConsent or runQuery" : "@quorate/sdk/jobs";
 }
 
 /** The name that a node takes from another package or calls as a method. */
