@@ -11,7 +11,7 @@ import { packageNames, readManifest, root } from "./lib/workspace.ts";
 /** Packages, lowest first: each imports from lower layers only. */
 const LAYERS = [
   ["core", "abi", "contracts", "programs"],
-  ["wire", "chain", "sandbox", "tables"],
+  ["wire", "chain", "sandbox", "tables", "postgres"],
   ["receipt-check", "runtimes"],
   ["proofs"],
   ["sdk", "service"],

@@ -11,6 +11,7 @@ export const SDK_LIBRARIES: readonly string[] = [
   "abi",
   "chain",
   "core",
+  "postgres",
   "programs",
   "receipt-check",
   "sandbox",
@@ -21,6 +22,8 @@ export const SDK_LIBRARIES: readonly string[] = [
 /** With the interpreters and the prover, whose large files the command line brings anyway. */
 export const ALL_LIBRARIES: readonly string[] = [...SDK_LIBRARIES, "proofs", "runtimes"];
 
+/** Only servers import these, and their types need `@types/pg`. */
+const SERVER_ENTRIES = ["./postgres/driver"];
 /** What is under the GPL in the SDK's libraries, or imports GPL code. A package without `proofs` leaves it out. */
 const GPL_ENTRIES = ["./abi/artifacts", "./sdk/internal/checks", "./sdk/queries"];
 const GPL_FILE = /^dist\/(gpl-)?artifacts\.|^LICENSE\.GPL/;
@@ -50,7 +53,9 @@ export async function addLibraries(
       entry: compiledEntry(file, `./packages/${name}/dist/`) as { types: string; default: string },
     })),
   );
-  const exported = entries.filter(({ subpath }) => hasGpl || !GPL_ENTRIES.includes(subpath));
+  const exported = entries
+    .filter(({ subpath }) => !SERVER_ENTRIES.includes(subpath))
+    .filter(({ subpath }) => hasGpl || !GPL_ENTRIES.includes(subpath));
   const scripts = new Map(entries.map(({ subpath, entry }) => [`@quorate/${subpath.slice(2)}`, entry.default]));
   for (const name of names) {
     const [source, folder] = [join(root, "packages", name), join(target, "packages", name)];
@@ -97,6 +102,8 @@ function linkImports(text: string, path: string, scripts: ReadonlyMap<string, st
 function copyDependencies(target: string, names: readonly string[]): void {
   const own = names.map((name) => join(root, "packages", name));
   const folders = new Set(own);
+  // It's optional for node-postgres, but a bundler has to resolve it.
+  folders.add(findInstalled("pg-cloudflare", root));
   for (const folder of folders)
     for (const name of Object.keys(readManifest(folder).dependencies ?? {}))
       if (!NOT_COPIED.test(name)) folders.add(findInstalled(name, folder));

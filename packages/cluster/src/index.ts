@@ -1,6 +1,13 @@
-export { connectPostgres, connectSession, openPool } from "./connect.ts";
+export {
+  connectPostgres,
+  connectSession,
+  databaseError,
+  databaseName,
+  embedVariables,
+  openPool,
+  postgresSetting,
+} from "@quorate/postgres/driver";
 export type { Holdings } from "./deprecated.ts";
-export { embedVariables } from "./postgres/settings.ts";
 export { connectWorkers, listWorkers, type WorkerState, type Workers } from "./queue/client.ts";
 export { describeWorkers, watchWorkers } from "./queue/health.ts";
 export type { QueueOptions } from "./queue/task-board.ts";
@@ -20,4 +27,3 @@ export {
 } from "./state/move.ts";
 export type { HealthAddress, StartHealth } from "./state/role-health.ts";
 export { type SharedDatabase, shareDatabase } from "./state/share.ts";
-export { databaseError, databaseName, postgresSetting } from "./url.ts";

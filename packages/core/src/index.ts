@@ -67,3 +67,4 @@ export * from "./protocol/settlement.ts";
 export * from "./protocol/standing.ts";
 export * from "./protocol/status.ts";
 export * from "./protocol/terms.ts";
+export type { Store } from "./store.ts";

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, it } from "node:test";
 import { connect, createServer, getCACertificates, setDefaultCACertificates } from "node:tls";
-import { readTlsOptions } from "../../../packages/cluster/src/postgres/files.ts";
-import { readSettings } from "../../../packages/cluster/src/postgres/settings.ts";
+import { readTlsOptions } from "../../../packages/postgres/src/driver/files.ts";
+import { readSettings } from "../../../packages/postgres/src/driver/settings.ts";
 
 /** Node.js reports the last of a chain's errors, which depends on the version of OpenSSL. */
 const UNTRUSTED = /self-signed certificate|certificate revoked|CRL signature failure/;

@@ -1,10 +1,9 @@
 // State that clients and workers share besides graphile-worker's queue: membership, and encrypted task inputs and
 // outputs.
 import { type Hex, type Logger, openSealed, pause, sealTo } from "@quorate/core";
+import { connectSession, databaseError, openPool } from "@quorate/postgres/driver";
 import { decodeState, encodeState } from "@quorate/service";
 import type { Client, Pool } from "pg";
-import { connectSession, openPool } from "../connect.ts";
-import { databaseError } from "../url.ts";
 
 /** A dedicated schema for graphile-worker, since the database may have another queue. */
 export const QUEUE = "quorate_queue";

@@ -1,7 +1,7 @@
 // Blob storage for a data folder, in an S3 bucket or in PostgreSQL.
+
+import { databaseError, openPool } from "@quorate/postgres/driver";
 import type { Pool } from "pg";
-import { openPool } from "../connect.ts";
-import { databaseError } from "../url.ts";
 import type { Blobs } from "./blob-store.ts";
 import { createBucketBlobs } from "./bucket.ts";
 import type { Link } from "./link.ts";

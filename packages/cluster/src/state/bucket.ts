@@ -1,7 +1,7 @@
 // Blobs in an S3-compatible bucket.
 import { FatalError, getBackoffMs, isQuorateError, pause, RetryableError } from "@quorate/core";
+import { docsPath as guide } from "@quorate/postgres/driver";
 import { AwsV4Signer } from "aws4fetch";
-import { docsPath as guide } from "../url.ts";
 import type { Blobs } from "./blob-store.ts";
 import type { BucketOptions } from "./link.ts";
 

@@ -1,6 +1,7 @@
 // Leader election for single-writer data folders, which agents and data providers use.
 import { join } from "node:path";
 import { type Logger, pause, untilAborted } from "@quorate/core";
+import { databaseName, isRefusal } from "@quorate/postgres/driver";
 import {
   checkpointWal,
   type OpenDatabaseOptions,
@@ -8,7 +9,6 @@ import {
   type StateDatabase,
   startHealthServer,
 } from "@quorate/service";
-import { databaseName, isRefusal } from "../url.ts";
 import { type Link, readUsableLink } from "./link.ts";
 import { Member } from "./member.ts";
 import { type HealthAddress, RoleHealth, type StartHealth } from "./role-health.ts";

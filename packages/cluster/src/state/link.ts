@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeText, FatalError } from "@quorate/core";
+import { docsPath, postgresSetting } from "@quorate/postgres/driver";
 import { parsePolicy } from "@quorate/service";
 import * as z from "zod";
-import { docsPath, postgresSetting } from "../url.ts";
 
 /** A bucket of an S3-compatible store. */
 export type Bucket = {

@@ -24,7 +24,7 @@ export function readTlsOptions(settings: Settings): tls.ConnectionOptions {
       ...trust,
       ...identity,
       // An empty list trusts nobody, while undefined trusts Node.js's authorities.
-      ca: crls === undefined ? trust.ca : removeRevokedRoots((trust.ca ?? tls.getCACertificates()).join("\n"), crls),
+      ca: crls === undefined ? trust.ca : removeRevokedRoots((trust.ca ?? getAuthorities("default")).join("\n"), crls),
       minVersion: min as tls.SecureVersion,
       maxVersion: max as tls.SecureVersion | undefined,
       checkServerIdentity: (_, { raw }) => checkServer(new X509Certificate(raw), settings, crls),
@@ -59,7 +59,7 @@ function checkServer(
 function readTrust({ sslmode, sslrootcert, sslcrl }: Settings): Trust {
   if (sslrootcert === "system") {
     // Small containers have no store of their own.
-    const ca = tls.getCACertificates("system");
+    const ca = getAuthorities("system");
     return { rejectUnauthorized: true, ca: ca.length > 0 ? ca : undefined, crl: sslcrl ? readCrls(sslcrl) : undefined };
   }
   const root = findFile("sslrootcert", sslrootcert, "root.crt");
@@ -75,6 +75,12 @@ function readTrust({ sslmode, sslrootcert, sslcrl }: Settings): Trust {
     "sslmode=verify-ca needs a root certificate. Name its file with sslrootcert, or use sslmode=verify-full if a " +
       "public authority signed the server's certificate",
   );
+}
+
+/** Before 22.15, Node.js only lists its bundled authorities. */
+function getAuthorities(type: "default" | "system"): string[] {
+  const { getCACertificates } = tls as { getCACertificates?(type: string): string[] };
+  return getCACertificates?.(type) ?? (type === "default" ? [...tls.rootCertificates] : []);
 }
 
 /** Node.js reads only the first list of a file. */

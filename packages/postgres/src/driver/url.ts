@@ -1,8 +1,9 @@
 import { FatalError, isQuorateError, type QuorateError, RetryableError } from "@quorate/core";
 import * as z from "zod";
-import { POOLED } from "./postgres/pooler.ts";
-import { BAD_SETTING } from "./postgres/settings.ts";
+import { POOLED } from "./pooler.ts";
+import { BAD_SETTING } from "./settings.ts";
 
+/** The guide that errors link to. */
 export const docsPath = "operate/cluster.md";
 
 /** The schema of a PostgreSQL URL setting. */

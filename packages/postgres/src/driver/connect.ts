@@ -1,9 +1,9 @@
 import type { ConnectionOptions } from "node:tls";
 import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
-import type { PostgresClient } from "./postgres/client.ts";
-import { readTlsOptions } from "./postgres/files.ts";
-import { assertOwnSession } from "./postgres/pooler.ts";
-import { BAD_SETTING, readSettings, type Settings } from "./postgres/settings.ts";
+import type { PostgresClient } from "./client.ts";
+import { readTlsOptions } from "./files.ts";
+import { assertOwnSession } from "./pooler.ts";
+import { BAD_SETTING, readSettings, type Settings } from "./settings.ts";
 
 /** Whether each attempt of an `sslmode` is encrypted. The other modes make one, with TLS. */
 const ATTEMPTS: Readonly<Record<string, readonly boolean[]>> = {
@@ -14,6 +14,7 @@ const ATTEMPTS: Readonly<Record<string, readonly boolean[]>> = {
 
 /** Poolers refuse these at startup, so they're set afterward. */
 const SERVER_TIMEOUTS = ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"] as const;
+type ServerTimeout = (typeof SERVER_TIMEOUTS)[number];
 
 /**
  * Connects to PostgreSQL. The URL's options, the `PG*` variables and the files in `~/.postgresql` mean what they mean
@@ -49,13 +50,22 @@ export async function connectSession(url: string, options: ClientConfig = {}, si
  * @param signal Drops all connections.
  */
 export async function openPool(url: string, options: PoolConfig = {}, signal?: AbortSignal): Promise<Pool> {
+  const own = { query_timeout: 30_000, ...options };
+  return await createPool(url, await connectSession(url, own, signal), own, signal);
+}
+
+/** Like {@link openPool}, for statements that need no session, so it also works behind a pooler in transaction mode. */
+export async function openStatementPool(url: string, options: Omit<PoolConfig, ServerTimeout>): Promise<Pool> {
+  return await createPool(url, await connectPostgres(url, options), options);
+}
+
+/** @param first Shows whether the server takes TLS. It's closed. */
+async function createPool(url: string, first: Client, own: PoolConfig, signal?: AbortSignal): Promise<Pool> {
   const [{ Pool }, { GOODBYE_MS, PostgresClient, toClientConfig }] = await Promise.all([
     import("pg"),
-    import("./postgres/client.ts"),
+    import("./client.ts"),
   ]);
   const settings = readSettings(url);
-  const own = { query_timeout: 30_000, ...options };
-  const first = await connectSession(url, own, signal);
   await first.end();
   let ssl = first.ssl as ConnectionOptions | false;
   const clients = new Set<PostgresClient>();
@@ -92,7 +102,7 @@ export async function openPool(url: string, options: PoolConfig = {}, signal?: A
 }
 
 async function connect(settings: Settings, options: ClientConfig, signal?: AbortSignal): Promise<Client> {
-  const { PostgresClient, toClientConfig } = await import("./postgres/client.ts");
+  const { PostgresClient, toClientConfig } = await import("./client.ts");
   const attempts = settings.host.startsWith("/") ? [false] : (ATTEMPTS[settings.sslmode] ?? [true]);
   let failure: unknown;
   for (const isEncrypted of attempts) {
