@@ -60,7 +60,7 @@ export async function awaitMined(
     const queue = held.pending.filter((other) => other.nonce >= mined && other.nonce <= nonce);
 
     for (const each of queue) {
-      const isAwaited = each.nonce === nonce;
+      const isAwaited = isVersionOf(each, hashes);
       const isStuck = each.nonce === mined && isOlderThan(each, bumpAfterMs);
       const bump = isStuck ? await bumpFee(client, account, held, each, isAwaited ? options : {}) : "enough";
       if (isAwaited) isTooExpensive = bump === "too expensive";
@@ -112,6 +112,11 @@ export async function awaitMined(
   }
 }
 
+/** If a process dies right after signing, another payment gets the same nonce. Its receipt isn't this one's. */
+function isVersionOf({ versions }: PendingTransaction, hashes: ReadonlySet<Hex>): boolean {
+  return versions.some((raw) => hashes.has(keccak256(raw)));
+}
+
 function isOlderThan({ signedAt }: PendingTransaction, ms: number): boolean {
   const age = Date.now() - signedAt;
   // If the clock was set back, don't stall until it catches up.
@@ -130,8 +135,9 @@ async function poll(
 ): Promise<{ readonly receipt?: TransactionReceipt; readonly isUsed: boolean } | undefined> {
   try {
     // A caller that waited for a later transaction of the account may have bumped this one's fee.
-    const pending = await findPending(client, address, nonce);
-    for (const raw of pending?.versions ?? []) hashes.add(keccak256(raw));
+    const pending = await findPending(client, address, nonce).catch(() => undefined);
+    const versions = pending !== undefined && isVersionOf(pending, hashes) ? pending.versions : [];
+    for (const raw of versions) hashes.add(keccak256(raw));
 
     for (const hash of [...hashes].reverse()) {
       const receipt = await findReceipt(client, hash);

@@ -15,6 +15,8 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { settleJob } from "../../actions/settle-job.ts";
 import type { MarketClient } from "../../client.ts";
+import { awaitMined } from "./await-mined.ts";
+import { withNonceLock } from "./nonce-lock.ts";
 import { resolvePending } from "./resolve-pending.ts";
 
 const account = privateKeyToAccount(testHash(7));
@@ -413,4 +415,18 @@ test("caps the endpoint's suggested fee at the client's limit", async () => {
   assert.equal(error.details?.maxFeePerGas, "1201000000000");
   assert.equal((await getFees(1_000, 1, 10n ** 13n)).most, 1_201_000_000_000n);
   await assertCode(getFees(10, 1, 10n ** 9n), "FEE_ABOVE_LIMIT");
+});
+
+test("doesn't take the receipt of another payment that got the same nonce", async () => {
+  const { client } = fakeEndpoint({
+    eth_getTransactionReceipt: ([hash]) => (hash === keccak256("0x02") ? makeReceipt(keccak256("0x02")) : null),
+  });
+  const other = { nonce: 3, versions: ["0x02"], signedAt: Date.now() } as const;
+  await withNonceLock(client, account.address, (lock) => lock.keep(other));
+
+  await assertCode(
+    awaitMined(client, account, { ...other, versions: ["0x01"] }, { timeoutMs: 0 }),
+    "TRANSACTION_UNKNOWN",
+  );
+  assert.equal((await awaitMined(client, account, other, {})).hash, keccak256("0x02"));
 });
