@@ -68,3 +68,4 @@ export * from "./protocol/standing.ts";
 export * from "./protocol/status.ts";
 export * from "./protocol/terms.ts";
 export type { Store } from "./store.ts";
+export { withJson } from "./with-json.ts";

@@ -1,5 +1,5 @@
 import { findQuorateError, quorumReadWith, withTimeout } from "@quorate/chain";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { FatalError, isQuorateError, withJson } from "@quorate/core";
 import { type Address, type Client, createClient, fallback, http, isAddressEqual } from "viem";
 import type { StatementInput } from "./build-statement.ts";
 import { describeStatement } from "./describe.ts";
@@ -10,9 +10,17 @@ import {
   type SignedChallenge,
   type VerifyReceiptParameters,
 } from "./internal/accepts.ts";
+import { toJson } from "./internal/json.ts";
 import { readContract } from "./internal/read-contract.ts";
 import { isByName, resolveExpected } from "./internal/resolve-expected.ts";
-import { challengeMessage, parseReceipt, queryOfReceipt, type Receipt, verifyReceipt } from "./receipt.ts";
+import {
+  challengeMessage,
+  parseReceipt,
+  queryOfReceipt,
+  type Receipt,
+  receiptToJson,
+  verifyReceipt,
+} from "./receipt.ts";
 import {
   type CheckVerdict,
   judgeReceipt,
@@ -179,7 +187,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
   }
   const signals = explainSignals(receipt);
   const common = {
-    receipt,
+    receipt: withJson(receipt, receiptToJson),
     statement: attempt(() => describeStatement(receipt.statement)),
     signals,
   };
@@ -426,7 +434,7 @@ function explainSignals(receipt: Receipt): readonly ExplainedSignal[] {
     { name: "nullifier" as const, value: nullifier },
     { name: "root" as const, value: root },
     ...(query === undefined ? [] : [{ name: "query" as const, value: query }]),
-  ].map((signal) => ({ ...signal, ...signalWords[signal.name] }));
+  ].map((signal) => withJson({ ...signal, ...signalWords[signal.name] }, toJson));
 }
 
 function createChainClient(rpc: readonly string[]): Client {

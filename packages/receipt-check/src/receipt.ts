@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, QuestionStatus } from "@quorate/core";
+import { FatalError, isQuorateError, QuestionStatus, withJson } from "@quorate/core";
 import { type Address, type Client, type Hex, isAddressEqual, keccak256 } from "viem";
 import { getChainId, getCode } from "viem/actions";
 import * as z from "zod/mini";
@@ -210,7 +210,7 @@ export async function verifyReceipt(
   const chain = root === undefined ? "not-asked" : "confirmed";
   const facts = listFacts(receipt, accepts, { answer, chain, ...(keyRisk && { keyRisk }) });
   const { verdict, isYes } = judgeReceipt(facts);
-  return {
+  const verified = {
     ok: accepts.missing.length === 0,
     verdict,
     isYes,
@@ -224,6 +224,7 @@ export async function verifyReceipt(
     askerPresent,
     root,
   };
+  return withJson(verified, toJson);
 }
 
 function listFacts(

@@ -86,3 +86,17 @@ test("aborts a check even if the endpoint never responds", async () => {
   const options = { accepts, client, signal: AbortSignal.timeout(50) };
   await assert.rejects(checkReceipt(market.receipt({ statement, papers }), options), { name: "TimeoutError" });
 });
+
+test("a verdict can be sent as JSON, with a receipt that can be read again", async () => {
+  const market = mockQueryMarket();
+  const receipt = market.receipt({ statement, papers });
+  const accepts = { ...market.accepts, statement, person: personOf(papers) };
+  const checked = await checkReceipt(receipt, { accepts, client: market.client });
+
+  const json = JSON.parse(JSON.stringify({ ...checked }));
+  assert.deepEqual(
+    [json.isYes, parseReceipt(json.receipt), BigInt(json.signals[0].value)],
+    [true, checked.receipt, checked.signals[0]?.value],
+  );
+  assert.deepEqual(structuredClone(checked), checked);
+});

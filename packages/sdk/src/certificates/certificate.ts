@@ -5,6 +5,7 @@ import {
   MAX_FILE_NAME,
   MAX_FILES,
   type MarketDomain,
+  type Package,
   type Request,
   type ShownParts,
 } from "@quorate/core";
@@ -129,7 +130,7 @@ const certificateSchema = z.strictObject({
  * @throws FatalError `CERTIFICATE_INVALID`, which names the invalid fields.
  */
 export function encodeCertificate(certificate: Certificate): string {
-  return `${JSON.stringify(toJson(certificate), null, 2)}\n`;
+  return `${JSON.stringify(certificateToJson(certificate), null, 2)}\n`;
 }
 
 /**
@@ -139,7 +140,13 @@ function formatVersion({ title, package: shown }: Pick<Certificate, "title" | "p
   return title === undefined && shown?.ready === undefined ? 1 : 2;
 }
 
-function toJson(certificate: Certificate): unknown {
+/** A package as JSON, with its files in base64. */
+export function packageToJson({ manifest, files }: Package): unknown {
+  return { manifest, files: Object.fromEntries([...files].map(([name, content]) => [name, bytes.encode(content)])) };
+}
+
+/** What a certificate's file holds. */
+export function certificateToJson(certificate: Certificate): unknown {
   const version = formatVersion(certificate);
   const encoded = z.safeEncode(certificateSchema, { type: "quorate-certificate", ...certificate, version });
   if (encoded.success) return encoded.data;
@@ -148,7 +155,7 @@ function toJson(certificate: Certificate): unknown {
 
 /** Encodes a certificate as the last segment of a link, which the web app opens at `#/certificate/…`. */
 export function certificateLinkPart(certificate: Certificate): string {
-  return packLink(toJson(certificate), formatVersion(certificate));
+  return packLink(certificateToJson(certificate), formatVersion(certificate));
 }
 
 /**

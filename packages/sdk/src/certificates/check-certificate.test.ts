@@ -237,3 +237,16 @@ describe("a reader can require", () => {
     await assertCode(() => check(certify(), {}, { program: "draw" } as never), "ACCEPTS_INVALID");
   });
 });
+
+test("a verdict can be sent as JSON, with a certificate that can be checked again", async () => {
+  const checked = await check(certify());
+  const json = JSON.parse(JSON.stringify({ ...checked }));
+  const { program } = example.manifest;
+
+  assert.deepEqual([json.verdict, json.sentence], ["accepted", checked.sentence]);
+  assert.deepEqual(
+    new Uint8Array(Buffer.from(json.package.files[program], "base64")),
+    checked.package?.files.get(program),
+  );
+  assert.deepEqual(await check(json.certificate), structuredClone(checked));
+});

@@ -6,6 +6,7 @@ import {
   type Package,
   untilAborted,
   visibleText,
+  withJson,
 } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
@@ -20,7 +21,13 @@ import type { PackageRunner } from "../requester/request/preview-package.ts";
 import type { AnyPublicClient } from "../viem-clients.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
-import { type Certificate, type CertificateShows, parseCertificate } from "./certificate.ts";
+import {
+  type Certificate,
+  type CertificateShows,
+  certificateToJson,
+  packageToJson,
+  parseCertificate,
+} from "./certificate.ts";
 import { type CertificateFact, listFacts } from "./facts.ts";
 import { type IdentifiedProgram, identifyProgram } from "./identify-program.ts";
 import { openShown } from "./open-shown.ts";
@@ -171,7 +178,12 @@ export async function checkCertificate(
   const { request, chainId, market } = certificate;
   const jobId = jobIdOf(request, { chainId, market });
   const shows = getShows(certificate);
-  found = { certificate, jobId, package: pkg, shows };
+  found = {
+    certificate: withJson(certificate, certificateToJson),
+    jobId,
+    package: pkg && withJson(pkg, packageToJson),
+    shows,
+  };
 
   const program =
     pkg === undefined ? ({ kind: "hidden" } as const) : identifyProgram(pkg, { isPartial: shows === "program" });
