@@ -1,9 +1,5 @@
-import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
-import { mkdir, rename, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import express, { type ErrorRequestHandler, type Express } from "express";
-import { type Connection, encodeCertificate, isQuorateError, type JobRequest } from "quorate/sdk";
+import { type Connection, encodeCertificate, isQuorateError, type JobRequest, type Store } from "quorate/sdk";
 import type { Hex } from "viem";
 
 /** What this service needs from a connection. */
@@ -12,8 +8,8 @@ export type Jobs = Pick<Connection, "certify"> & {
 };
 
 export type Settings = {
-  /** Where certificates are published. */
-  readonly folder: string;
+  /** The published certificates, by job ID. */
+  readonly certificates: Pick<Store, "get" | "put">;
   /** The most that one provider may charge, in whole tokens. */
   readonly maxPrice: string;
 };
@@ -21,23 +17,23 @@ export type Settings = {
 const BAD_TABLE = ["USAGE_FILE", "USAGE_PROGRAM", "TABLE_UNREADABLE", "PREVIEW_FAILED"];
 const NO_RESULT = ["JOB_FAILED", "JOB_INCONCLUSIVE", "JOB_REPORTED", "RESULT_WRONG"];
 
-export function createApp(quorate: Jobs, { folder, maxPrice }: Settings): Express {
+export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): Express {
   async function publishCertificate(jobId: Hex): Promise<void> {
-    const file = join(folder, `${jobId}.json`);
-    if (existsSync(file)) return;
+    if ((await certificates.get(jobId)) !== undefined) return;
 
     // It shows the program and its result, but not the data.
     const certificate = await quorate.certify(jobId, { shows: "program" });
-
-    // With a rename, a crash can't leave half a file.
-    const draft = join(folder, `.${randomUUID()}`);
-    await mkdir(folder, { recursive: true });
-    await writeFile(draft, encodeCertificate(certificate));
-    await rename(draft, file);
+    await certificates.put(jobId, encodeCertificate(certificate));
   }
 
   const app = express();
-  app.use("/certificates", express.static(folder));
+
+  app.get("/certificates/:jobId.json", async (request, response) => {
+    // The store also holds the connection's own records, which aren't public.
+    const { jobId } = request.params;
+    const text = /^0x[0-9a-f]{64}$/.test(jobId) ? await certificates.get(jobId) : undefined;
+    return text === undefined ? response.sendStatus(404) : response.type("json").send(text);
+  });
 
   app.post("/reports", express.raw({ type: "text/csv", limit: "1mb" }), async (request, response) => {
     const key = request.get("Idempotency-Key") ?? "";

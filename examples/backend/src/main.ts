@@ -1,19 +1,25 @@
-import { connect } from "quorate/sdk";
+import { postgresStore } from "quorate/postgres";
+import { connect, fileRunStore } from "quorate/sdk/node";
 import { testWallet } from "quorate/sdk/testing";
 import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { createApp } from "./app.ts";
 
-const { NETWORK = "local", PRIVATE_KEY, MAX_PRICE, PORT = "3000" } = process.env;
+const { NETWORK = "local", PRIVATE_KEY, MAX_PRICE, DATABASE_URL, HOST = "127.0.0.1", PORT = "3000" } = process.env;
 if (NETWORK !== "local" && !(PRIVATE_KEY && MAX_PRICE)) {
   throw new Error("Outside the local market, set PRIVATE_KEY and MAX_PRICE.");
 }
 
 const wallet = PRIVATE_KEY ? privateKeyToAccount(PRIVATE_KEY as Hex) : testWallet();
-const quorate = await connect({ network: NETWORK, wallet });
+const store = DATABASE_URL ? postgresStore(DATABASE_URL) : undefined;
+const quorate = await connect({ network: NETWORK, wallet, store });
 
-const app = createApp(quorate, { folder: "certificates", maxPrice: MAX_PRICE ?? "150" });
-app.listen(Number(PORT), "127.0.0.1", (error) => {
+// Certificates from before the database keep their URLs.
+const files = fileRunStore({ directory: "certificates" });
+for (const jobId of store ? await files.keys("0x") : []) await store?.put(jobId, (await files.get(jobId)) as string);
+
+const app = createApp(quorate, { certificates: store ?? files, maxPrice: MAX_PRICE ?? "150" });
+app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
   console.log(`The service is at http://localhost:${PORT}`);
 });

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { FatalError, jobIdOf } from "quorate/core";
 import { checkCertificate, parseCertificate } from "quorate/sdk";
+import { fileRunStore } from "quorate/sdk/node";
 import { mockJobMarket } from "quorate/sdk/testing";
 import { createApp, type Jobs } from "../src/app.ts";
 
@@ -23,7 +24,8 @@ async function start(t: TestContext) {
   t.mock.method(console, "error", () => undefined);
 
   const folder = await mkdtemp(join(tmpdir(), "certificates-"));
-  const app = createApp({ runJob, certify }, { folder, maxPrice: "1" });
+  const certificates = fileRunStore({ directory: folder });
+  const app = createApp({ runJob, certify }, { certificates, maxPrice: "1" });
   const server = app.listen(0, "127.0.0.1");
   t.after(() => server.close());
   t.after(() => rm(folder, { recursive: true }));
@@ -32,7 +34,7 @@ async function start(t: TestContext) {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const post = (key: string, body = TABLE) =>
     fetch(`${url}/reports`, { method: "POST", headers: { "Content-Type": "text/csv", "Idempotency-Key": key }, body });
-  return { market, runJob, certify, url, post };
+  return { market, runJob, certify, certificates, url, post };
 }
 
 test("returns the result, and publishes a certificate that anyone can check", async (t) => {
@@ -84,4 +86,11 @@ test("runs nothing without a key or a table", async (t) => {
   assert.equal((await post("")).status, 400);
   assert.equal((await post("may", "")).status, 400);
   assert.equal(runJob.mock.callCount(), 0);
+});
+
+test("serves nothing from the store but certificates", async (t) => {
+  const { certificates, url } = await start(t);
+  await certificates.put("private", "{}");
+
+  assert.equal((await fetch(`${url}/certificates/private.json`)).status, 404);
 });

@@ -1,3 +1,4 @@
+import { postgresStore } from "quorate/postgres";
 import { connect } from "quorate/sdk/node";
 import { testWallet } from "quorate/sdk/testing";
 import type { Hex } from "viem";
@@ -5,17 +6,18 @@ import { privateKeyToAccount } from "viem/accounts";
 import { createApp } from "./app.ts";
 
 const { NETWORK = "local", PRIVATE_KEY, PROVIDER_URL, PUBLIC_RPC, TEST_KEYS, PORT = "3000" } = process.env;
-const { ORIGIN = `http://localhost:${PORT}` } = process.env;
+const { DATABASE_URL, HOST = "127.0.0.1", ORIGIN = `http://localhost:${PORT}` } = process.env;
 if (NETWORK !== "local" && !(PRIVATE_KEY && PROVIDER_URL && PUBLIC_RPC)) {
   throw new Error("Outside the local market, set PRIVATE_KEY, PROVIDER_URL and PUBLIC_RPC.");
 }
 
 const wallet = PRIVATE_KEY ? privateKeyToAccount(PRIVATE_KEY as Hex) : testWallet();
-const quorate = await connect({ network: NETWORK, wallet });
+const store = DATABASE_URL ? postgresStore(DATABASE_URL) : undefined;
+const quorate = await connect({ network: NETWORK, wallet, store });
 const rpc = PUBLIC_RPC?.split(",") ?? quorate.network.rpc;
 
 const app = createApp(quorate, { origin: ORIGIN, providerUrl: PROVIDER_URL, rpc, testKeys: TEST_KEYS === "1" });
-app.listen(Number(PORT), "127.0.0.1", (error) => {
+app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
   console.log(`The lender's site is at ${ORIGIN}`);
 });

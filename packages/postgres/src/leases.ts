@@ -30,14 +30,17 @@ export const HOLDS_ALL_LOCKS = "(SELECT count(*) FROM held) = cardinality($1::uu
 /** The locks that one store holds. A lease that ran out still counts, unless another process has taken it. */
 export class Leases {
   readonly #database: Database;
+  /** A connection of its own, so that a renewal never waits behind a burst of other statements. */
+  readonly #renewals: Database;
   readonly #leaseMs: number;
   readonly #held = new Map<string, Lease>();
   readonly #acquiring = new Set<string>();
   readonly #writes = new Set<Promise<unknown>>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(database: Database, leaseMs: number) {
+  constructor(database: Database, renewals: Database, leaseMs: number) {
     this.#database = database;
+    this.#renewals = renewals;
     this.#leaseMs = leaseMs;
   }
 
@@ -95,7 +98,7 @@ export class Leases {
     const leases = [...this.#held.values()];
     const tokens = leases.map(({ token }) => token);
     try {
-      if (leases.length > 0) this.#reportLost(leases, await this.#database.query(RENEW, [tokens, this.#leaseMs]));
+      if (leases.length > 0) this.#reportLost(leases, await this.#renewals.query(RENEW, [tokens, this.#leaseMs]));
     } catch {
       // The next renewal may get through, and each write checks for itself.
     }

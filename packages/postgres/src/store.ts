@@ -48,7 +48,8 @@ export function postgresStore(url: string, options: PostgresStoreOptions = {}): 
   if (error) throw new FatalError("INVALID_OPTIONS", `postgresStore can't use this:\n${z.prettifyError(error)}`);
 
   const database = openDatabase(url, data.options.timeoutMs);
-  const leases = new Leases(database, data.options.leaseMs);
+  const renewals = openDatabase(url, data.options.timeoutMs);
+  const leases = new Leases(database, renewals, data.options.leaseMs);
   const writer = randomUUID();
   let sequence = 0;
 
@@ -64,6 +65,6 @@ export function postgresStore(url: string, options: PostgresStoreOptions = {}): 
     put: (key, value) => leases.write(PUT, [key, value, writer, ++sequence]),
     delete: (key) => leases.write(DELETE, [key]),
     lock: (key, onLost) => leases.acquire(key, onLost),
-    close: database.close,
+    close: async () => void (await Promise.all([database.close(), renewals.close()])),
   };
 }

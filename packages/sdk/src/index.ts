@@ -42,6 +42,7 @@ export {
   isQuorateError,
   QuorateError,
   RetryableError,
+  type Store,
 } from "@quorate/core";
 export { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
 export {

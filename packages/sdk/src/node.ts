@@ -6,6 +6,7 @@ export {
   isQuorateError,
   QuorateError,
   RetryableError,
+  type Store,
 } from "@quorate/core";
 export type { CheckResult, Checks, FinishCheckOptions, StartCheckParameters, StartedCheck } from "./checks/types.ts";
 export type { Amount, Token } from "./connect/amounts.ts";

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { testPeople } from "@quorate/sdk/testing";
+import { startPostgres } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { getForge } from "../support/foundry.ts";
 import { freePorts } from "../support/free-ports.ts";
@@ -15,7 +16,7 @@ const LOCAL_HOME = "--home .quorate/devnet/requester";
 type Project = {
   run(script: string): Promise<string>;
   /** Runs `npm start` until the server listens. */
-  serve(): Promise<Running & { readonly url: string }>;
+  serve(variables?: Record<string, string>): Promise<Running & { readonly url: string }>;
 };
 
 /** Each project's `node_modules`, by its dependencies. */
@@ -57,9 +58,9 @@ async function createProject(user: User, template: string, variables: Record<str
 
   return {
     run,
-    async serve() {
+    async serve(more = {}) {
       const port = await freePorts(1);
-      const server = user.open("npm start", { cwd, env: { ...env, PORT: `${port}` } });
+      const server = user.open("npm start", { cwd, env: { ...env, ...more, PORT: `${port}` } });
       await server.waitFor(/ is at http/);
       return { ...server, url: `http://127.0.0.1:${port}` };
     },
@@ -102,7 +103,10 @@ export async function runLender(user: User): Promise<void> {
 }
 
 export async function runBackend(user: User): Promise<void> {
-  const { run, serve } = await createProject(user, "backend");
+  // Its own account, because the lender's goes on using files.
+  const key = generatePrivateKey();
+  const { run, serve } = await createProject(user, "backend", { PRIVATE_KEY: key });
+  await run(`quorate ${LOCAL_HOME} devnet fund ${privateKeyToAddress(key)} --amount 5000`);
   const table = await run("cat hours.csv");
 
   let server = await serve();
@@ -118,8 +122,12 @@ export async function runBackend(user: User): Promise<void> {
   const verdict = await run(`npx quorate ${LOCAL_HOME} check ${server.url}${report.certificate} --program totals`);
   assert.match(verdict, /^Accepted by/);
 
+  // The next start moves everything into PostgreSQL.
   await server.kill();
-  server = await serve();
+  await using postgres = await startPostgres();
+  server = await serve({ DATABASE_URL: postgres.url });
+  await run("rm -r certificates");
+  assert.equal((await fetch(server.url + report.certificate)).status, 200);
   assert.deepEqual(await post("may", table, 200), report);
   await post("may", `${table}Cem,1\n`, 409);
   await post("june", "group,amount\nAda,many\n", 422);

@@ -1,8 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import {
@@ -17,41 +14,12 @@ import {
 } from "@quorate/cluster";
 import { silentLogger as logger } from "@quorate/core";
 import { getRelayStorage, startRelay } from "@quorate/relay";
-import { findFreePort, testAddress, until } from "@quorate/testkit";
+import { testAddress, until } from "@quorate/testkit";
+import { startPooler } from "./pooler.ts";
 import { newDatabase, newFolder, sql } from "./servers.ts";
 
 const pooled = { code: "DATABASE_POOLED", message: /pooler in transaction mode, such as PgBouncer/ };
 const toLayout = (folder: string) => ({ folder, files: ["state.db"] });
-
-/** Starts PgBouncer in front of a database. */
-async function startPooler(database: string, settings: string): Promise<AsyncDisposable & { readonly url: string }> {
-  const url = new URL(database);
-  const [folder, port] = [mkdtempSync(join(tmpdir(), "quorate-pooler-")), await findFreePort()];
-  const file = join(folder, "pgbouncer.ini");
-  writeFileSync(
-    file,
-    `[databases]\n* = host=127.0.0.1 port=${url.port} user=${url.username}\n[pgbouncer]\nlisten_addr = 127.0.0.1\n` +
-      `listen_port = ${port}\nunix_socket_dir =\nauth_type = any\n${settings}\n`,
-  );
-  // It refuses to run as root.
-  const user = process.getuid?.() === 0 ? ["--user", "postgres"] : [];
-  for (const path of [folder, file]) chmodSync(path, 0o755);
-  const env = { PATH: `${process.env.PATH}:/usr/sbin` };
-  const child = spawn("pgbouncer", [...user, file], { env, stdio: "ignore" });
-  await once(child, "spawn");
-  const ended = once(child, "exit");
-  const stop = async (): Promise<void> => {
-    child.kill("SIGKILL");
-    await ended;
-    rmSync(folder, { recursive: true });
-  };
-  url.port = String(port);
-  await until(() => sql(url.href, "SELECT 1"), { what: "PgBouncer", timeoutMs: 30_000 }).catch(async (error) => {
-    await stop();
-    throw error;
-  });
-  return { url: url.href, [Symbol.asyncDispose]: stop };
-}
 
 function pointAt(folder: string, url: string): void {
   writeFileSync(join(folder, "database.json"), JSON.stringify({ ...readLink(folder), url }));

@@ -50,6 +50,7 @@ for (const { file, libraries, maxMegabytes } of [
         specifier: posix.join("quorate", name, subpath),
       })),
     )
+    .filter(({ specifier }) => specifier !== "quorate/postgres/driver")
     .filter(
       ({ specifier }) =>
         file !== "slim" ||

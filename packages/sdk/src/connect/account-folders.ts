@@ -8,10 +8,13 @@ import { type Address, getAddress, type Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 import { read } from "../internal/reading/read.ts";
 import { sealedFiles } from "../internal/sealed-files.ts";
+import { isMoved } from "./shared/moved-marker.ts";
 
 /** The folder of one market and account. */
 export type AccountFolder = MarketDomain & {
   readonly account: Address;
+  /** The last two parts of its path, which also name the account in a store. */
+  readonly name: string;
   readonly path: string;
   /** The key store's directory. */
   readonly jobs: string;
@@ -27,12 +30,8 @@ export function getDefaultRoot(home: string): string {
   return join(home, "sdk");
 }
 
-/**
- * Creates an account's folder, unless it exists.
- *
- * @throws FatalError `FILE_UNUSABLE`
- */
-export async function createAccountFolder(
+/** Finds where an account's folder belongs, whether or not it exists. */
+export async function locateAccountFolder(
   root: string,
   client: MarketClient,
   { account, fromBlock }: { readonly account: Address; readonly fromBlock: number },
@@ -44,7 +43,15 @@ export async function createAccountFolder(
     parts.push(hash.slice(2, 10));
   }
 
-  const folder = toFolder(root, parts.join("-"), account.toLowerCase());
+  return toFolder(root, parts.join("-"), account.toLowerCase());
+}
+
+/**
+ * Creates an account's folder, unless it exists.
+ *
+ * @throws FatalError `FILE_UNUSABLE`
+ */
+export async function createAccountFolder(folder: AccountFolder): Promise<void> {
   try {
     await mkdir(folder.path, { recursive: true, mode: 0o700 });
   } catch (cause) {
@@ -54,15 +61,14 @@ export async function createAccountFolder(
       { cause },
     );
   }
-  return folder;
 }
 
-/** Lists the folders that `connect` made in a state folder. */
+/** Lists the folders that `connect` made in a state folder, except those that moved into a store. */
 export function listAccountFolders(home: string): readonly AccountFolder[] {
   const root = getDefaultRoot(home);
-  return listNames(root, MARKET_NAME).flatMap((market) =>
-    listNames(join(root, market), ACCOUNT_NAME).map((account) => toFolder(root, market, account)),
-  );
+  return listNames(root, MARKET_NAME)
+    .flatMap((market) => listNames(join(root, market), ACCOUNT_NAME).map((account) => toFolder(root, market, account)))
+    .filter((folder) => !isMoved(folder));
 }
 
 /** What a folder's queries are encrypted with. */
@@ -92,6 +98,7 @@ function toFolder(root: string, marketName: string, accountName: string): Accoun
     chainId: Number(chainId),
     market: getAddress(market as string),
     account: getAddress(accountName),
+    name: `${marketName}/${accountName}`,
     path,
     jobs: join(path, "jobs"),
     runs: join(path, "runs"),

@@ -11,6 +11,7 @@ import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { createCheckCalls, openQueryClient } from "./checks.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
+import { abortOnLostLock } from "./shared/lost-locks.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = JobCalls &
@@ -18,7 +19,7 @@ export type Connection = JobCalls &
     readonly network: Network;
     /** The account that pays. */
     readonly address: Address;
-    /** Where this account's keys and runs are. Back it up. */
+    /** Where this account's keys and runs are, unless you passed a `store`. Back it up. */
     readonly directory: string;
     /** For the functions in `sdk/jobs`. Use its `requester` for individual steps, and its `client` for contract calls. */
     readonly client: JobClient;
@@ -40,7 +41,16 @@ export type Connection = JobCalls &
  *   `CONTRACT_MISSING`; RetryableError `NODE_UNREACHABLE`
  */
 export async function connect(options: ConnectOptions): Promise<Connection> {
-  return openConnection(await createContext(options));
+  const connection = openConnection(await createContext(options));
+  if (options.store === undefined) return connection;
+
+  return Object.assign(connection, {
+    runJob: abortOnLostLock(connection.runJob),
+    runBatch: abortOnLostLock(connection.runBatch),
+    startCheck: abortOnLostLock(connection.startCheck),
+    finishCheck: abortOnLostLock(connection.finishCheck),
+    runSeries: abortOnLostLock(connection.runSeries),
+  });
 }
 
 /** Binds the workflows to a market, an account and its stores. The command line brings its own of each. */

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { type Address, addressSetting, type Logger, silentLogger, urlSetting } from "@quorate/core";
+import { type Address, addressSetting, type Logger, type Store, silentLogger, urlSetting } from "@quorate/core";
 import * as z from "zod";
 import type { CheckHooks } from "../checks/types.ts";
 import type { Paymaster } from "../client.ts";
@@ -11,6 +11,7 @@ import { getDefaultHome } from "./find-network.ts";
 import { findMarket, type Market } from "./market.ts";
 import { checkOptions } from "./options.ts";
 import { referenceRun, run } from "./runners.ts";
+import { isStore } from "./shared/section.ts";
 import { type AccountStores, openStores } from "./stores.ts";
 import type { Trust } from "./trust.ts";
 import { connectWallet, type Wallet } from "./wallet.ts";
@@ -34,6 +35,11 @@ export type ConnectOptions = {
   readonly paymaster?: Paymaster | undefined;
   /** Holds keys and runs, in a folder per market and account. Default: `sdk` in the state folder. */
   readonly directory?: string | undefined;
+  /**
+   * Holds keys, runs, checks and locks instead, for replicas on any number of machines: `postgresStore(url)` from
+   * `quorate/postgres`, or your own. If the account has a folder in `directory`, it's moved in.
+   */
+  readonly store?: Store | undefined;
   /** The command line's state folder. Default: `QUORATE_HOME`, else `~/.quorate`. */
   readonly home?: string | undefined;
   /** Encrypts the stored keys. Default: they're encrypted under a signature of the wallet, if that's private. */
@@ -65,6 +71,7 @@ const schema = z.strictObject({
   token: addressSetting.optional(),
   paymaster: z.strictObject({ url: urlSetting, context: z.record(z.string(), z.unknown()).optional() }).optional(),
   directory: text.optional(),
+  store: z.custom(isStore, "expected a store, such as postgresStore(url) from quorate/postgres").optional(),
   home: text.optional(),
   passphrase: text.optional(),
   onWarning: z.function().optional(),
@@ -74,7 +81,7 @@ const schema = z.strictObject({
 /** Finds the network, checks the wallet, and opens the stores. */
 export async function createContext(options: ConnectOptions): Promise<ConnectionContext> {
   checkOptions("connect", schema, options);
-  const { paymaster, passphrase, directory, logger = silentLogger } = options;
+  const { paymaster, passphrase, directory, store, logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
 
   const { market, home } = await findMarket({ ...options, home: options.home ?? getDefaultHome(), warn });
@@ -85,7 +92,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const address = options.token ?? network.token;
   const token = address && (await loadToken(reader.jobs, address, warn));
 
-  const storeOptions = { home: resolve(home), directory, passphrase, fromBlock: network.fromBlock, warn };
+  const storeOptions = { home: resolve(home), directory, store, passphrase, fromBlock: network.fromBlock, warn };
   const { stores, sending } = await openStores({ ...reader.jobs, wallet }, storeOptions);
   const jobs = withTokenFormat(reader.jobs, token);
   const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster });

@@ -22,7 +22,15 @@ export async function deriveStoreSecrets(
         "For new jobs, pass a passphrase and another directory.",
     );
   }
+  return await signSecrets(client);
+}
 
+/** Like {@link deriveStoreSecrets} for a shared store, which never relies on a signature that others may see. */
+export async function derivePrivateSecrets(client: MarketClient): Promise<readonly Uint8Array[]> {
+  return hasPrivateSignatures(client.wallet) ? await signSecrets(client) : [];
+}
+
+async function signSecrets(client: MarketClient): Promise<readonly Uint8Array[]> {
   try {
     const wallet = markSignaturesPrivate({ ...(client.wallet as WalletClient) });
     return await deriveRequesterSecrets({ ...client, wallet });

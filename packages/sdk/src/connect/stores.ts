@@ -1,17 +1,22 @@
 import { join } from "node:path";
+import type { Store } from "@quorate/core";
 import { fileCheckStore } from "../checks/file-check-store.ts";
 import type { CheckClient } from "../checks/types.ts";
 import type { MarketClient } from "../client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { fileRunStore } from "../jobs/storage/file-run-store.ts";
-import { fileQueryStore } from "../queries/storage/file-query-store.ts";
-import { fileKeyStore } from "../requester/storage/file-key-store.ts";
+import type { RunStore } from "../jobs/storage/run-store.ts";
+import { fileQueryStore, toQueryStore } from "../queries/storage/file-query-store.ts";
+import { fileKeyStore, toKeyStore } from "../requester/storage/file-key-store.ts";
 import type { SendingStore } from "../sending-store.ts";
-import { createAccountFolder, getDefaultRoot } from "./account-folders.ts";
+import { type AccountFolder, createAccountFolder, getDefaultRoot, locateAccountFolder } from "./account-folders.ts";
 import { openSendingStore } from "./account-journal.ts";
 import { toSendingStore } from "./sending-store.ts";
-import { deriveStoreSecrets, toStoreKey } from "./store-secrets.ts";
+import { openAccountSections } from "./shared/account-sections.ts";
+import { moveFolder, requireReadable } from "./shared/move-folder.ts";
+import { untilMoved } from "./shared/moved-marker.ts";
+import { derivePrivateSecrets, deriveStoreSecrets, toStoreKey } from "./store-secrets.ts";
 
 /** What one account stores on one market. */
 export type AccountStores = {
@@ -24,17 +29,48 @@ type StoreOptions = {
   readonly home: string;
   readonly directory?: string | undefined;
   readonly passphrase?: string | undefined;
+  readonly store?: Store | undefined;
   readonly fromBlock: number;
   warn(message: string): void;
 };
 
+type OpenedStores = { readonly stores: AccountStores; readonly sending: SendingStore };
+
 /** Opens the stores of the client's account, and its journal of pending transactions. */
-export async function openStores(
+export async function openStores(client: MarketClient, options: StoreOptions): Promise<OpenedStores> {
+  const { home, directory = getDefaultRoot(home), fromBlock, store } = options;
+  const folder = await locateAccountFolder(directory, client, { account: requireAccount(client).address, fromBlock });
+  return store === undefined ? openFiles(client, folder, options) : openShared(client, folder, store, options);
+}
+
+async function openShared(
   client: MarketClient,
-  { home, directory, passphrase, fromBlock, warn }: StoreOptions,
-): Promise<{ readonly stores: AccountStores; readonly sending: SendingStore }> {
-  const owner = { account: requireAccount(client).address, fromBlock };
-  const folder = await createAccountFolder(directory ?? getDefaultRoot(home), client, owner);
+  folder: AccountFolder,
+  store: Store,
+  options: StoreOptions,
+): Promise<OpenedStores> {
+  const { passphrase } = options;
+  const secrets = passphrase === undefined ? await derivePrivateSecrets(client) : [];
+  const key = secrets[0] && toStoreKey(secrets[0]);
+  const secret = { passphrase, key: key && (async () => key) };
+
+  await requireReadable({ ...options, client, folder });
+  const sections = await openAccountSections(store, folder, secret);
+  await moveFolder({ ...options, client, folder, sections });
+
+  const { jobs, queries, checks, runs } = sections;
+  const stores: AccountStores = {
+    directory: folder.path,
+    jobs: { keyStore: toKeyStore(jobs), runStore: runs, earlierSecrets: secrets },
+    queries: { queryStore: toQueryStore(queries), checkStore: checks, sending: toQueryLock(runs) },
+  };
+  return { stores, sending: toSendingStore(sections.sending) };
+}
+
+async function openFiles(client: MarketClient, folder: AccountFolder, options: StoreOptions): Promise<OpenedStores> {
+  const { home, directory, passphrase, warn } = options;
+  await createAccountFolder(folder);
+  const runStore = untilMoved(folder, fileRunStore({ directory: folder.runs }));
   const sending = openSendingStore(home, folder, directory === undefined ? undefined : folder.path);
 
   const secrets = passphrase === undefined ? await deriveStoreSecrets(client, folder.path, warn) : [];
@@ -48,8 +84,6 @@ export async function openStores(
   const byPassphrase = passphrase ? { passphrase } : {};
   const encryption = { ...byPassphrase, ...(key && { key }) };
   const keyStore = fileKeyStore({ directory: folder.jobs, ...byPassphrase, ...(key && { key: async () => key }) });
-  const runStore = fileRunStore({ directory: folder.runs });
-  const locks = toSendingStore(runStore);
 
   const stores: AccountStores = {
     directory: folder.path,
@@ -57,9 +91,14 @@ export async function openStores(
     queries: {
       queryStore: fileQueryStore({ directory: join(folder.path, "queries"), ...encryption }),
       checkStore: fileCheckStore({ directory: join(folder.path, "checks"), ...encryption }),
-      // Two processes that request a quote at once would encrypt two queries to one single-use key.
-      sending: (send, queryId, signal) => locks.alone(queryId, send, signal),
+      sending: toQueryLock(runStore),
     },
   };
   return { stores, sending };
+}
+
+/** Two processes that request a quote at once would encrypt two queries to one single-use key. */
+function toQueryLock(runStore: RunStore): CheckClient["sending"] {
+  const locks = toSendingStore(runStore);
+  return (send, queryId, signal) => locks.alone(queryId, send, signal);
 }

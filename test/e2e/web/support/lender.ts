@@ -45,10 +45,11 @@ export async function startLender(market: WebMarket): Promise<Lender> {
 
 async function linkPackage(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  const exports = { "./sdk/*": "./*.js", "./packages/receipt-check/*": "./*" };
+  const exports = { "./sdk/*": "./*.js", "./postgres": "./postgres.js", "./packages/receipt-check/*": "./*" };
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "quorate", type: "module", exports }));
   for (const entry of ["node", "testing"])
     writeFileSync(join(folder, `${entry}.js`), `export * from "@quorate/sdk/${entry}";`);
+  writeFileSync(join(folder, "postgres.js"), 'export * from "@quorate/postgres";');
 
   const entryPoints = [join(root, "packages/receipt-check/src/script.ts")];
   await build({ entryPoints, bundle: true, outfile: join(folder, "quorate-receipt.js") });

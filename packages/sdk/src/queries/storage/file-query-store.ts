@@ -1,6 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { Hex } from "viem";
 import { sealedFiles } from "../../internal/sealed-files.ts";
+import type { SealedRecords } from "../../internal/sealed-records.ts";
 import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./record.ts";
 import { type QueryStore, sortQueries } from "./store.ts";
 
@@ -30,8 +31,11 @@ export function toKeyOption({ key }: FileQueryStoreOptions): (() => Promise<Uint
  *   `KEY_STORE_PASSPHRASE_WRONG`.
  */
 export function fileQueryStore(options: FileQueryStoreOptions): QueryStore {
-  const files = sealedFiles({ ...options, key: toKeyOption(options), what: "query" });
+  return toQueryStore(sealedFiles({ ...options, key: toKeyOption(options), what: "query" }));
+}
 
+/** Keeps queries in encrypted records. */
+export function toQueryStore(files: SealedRecords): QueryStore {
   const read = async (queryId: Hex): Promise<QueryRecord | undefined> => {
     const text = await files.get(queryId);
     if (text === undefined) return undefined;

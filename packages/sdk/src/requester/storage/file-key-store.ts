@@ -2,6 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import { sealedFiles } from "../../internal/sealed-files.ts";
+import type { SealedRecords } from "../../internal/sealed-records.ts";
 import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
 import { decodeJobRecord, encodeJobRecord, type JobRecord } from "./record.ts";
 
@@ -85,7 +86,11 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
     what: "job",
     key: key === undefined ? undefined : (open) => key(openSchema.parse(open).requester),
   });
+  return toKeyStore(files);
+}
 
+/** Keeps jobs in encrypted records. */
+export function toKeyStore(files: SealedRecords): FileKeyStore {
   const decode = (jobId: Hex, text: string): JobRecord => {
     const record = decodeJobRecord(text);
     if (record.jobId !== jobId) {

@@ -1,0 +1,21 @@
+import type { Store } from "@quorate/core";
+import { checkRunKey, type RunStore } from "../../jobs/storage/run-store.ts";
+import { getLossHandler } from "./lost-locks.ts";
+
+/** The part of a store that stands for one folder. Keys outside `sdk/` are the application's. */
+export function openSection(store: Store, path: string): RunStore {
+  const root = `sdk/${path}/`;
+  const toKey = (key: string): string => root + checkRunKey(key);
+  return {
+    get: async (key) => store.get(toKey(key)),
+    put: async (key, value) => store.put(toKey(key), value),
+    delete: async (key) => store.delete(toKey(key)),
+    keys: async (prefix) => (await store.keys(root + prefix)).map((key) => key.slice(root.length)),
+    lock: async (key) => store.lock(toKey(key), getLossHandler()),
+  };
+}
+
+/** Whether a value has a store's methods. */
+export function isStore(value: unknown): boolean {
+  return ["get", "put", "delete", "keys", "lock"].every((name) => typeof Object(value)[name] === "function");
+}
