@@ -11,6 +11,7 @@ import { toRunKey, toSendingStore } from "../sending-store.ts";
 import { deriveStoreSecrets, toStoreKey } from "../store-secrets.ts";
 import type { AccountSections } from "./account-sections.ts";
 import { isMoveComplete, isMoved, writeMarker } from "./moved-marker.ts";
+import { putIfAbsent } from "./section.ts";
 
 type Move = {
   readonly client: MarketClient;
@@ -166,14 +167,4 @@ async function addText(target: RunStore, key: string, text: string): Promise<boo
     return unlock && putIfAbsent(target, key, text).finally(unlock);
   };
   return await waitForLock(tryAdd, LOCK_POLL_MS);
-}
-
-async function putIfAbsent<Key extends string>(
-  target: { get(key: Key): Promise<string | undefined>; put(key: Key, text: string): Promise<void> },
-  key: Key,
-  text: string,
-): Promise<boolean> {
-  const existing = await target.get(key);
-  if (existing === undefined) await target.put(key, text);
-  return (existing ?? text) === text;
 }

@@ -19,3 +19,14 @@ export function openSection(store: Store, path: string): RunStore {
 export function isStore(value: unknown): boolean {
   return ["get", "put", "delete", "keys", "lock"].every((name) => typeof Object(value)[name] === "function");
 }
+
+/** Returns false if the key has another value, which stays. The caller holds its lock. */
+export async function putIfAbsent<Key extends string>(
+  target: { get(key: Key): Promise<string | undefined>; put(key: Key, text: string): Promise<void> },
+  key: Key,
+  text: string,
+): Promise<boolean> {
+  const existing = await target.get(key);
+  if (existing === undefined) await target.put(key, text);
+  return (existing ?? text) === text;
+}
