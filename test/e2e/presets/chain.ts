@@ -1,12 +1,15 @@
 // A stand-in for a public chain: its ID, block time and stablecoin, behind endpoints with free plans' limits.
+
 import assert from "node:assert/strict";
 import { type ChainProfile, type KnownToken, tokensOf } from "@quorate/chain";
+import { Mutex, pause } from "@quorate/core";
 import { type LimitedNode, postJson, startLimitedNode } from "@quorate/testkit";
 import { type Address, createWalletClient, http, numberToHex, parseEther, parseGwei } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { plans } from "../../../bench/chaos/nodes/plans.ts";
 import { type Anvil, localChain, startAnvil } from "../../integration/chain/anvil.ts";
 import { fund, placeTokens } from "../../integration/chain/held-tokens.ts";
+import { createRollup, type Forward } from "./rollup.ts";
 
 /** A test, or anything else that cleans up at its end. */
 export type Scope = { after(cleanup: () => unknown): void };
@@ -40,17 +43,7 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
   for (const account of accounts) await fund(anvil.url, [token], account);
   await anvil.test.setAutomine(false);
 
-  const mine = async (): Promise<void> => {
-    // Empty blocks would let the base fee fall to nothing.
-    await anvil.rpc("anvil_setNextBlockBaseFeePerGas", numberToHex(parseGwei("2")));
-    await anvil.rpc("evm_mine");
-  };
-  // Funding has lowered the base fee. Nobody may estimate fees from that, since it then jumps as on no real chain.
-  await mine();
-  // The last call may find anvil stopped.
-  miner = setInterval(() => void mine().catch(() => {}), preset.blockMs);
-
-  const forward = async (method: string, params: readonly unknown[]): Promise<unknown> => {
+  const forward: Forward = async (method, params) => {
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
     const response = await postJson(anvil.url, {
       method: "POST",
@@ -64,14 +57,34 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
     const isFee = method === "eth_gasPrice" || method === "eth_maxPriorityFeePerGas";
     return isFee ? numberToHex(BigInt(result as string) + parseGwei(String(preset.leastTipGwei))) : result;
   };
-  const addEndpoint = async (vendor: string): Promise<string> => {
+  const rollup = /^(optimism|base)/.test(preset.name) ? await createRollup(anvil, forward) : undefined;
+
+  const mine = async (): Promise<void> => {
+    // Empty blocks would let the base fee fall to nothing.
+    await anvil.rpc("anvil_setNextBlockBaseFeePerGas", numberToHex(parseGwei("2")));
+    if (rollup === undefined) return void (await anvil.rpc("evm_mine"));
+
+    await Promise.all([rollup.mine(), pause(preset.blockMs / 2)]);
+    rollup.seal();
+  };
+  // Funding has lowered the base fee. Nobody may estimate fees from that, since it then jumps as on no real chain.
+  await mine();
+  const mining = new Mutex();
+  // The last call may find anvil stopped.
+  miner = setInterval(() => void mining.run(mine).catch(() => {}), preset.blockMs);
+
+  const addEndpoint = async (vendor: string, view: Forward): Promise<string> => {
     const { rules } = plans.find(({ name }) => name === vendor) ?? assert.fail(vendor);
-    const endpoint = await startLimitedNode(rules, forward);
+    const endpoint = await startLimitedNode(rules, view);
     endpoints.push(endpoint);
     return endpoint.url;
   };
   // Infura's free plan is documented as too slow for sub-second blocks.
   const vendors = ["QuickNode", "Alchemy", preset.blockMs < 1_000 ? "Alchemy" : "Infura"];
+  const addEndpoints = (): Promise<string[]> => {
+    const view = rollup?.addView() ?? forward;
+    return Promise.all(vendors.map((vendor) => addEndpoint(vendor, view)));
+  };
 
   const addAccount: Chain["addAccount"] = async () => {
     const account = privateKeyToAccount(generatePrivateKey());
@@ -80,5 +93,5 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
     return { public: anvil.public, wallet: createWalletClient({ account, chain, transport: http(anvil.url) }) };
   };
 
-  return { id: preset.chainId, anvil, token, addAccount, addEndpoints: () => Promise.all(vendors.map(addEndpoint)) };
+  return { id: preset.chainId, anvil, token, addAccount, addEndpoints };
 }
