@@ -249,7 +249,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
       add(refusal("chain", error));
     }
 
-    if (steps.at(-1)?.state === "passed") add(await callVerifier(client, receipt, signal));
+    if (steps.at(-1)?.state === "passed") add(await callVerifier(client, receipt, confirmed ? 2 : 1, signal));
     else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
   }
 
@@ -398,7 +398,12 @@ function unanswered(id: CheckStepId, error?: unknown): CheckStep {
   };
 }
 
-async function callVerifier(client: Client, receipt: Receipt, signal: AbortSignal): Promise<CheckStep> {
+async function callVerifier(
+  client: Client,
+  receipt: Receipt,
+  agreement: number,
+  signal: AbortSignal,
+): Promise<CheckStep> {
   const [a0, a1, b00, b01, b10, b11, c0, c1] = receipt.proof;
   const { cipher, nullifier, root, verifier } = receipt;
   try {
@@ -416,7 +421,10 @@ async function callVerifier(client: Client, receipt: Receipt, signal: AbortSigna
         [cipher, nullifier, root, queryOfReceipt(receipt)],
       ],
     } as const;
-    const holds = await withTimeout(TIMEOUT_MS, signal, () => readContract(client, question));
+    // Asked in turn, an endpoint that hangs would use up the time of the others.
+    const { value: holds } = await withTimeout(TIMEOUT_MS, signal, () =>
+      quorumReadWith(client, createClient, (reader) => readContract(reader, question), { agreement }),
+    );
     if (holds) return passed("verifier", "The contract that checked the provider's answer accepts this exact proof.");
     const { title, meaning } = refusalWords("VERIFIER_SAYS_NO");
     return { id: "verifier", state: "refused", code: "VERIFIER_SAYS_NO", title, words: meaning };

@@ -1,10 +1,18 @@
 // Runs each client against the dead servers in its argument. Healthy servers are stubs, so no case depends on speed.
+
 import assert from "node:assert/strict";
 import { nodeTransport, quorumRead, viemBlockSource } from "@quorate/chain";
 import { type Block, blocksOf, systemClock, unixSeconds } from "@quorate/core";
-import { listProviders } from "@quorate/sdk";
+import { listProviders, networkSchema, parseTrustPolicy } from "@quorate/sdk";
 import { failover, limitSignal } from "@quorate/sdk/internal";
-import { fetchDirectory } from "@quorate/sdk/internal/directory";
+import {
+  type Directory,
+  fetchDirectory,
+  followMarket,
+  signDeployment,
+  signStatement,
+} from "@quorate/sdk/internal/directory";
+import { memoryRunStore } from "@quorate/sdk/jobs";
 import {
   createDomainClient,
   createRelayClient,
@@ -15,6 +23,9 @@ import {
 } from "@quorate/wire";
 import { createPublicClient, custom, type Transport, zeroHash } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { quicknet } from "../../../packages/sdk/src/draws/beacons.ts";
+import { fetchRound } from "../../../packages/sdk/src/draws/fetch-round.ts";
+import { answerRpc, assertConfirmed } from "./receipt-endpoints.ts";
 
 const SHORT_MS = 200;
 /** Enough to verify a profile on a busy machine. */
@@ -29,6 +40,26 @@ const body = { name: "Aurora", agents: [], engines: [], endpoints: [] };
 const profile = await signProfile({ body, createdAt, expiry: createdAt + 3_600 }, provider, domain);
 const block = blocksOf(Uint8Array.of(1))[0] as Block;
 const { signal } = new AbortController();
+
+const launched = { name: "test", launcher: provider.address, nonce: 0, network: { version: 1, ...domain } };
+const deployment = await signDeployment(launched, async () => provider, undefined);
+const directory: Directory = { version: 1, deployment, entries: [] };
+const founders = [{ provider: provider.address, name: "Aurora" }];
+const roster = await signStatement(deployment, provider, { founders, members: [] }, undefined);
+
+const ROUND = {
+  round: 1000,
+  signature: "b44679b9a59af2ec876b1a6b1ad52ea9b1615fc3982b19576350f93447cb1125e342b73a8dd2bacbe47e4b6b63ed5e39",
+};
+
+// Some clients only use the global `fetch`.
+const realFetch = globalThis.fetch;
+globalThis.fetch = async (target, init) => {
+  const [, stub] = /\/healthy-([a-z]+)/.exec(String(target)) ?? [];
+  if (stub === "server") return Response.json({ ...directory, roster });
+  if (stub === "beacon") return Response.json(ROUND);
+  return stub === "rpc" ? Response.json(answerRpc(String(init?.body))) : realFetch(target, init);
+};
 
 const healthyEndpoint = (): Transport => custom({ request: async () => "0x7a69" });
 
@@ -79,6 +110,18 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
     await assert.rejects(fetchDirectory(url, signal, SHORT_MS), { code: /^(FILE_UNREACHABLE|USAGE_NETWORK)$/ });
   },
 
+  async "a market's follower uses the healthy server"(url) {
+    const network = networkSchema.parse({ ...domain, rpc: [url], relays: [url, `${url}/healthy-server`] });
+    const member = { network, directory, trustPolicy: parseTrustPolicy({ version: 1 }), founders: "follow" } as const;
+    const market = await followMarket({ readMembership: () => member, store: memoryRunStore(), warn: () => {} });
+    await market.refresh();
+    assert.deepEqual(market.network.foundingProviders, founders);
+  },
+
+  async "a draw gives up on its only drand relay"(url) {
+    assert.equal(await fetchRound(quicknet, ROUND.round, [url]), undefined);
+  },
+
   async "a follower's block source gives up"(url) {
     await assert.rejects(viemBlockSource(url).latest(limitSignal(signal, SHORT_MS)));
   },
@@ -103,21 +146,34 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
   },
 };
 
+/** These compute pairings, which would delay the timers of the others, so they run one at a time. */
+const heavyCases: typeof cases = {
+  async "a draw uses the healthy drand relay"(url) {
+    assert.equal((await fetchRound(quicknet, ROUND.round, [url, `${url}/healthy-beacon`]))?.signature, ROUND.signature);
+  },
+
+  "a receipt's check uses the healthy endpoints": (url) =>
+    assertConfirmed([url, `${url}/healthy-rpc/1`, `${url}/healthy-rpc/2`]),
+};
+
 const unfinished = new Set<string>();
-setTimeout(() => assert.fail(`Still waiting:\n${[...unfinished].join("\n")}`), 60_000);
+const watchdog = setTimeout(() => assert.fail(`Still waiting:\n${[...unfinished].join("\n")}`), 60_000);
 
 // A timeout has to survive garbage collection.
 setTimeout(() => globalThis.gc?.(), 0);
 
 const urls: Readonly<Record<string, string>> = JSON.parse(process.argv[2] as string);
-const runs = Object.entries(urls).flatMap(([failure, url]) =>
-  Object.entries(cases).map(async ([claim, run]) => {
-    const name = `${claim}, if a server ${failure}`;
-    unfinished.add(name);
-    await run(url).catch((cause: unknown) => assert.fail(new Error(name, { cause })));
-    unfinished.delete(name);
-  }),
-);
+const listRuns = (table: typeof cases) =>
+  Object.entries(urls).flatMap(([failure, url]) =>
+    Object.entries(table).map(([claim, run]) => async () => {
+      const name = `${claim}, if a server ${failure}`;
+      unfinished.add(name);
+      watchdog.refresh();
+      await run(url).catch((cause: unknown) => assert.fail(new Error(name, { cause })));
+      unfinished.delete(name);
+    }),
+  );
 
-await Promise.all(runs);
+await Promise.all(listRuns(cases).map((run) => run()));
+for (const run of listRuns(heavyCases)) await run();
 process.exit(0);
