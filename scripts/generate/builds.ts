@@ -1,6 +1,6 @@
 // Hashes by which the SDK recognizes deployed contracts. Their bytecode is large, and partly under the GPL.
 import { type Hex, keccak256 } from "viem";
-import { releasedVerifiers } from "../../packages/receipt-check/src/internal/released-verifiers.ts";
+import { releasedVerifiers } from "../../packages/receipt-check/src/legacy/released-verifiers.ts";
 
 type Code = { readonly bytecode: string; readonly deployedBytecode: string };
 

@@ -1,5 +1,4 @@
 export { longestLock, type Prices, priceOf, type TokenTerms as TokenPolicy } from "@quorate/core";
-export { agentHoldings, factsOf, gasMoneyOfDay, placeOf, pricesOf, readOutlook, stepOf, turnOf } from "./deprecated.ts";
 export { type Agent, createAgent } from "./internal/agent.ts";
 export { type AgentConfig, agentConfigSchema } from "./internal/config/config.ts";
 export { examplePolicy } from "./internal/config/example-policy.ts";
@@ -80,3 +79,13 @@ export { getProfilePrices } from "./internal/runtime/presence.ts";
 export { type Duty, dutyOrder, getTurnTime } from "./internal/runtime/rotation.ts";
 export { getAgentStorage, type RunAgentPorts, runAgent } from "./internal/runtime/run-agent.ts";
 export { type RunTasksOptions, runTasks } from "./internal/runtime/workers.ts";
+export {
+  agentHoldings,
+  factsOf,
+  gasMoneyOfDay,
+  placeOf,
+  pricesOf,
+  readOutlook,
+  stepOf,
+  turnOf,
+} from "./legacy/deprecated.ts";

@@ -7,7 +7,8 @@ export {
   openPool,
   postgresSetting,
 } from "@quorate/postgres/driver";
-export type { Holdings } from "./deprecated.ts";
+export type { Holdings } from "./legacy/deprecated.ts";
+export { type SharedDatabase, shareDatabase } from "./legacy/share.ts";
 export { connectWorkers, listWorkers, type WorkerState, type Workers } from "./queue/client.ts";
 export { describeWorkers, watchWorkers } from "./queue/health.ts";
 export type { QueueOptions } from "./queue/task-board.ts";
@@ -26,4 +27,3 @@ export {
   type StorageLayout,
 } from "./state/move.ts";
 export type { HealthAddress, StartHealth } from "./state/role-health.ts";
-export { type SharedDatabase, shareDatabase } from "./state/share.ts";

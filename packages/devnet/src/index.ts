@@ -4,6 +4,8 @@ export { createNarrator, formatMoney, type Narrator } from "./demo/narrator.ts";
 export { runScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
 export { type Fault, type Scenario, scenarios, WALL_TIME_MS } from "./demo/scenarios.ts";
 export { type Deployment, deployMarket, localWindows } from "./deploy.ts";
+export { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
+export { createFaucet, type Faucet, type Funding } from "./faucet.ts";
 export {
   type Mishap,
   moneyOf,
@@ -12,9 +14,7 @@ export {
   type StoriesSummary,
   type Story,
   stories,
-} from "./deprecated.ts";
-export { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
-export { createFaucet, type Faucet, type Funding } from "./faucet.ts";
+} from "./legacy/deprecated.ts";
 export {
   type LocalAgentConfig,
   type LocalMarket,

@@ -1,4 +1,3 @@
-export { domainHoldings } from "./deprecated.ts";
 export type { DomainEarnings } from "./internal/chain/accounts.ts";
 export type { ChainDataset } from "./internal/chain/chain-reader.ts";
 export {
@@ -52,3 +51,4 @@ export type { AnswerStep, ProverPort } from "./internal/serving/answer-context.t
 export { signDomainProfile } from "./internal/serving/profile.ts";
 export { proofTasks } from "./internal/serving/workers.ts";
 export type { QuestionPhase } from "./internal/storage/questions.ts";
+export { domainHoldings } from "./legacy/deprecated.ts";

@@ -2,8 +2,8 @@
 // is known about are never safe.
 import { isLocalChain } from "@quorate/chain";
 import type { Hex } from "viem";
-import { releasedVerifiers } from "./internal/released-verifiers.ts";
 import type { VerificationPoints } from "./internal/verification-key.ts";
+import { releasedVerifiers } from "./legacy/released-verifiers.ts";
 import type { Circuit } from "./statement.ts";
 import type { KeyRisk } from "./verdict.ts";
 import { developmentVerifiers, type VerificationKeys, verificationKeyFor } from "./verifiers.ts";

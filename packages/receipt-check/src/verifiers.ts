@@ -3,8 +3,8 @@ import type { Hex } from "viem";
 import * as z from "zod/mini";
 import { codeHashes } from "./generated/code-hashes.ts";
 import { parseWith, word } from "./internal/json.ts";
-import { releasedVerifiers } from "./internal/released-verifiers.ts";
 import type { VerificationPoints } from "./internal/verification-key.ts";
+import { releasedVerifiers } from "./legacy/released-verifiers.ts";
 import type { Circuit } from "./statement.ts";
 import { isUsableKey, verificationKeyOf } from "./verify.ts";
 

@@ -1,8 +1,8 @@
 import { bn254 } from "@noble/curves/bn254.js";
 import { FIELD_MODULUS } from "./field.ts";
 import { verificationKeys } from "./generated/verification-keys.ts";
-import { releasedVerifiers } from "./internal/released-verifiers.ts";
 import type { G1Words, G2Words, VerificationKey, VerificationPoints } from "./internal/verification-key.ts";
+import { releasedVerifiers } from "./legacy/released-verifiers.ts";
 import type { Circuit } from "./statement.ts";
 
 /**

@@ -6,6 +6,6 @@ export {
   type RelayLimits,
   relayConfigSchema,
 } from "./config.ts";
-export { relayHoldings } from "./deprecated.ts";
+export { relayHoldings } from "./legacy/deprecated.ts";
 export { type RunningRelay, runRelay, type StartRelayOptions, startRelay } from "./relay.ts";
 export { getRelayStorage } from "./storage.ts";

@@ -63,6 +63,3 @@ export function getMarketDomain(client: MarketClient): MarketDomain {
 
 /** A wallet that has an account. */
 export type SigningWallet = WalletClient & { readonly account: Account };
-
-/** @deprecated Use {@link getMarketDomain}. */
-export const domainOf: typeof getMarketDomain = getMarketDomain;

@@ -237,6 +237,3 @@ function listErrorNames(error: unknown): Set<string> {
   }
   return names;
 }
-
-/** @deprecated Use {@link getRevertData}. */
-export const revertDataOf: typeof getRevertData = getRevertData;

@@ -52,15 +52,15 @@ export {
   getRevertData,
   offerFaultName,
   type RefusedOffer,
-  revertDataOf,
   toContractError,
 } from "./errors.ts";
+export { revertDataOf } from "./legacy/names.ts";
 export { queryContractErrors } from "./query-contract-errors.ts";
 
 // Networks, wallets, programs and their data.
 
 export { hasPrivateSignatures, markSignaturesPrivate, type ProgramResult, readProgramResult } from "@quorate/core";
-export { domainOf, getMarketDomain, type MarketClient, type Paymaster, type SigningWallet } from "./client.ts";
+export { getMarketDomain, type MarketClient, type Paymaster, type SigningWallet } from "./client.ts";
 export { type EthersSigner, fromEthersSigner } from "./ethers.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
@@ -77,6 +77,7 @@ export {
   type WalletCapabilities,
 } from "./internal/wallets/wallet-capabilities.ts";
 export { isContractAccount } from "./is-contract-account.ts";
+export { domainOf } from "./legacy/names.ts";
 export {
   type FoundingProvider,
   getSharedSettings,
@@ -469,7 +470,9 @@ export {
 
 // The single steps of a job, as in `sdk/steps`.
 
-export type { KeeperFallback, RequesterContract, SelfHelp } from "./requester/context.ts";
+export type { HelpView, JobWishes, SelfHelp } from "./legacy/names.ts";
+export { completeWishes, doubtAbout, escrowBoundOf, historyOf, jobViewOf, trustedAmong } from "./legacy/names.ts";
+export type { KeeperFallback, RequesterContract } from "./requester/context.ts";
 export {
   type CallOptions,
   createRequester,
@@ -479,16 +482,13 @@ export {
 export type { CollectOffersOptions } from "./requester/offers/collect-offers.ts";
 export type { DiagnoseOffersOptions, OfferDiagnosis } from "./requester/offers/diagnose-offers.ts";
 export type { ProviderFacts, ReceivedOffer } from "./requester/offers/examine-offer.ts";
-export { filterTrusted, type KnownProvider, listProviders, trustedAmong } from "./requester/offers/list-providers.ts";
+export { filterTrusted, type KnownProvider, listProviders } from "./requester/offers/list-providers.ts";
 export type { OpenedJob, OpenSelectedJobOptions } from "./requester/payment/open-selected-job.ts";
 export {
   type BuildRequestParameters,
   buildRequest,
   completeJobOptions,
-  completeWishes,
-  escrowBoundOf,
   getMaxEscrow,
-  type JobWishes,
 } from "./requester/request/build-request.ts";
 export {
   compareTerms,
@@ -534,9 +534,7 @@ export {
 } from "./requester/storage/record.ts";
 export {
   buildJobView,
-  type HelpView,
   type JobView,
-  jobViewOf,
   type KeeperActionView,
   type MessageView,
   type SeatState,
@@ -550,12 +548,10 @@ export type { WatchJobOptions } from "./requester/tracking/watch-job.ts";
 export {
   buildHistory,
   getProviderHistory,
-  historyOf,
   type ProviderHistory,
   type TrustedHistory,
 } from "./trust/history.ts";
 export {
-  doubtAbout,
   findBackingProblem,
   judgeOffer,
   type OfferBacking,
@@ -641,5 +637,6 @@ export {
   readDraw,
 } from "./draws/read-draw.ts";
 export { DRAW_REGISTRY } from "./draws/registry.ts";
-export { fixedDrawOf, toFixedDraw } from "./draws/to-fixed-draw.ts";
+export { toFixedDraw } from "./draws/to-fixed-draw.ts";
 export { type VerifiedDraw, type VerifyDrawParameters, verifyDraw } from "./draws/verify-draw.ts";
+export { fixedDrawOf } from "./legacy/names.ts";

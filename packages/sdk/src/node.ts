@@ -25,13 +25,15 @@ export type {
 } from "./connect/job-request.ts";
 export { ContractRefused } from "./errors.ts";
 export { type FileRunStoreOptions, fileRunStore } from "./jobs/storage/file-run-store.ts";
+export type { LaterNumber, Settling } from "./legacy/node-names.ts";
+export { describeDoubt, laterSettingsOf, previewApart, settleDoubts, withNumber } from "./legacy/node-names.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   cacheFolder,
 } from "./load/cache-folder.ts";
 export { readInstalledFile } from "./load/installed-file.ts";
 export { loadProgram } from "./load/load-program.ts";
-export { previewApart, previewIsolated, previewOwn } from "./load/preview.ts";
+export { previewIsolated, previewOwn } from "./load/preview.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   nameInPackage,
@@ -39,19 +41,13 @@ export {
 export {
   type DrawnSeed,
   getSeedSettings,
-  type LaterNumber,
-  laterSettingsOf,
   withDrawnSeed,
-  withNumber,
 } from "./load/seed-placeholders.ts";
 export {
   type AmbiguityOptions,
   /** @deprecated Only meant for the command line and the web app. */
   describeAmbiguity,
-  describeDoubt,
   resolveAmbiguities,
-  type Settling,
-  settleDoubts,
 } from "./load/table-ambiguities.ts";
 export type {
   AskAboutTable,

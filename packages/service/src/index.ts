@@ -12,17 +12,6 @@ export { convertGasCost } from "./coin-rate.ts";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
 export { checkpointWal } from "./database/checkpoint-wal.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
-export {
-  type Budget,
-  createBudget,
-  createPlaces,
-  createSourceOf,
-  emptyLog,
-  limitInfo,
-  type Places,
-  type Shared,
-  withMembers,
-} from "./deprecated.ts";
 export { createChainCheck } from "./host/chain-check.ts";
 export { type Children, createChildren } from "./host/children.ts";
 export { createFundGauges, type FundGauges } from "./host/fund-gauges.ts";
@@ -57,6 +46,17 @@ export { createJournal, type Journal, type JournalOptions, type JournalRecord } 
 export { type KeyAccount, keyAccountFrom } from "./keystore/account.ts";
 export { replaceSecretFile, writeSecretFile } from "./keystore/files.ts";
 export { type CreateKeystoreOptions, copyKeystore, createKeystore, loadKeystore } from "./keystore/keystore.ts";
+export {
+  type Budget,
+  createBudget,
+  createPlaces,
+  createSourceOf,
+  emptyLog,
+  limitInfo,
+  type Places,
+  type Shared,
+  withMembers,
+} from "./legacy/deprecated.ts";
 export { createOutbox } from "./outbox/outbox.ts";
 export { type GasCost, type OutboxOutlook, readGasCosts, readOutbox, type WaitingCall } from "./outbox/outlook.ts";
 export { outboxSteps } from "./outbox/steps.ts";

@@ -64,14 +64,6 @@ function readFirstLine(file: string): string {
   }
 }
 
-/**
- * Reads a passphrase file as the first release did: always as UTF-8, and including any byte order mark. Keys that it
- * created from such a file open with nothing else.
- */
-export function readLegacyPassphrase(file: string): string {
-  return readFileSync(file, "utf8").split(/\r?\n/, 1)[0] as string;
-}
-
 async function ask(
   input: NodeJS.ReadStream,
   output: NodeJS.WriteStream,

@@ -4,9 +4,9 @@ import { type Command, Option } from "commander";
 import { chooseToken } from "../chain/token.ts";
 import { buildWebApp, isCheckout } from "../checkout.ts";
 import { action } from "../framework/action.ts";
-import { addRenamedOption } from "../framework/deprecated-flags.ts";
 import { parsePorts } from "../input/ports.ts";
 import { parseAddress, parseInteger } from "../input/units.ts";
+import { addRenamedOption } from "../legacy/deprecated-flags.ts";
 import { getInstallation, requirePart } from "../parts.ts";
 import { isLocal } from "../state/config.ts";
 

@@ -6,7 +6,7 @@ import type { KeyAccount } from "@quorate/service";
 import type { LocalAccount, PublicClient } from "viem";
 import { getStorageKeyFile, readExternalAccount, requireKeyFile } from "../account/external-accounts.ts";
 import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "../account/key-files.ts";
-import { type PassphraseSources, readLegacyPassphrase, readPassphrase } from "../account/passphrase.ts";
+import { type PassphraseSources, readPassphrase } from "../account/passphrase.ts";
 import type { SigningClient, SigningConnection } from "../chain/connection.ts";
 import type { Output } from "../output/output.ts";
 import { createLazyLogger, createWarningLogger } from "../output/warning-logger.ts";
@@ -202,6 +202,7 @@ export function createContext(
     } catch (error) {
       const isText = isQuorateError(error, "PASSPHRASE_WRONG") || isQuorateError(error, "USAGE_PASSPHRASE_FILE");
       if (options.passphraseFile === undefined || !isText) throw error;
+      const { unlockLegacyKey } = await import("../legacy/unlock-key.ts");
       const opened = await unlockLegacyKey(file, options.passphraseFile).catch(() => Promise.reject(error));
       passphrases.set(name, Promise.resolve(opened.passphrase));
       return opened.account;
@@ -221,17 +222,6 @@ function safeCannotSign(name: string): FatalError {
     `The account "${name}" is a Safe, but this command needs a key file or an external signer. Nothing was sent. ` +
       "Name another account with --account, or open the web app in your Safe.",
   );
-}
-
-/** Unlocks a key file from the first release, which decoded passphrase files differently. */
-async function unlockLegacyKey(
-  file: string,
-  passphraseFile: string,
-): Promise<{ readonly account: KeyAccount; readonly passphrase: string }> {
-  const passphrase = readLegacyPassphrase(passphraseFile);
-  // Trying takes a second, so skip it if both decodings are the same.
-  if (!/[\ufeff\ufffd\0]/.test(passphrase)) throw new TypeError("it read the same");
-  return { account: await (await keys()).loadKeystore(file, passphrase), passphrase };
 }
 
 /**

@@ -3,11 +3,11 @@ import { createHash } from "node:crypto";
 import type { OwnTables } from "@quorate/cluster";
 import { FatalError } from "@quorate/core";
 import { type Kysely, sql } from "kysely";
+import { deleteReleasedStore, lockReleasedStore } from "../legacy/released-store.ts";
 import { type Connection, selectLastSeq, setLastSeq } from "./database.ts";
 import { migrate } from "./migrations.ts";
 import { makePlaceholder, markAsCopy, readCopyVersion } from "./placeholder.ts";
 import { analyze, changeSchema, docsPath, getSchemaName, upgradeSchema } from "./postgres-schema.ts";
-import { deleteReleasedStore, lockReleasedStore } from "./released.ts";
 import { connectFile, dropTables, inFileTransaction, upgradeFile } from "./sqlite.ts";
 import type { Tables } from "./tables.ts";
 

@@ -2,9 +2,9 @@
 import { connectSession, databaseError, databaseName, type Link } from "@quorate/cluster";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { sql } from "kysely";
+import { importReleasedStore, lockReleasedStore } from "../legacy/released-store.ts";
 import { type Connection, createConnection } from "./database.ts";
 import { migrate } from "./migrations.ts";
-import { importReleasedStore, lockReleasedStore } from "./released.ts";
 
 export type Client = Awaited<ReturnType<typeof connectSession>>;
 

@@ -2,9 +2,9 @@ import type { DatabaseSync, SQLInputValue } from "node:sqlite";
 import { FatalError } from "@quorate/core";
 import { inTransaction } from "@quorate/service";
 import type { Compilable, CompiledQuery } from "kysely";
+import { importReleasedFile, setAsideReleasedTables } from "../legacy/released-store.ts";
 import { Conflict, type Connection, createConnection, type Database } from "./database.ts";
 import { migrate } from "./migrations.ts";
-import { importReleasedFile, setAsideReleasedTables } from "./released.ts";
 
 /** The `user_version` of files whose tables Kysely migrates. Releases that know less refuse to open them. */
 export const FILE_VERSION = 4;

@@ -18,6 +18,3 @@ export function toFixedDraw(pkg: Package, later: readonly string[]): FixedDraw {
     settings: manifest.args.filter((arg) => !later.some((name) => arg.startsWith(`${name}=`))),
   };
 }
-
-/** @deprecated Use {@link toFixedDraw}. */
-export const fixedDrawOf: typeof toFixedDraw = toFixedDraw;

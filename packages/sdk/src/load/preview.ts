@@ -77,6 +77,3 @@ async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
     await thread.terminate();
   }
 }
-
-/** @deprecated Use {@link previewIsolated}. */
-export const previewApart: typeof previewIsolated = previewIsolated;

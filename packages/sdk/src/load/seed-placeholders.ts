@@ -22,12 +22,3 @@ export function withDrawnSeed({ manifest, files }: Package, { number, source }: 
   );
   return { manifest: { ...manifest, args }, files };
 }
-
-/** @deprecated Use {@link getSeedSettings}. */
-export const laterSettingsOf: typeof getSeedSettings = getSeedSettings;
-
-/** @deprecated Use {@link withDrawnSeed}. */
-export const withNumber: typeof withDrawnSeed = withDrawnSeed;
-
-/** @deprecated Use {@link DrawnSeed}. */
-export type LaterNumber = DrawnSeed;

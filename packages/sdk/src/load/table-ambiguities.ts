@@ -52,12 +52,3 @@ export async function resolveAmbiguities<T extends { readonly doubts: readonly T
     answers = withAnswer(answers, doubt, await ask(file, doubt));
   }
 }
-
-/** @deprecated Use {@link resolveAmbiguities}. */
-export const settleDoubts: typeof resolveAmbiguities = resolveAmbiguities;
-
-/** @deprecated Use {@link describeAmbiguity}. */
-export const describeDoubt: typeof describeAmbiguity = describeAmbiguity;
-
-/** @deprecated Use {@link AmbiguityOptions}. */
-export type Settling = AmbiguityOptions;

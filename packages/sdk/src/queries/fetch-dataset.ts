@@ -88,6 +88,3 @@ export function findOffer(
       undefined,
     );
 }
-
-/** @deprecated Use {@link findOffer}. */
-export const offerFor: typeof findOffer = findOffer;

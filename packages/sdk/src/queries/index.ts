@@ -1,4 +1,5 @@
 export { buildStatement, type Comparison, type StatementInput, type StatementValue } from "@quorate/proofs";
+export { consentFileOf, offerFor, readEnrolmentCode } from "../legacy/query-names.ts";
 export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./asker/ask-query.ts";
 export { type Asker, type AskerOptions, createAsker } from "./asker/create-asker.ts";
 export type { QueryStage, QueryView, WaitForQueryOptions } from "./asker/follow-query.ts";
@@ -28,7 +29,6 @@ export {
   type FetchedDataset,
   fetchDataset,
   findOffer,
-  offerFor,
 } from "./fetch-dataset.ts";
 export {
   checkReturnAddress,
@@ -64,10 +64,9 @@ export {
   subjectStateId,
 } from "./storage/subject-store.ts";
 export { createSubject, type SubjectOptions } from "./subject/create-subject.ts";
-export { parseEnrollmentCode, readEnrolmentCode } from "./subject/enrollment-code.ts";
+export { parseEnrollmentCode } from "./subject/enrollment-code.ts";
 export {
   type ConsentFile,
-  consentFileOf,
   parseConsentFile,
   parseSubjectCard,
   toConsentFile,

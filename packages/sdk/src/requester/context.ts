@@ -63,6 +63,3 @@ export function explain(error: unknown): { readonly code: string; readonly messa
   if (error instanceof QuorateError) return { code: error.code, message: error.message };
   return { code: "UNEXPECTED", message: error instanceof Error ? error.message : String(error) };
 }
-
-/** @deprecated Use {@link KeeperFallback}. */
-export type SelfHelp = KeeperFallback;

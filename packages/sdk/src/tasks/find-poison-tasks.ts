@@ -46,6 +46,3 @@ export async function findPoisonTasks(
   if (all.length > 0) await bisect(all);
   return found;
 }
-
-/** @deprecated Use {@link findPoisonTasks}. */
-export const findStoppers: typeof findPoisonTasks = findPoisonTasks;

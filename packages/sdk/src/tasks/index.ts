@@ -1,15 +1,25 @@
-export { findPoisonTasks, findStoppers } from "./find-poison-tasks.ts";
-export { packageOfTasks, packageTasks } from "./package-tasks.ts";
+export {
+  findStoppers,
+  isOver,
+  MOST_PER_JOB,
+  packageOfTasks,
+  readTried,
+  reasonIn,
+  rowsOfTable,
+  sampleOf,
+  tasksOfFiles,
+  tasksOfRows,
+  trialOf,
+} from "../legacy/task-names.ts";
+export { findPoisonTasks } from "./find-poison-tasks.ts";
+export { packageTasks } from "./package-tasks.ts";
 export {
   columnsInArguments,
   filesToTasks,
-  rowsOfTable,
   rowsToTasks,
   type TaskRow,
   type Tasks,
   tableToRows,
-  tasksOfFiles,
-  tasksOfRows,
 } from "./read-tasks.ts";
 export { type TaskTable, taskTable } from "./task-table.ts";
 export {
@@ -22,15 +32,9 @@ export {
   findFailureReasons,
   /** @deprecated Only meant for the command line and the web app. */
   fitTasks,
-  isOver,
-  MOST_PER_JOB,
   /** @deprecated Only meant for the command line and the web app. */
   readTrialResults,
-  readTried,
-  reasonIn,
-  sampleOf,
   /** @deprecated Only meant for the command line and the web app. */
   sampleTasks,
   type TriedTask,
-  trialOf,
 } from "./trial.ts";

@@ -15,6 +15,3 @@ export function packageTasks(
     files: new Map([...encodeFiles(files), ...tasks.flatMap((task) => [...encodeFiles(task.files ?? {})])]),
   };
 }
-
-/** @deprecated Use {@link packageTasks}. */
-export const packageOfTasks: typeof packageTasks = packageTasks;

@@ -109,12 +109,3 @@ export function tableToRows(
 function stripApostrophe(cell: string): string {
   return /^'([=+\-@\t]|\d+([., ]\d+){2,}$|\d[\d., ]*%$)/.test(cell) ? cell.slice(1) : cell;
 }
-
-/** @deprecated Use {@link tableToRows}. */
-export const rowsOfTable: typeof tableToRows = tableToRows;
-
-/** @deprecated Use {@link filesToTasks}. */
-export const tasksOfFiles: typeof filesToTasks = filesToTasks;
-
-/** @deprecated Use {@link rowsToTasks}. */
-export const tasksOfRows: typeof rowsToTasks = rowsToTasks;

@@ -147,21 +147,3 @@ export async function findFailureReasons(
     tried.filter(({ result }) => result.kind === "failed").map(({ number, said }) => [number, findErrorLine(said)]),
   );
 }
-
-/** @deprecated Use {@link DEFAULT_TASKS_PER_JOB}. */
-export const MOST_PER_JOB: typeof DEFAULT_TASKS_PER_JOB = DEFAULT_TASKS_PER_JOB;
-
-/** @deprecated Use {@link findErrorLine}. */
-export const reasonIn: typeof findErrorLine = findErrorLine;
-
-/** @deprecated Use {@link sampleTasks}. */
-export const sampleOf: typeof sampleTasks = sampleTasks;
-
-/** @deprecated Use {@link buildTrialPackage}. */
-export const trialOf: typeof buildTrialPackage = buildTrialPackage;
-
-/** @deprecated Use {@link readTrialResults}. */
-export const readTried: typeof readTrialResults = readTrialResults;
-
-/** @deprecated Use {@link endedWithoutResult}. */
-export const isOver: typeof endedWithoutResult = endedWithoutResult;

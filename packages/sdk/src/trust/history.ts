@@ -81,6 +81,3 @@ function countCoPanelists(job: JobFacts, provider: Address, known: ReadonlyMap<s
   });
   return organizations.size;
 }
-
-/** @deprecated Use {@link getProviderHistory}. */
-export const historyOf: typeof getProviderHistory = getProviderHistory;

@@ -180,6 +180,3 @@ function judgeUnlisted(policy: TrustPolicy, history: ProviderHistory, inFavor: s
       policy.accept satisfies never;
   }
 }
-
-/** @deprecated Use {@link findBackingProblem}. */
-export const doubtAbout: typeof findBackingProblem = findBackingProblem;

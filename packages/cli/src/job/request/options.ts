@@ -1,8 +1,8 @@
 import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { type Command, Option } from "commander";
-import { addRenamedOption } from "../../framework/deprecated-flags.ts";
 import { withTableOptions } from "../../input/table-options.ts";
 import { toDurationFlag } from "../../input/units.ts";
+import { addRenamedOption } from "../../legacy/deprecated-flags.ts";
 import { runtimeNames } from "../../package/runtime-names.ts";
 
 /** Adds the options for the program, its input and its limits. */

@@ -26,6 +26,3 @@ export function parseEnrollmentCode(text: string): string {
   }
   return letters.replace(/(.{4})(?=.)/g, "$1-");
 }
-
-/** @deprecated Use {@link parseEnrollmentCode}. */
-export const readEnrolmentCode: typeof parseEnrollmentCode = parseEnrollmentCode;

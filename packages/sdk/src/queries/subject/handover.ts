@@ -97,6 +97,3 @@ export function parseConsentFile(json: unknown, query: Hex): ConsentFile {
   }
   return parsed.data;
 }
-
-/** @deprecated Use {@link toConsentFile}. */
-export const consentFileOf: typeof toConsentFile = toConsentFile;

@@ -53,6 +53,3 @@ export function filterTrusted(
   const isOpen = accept !== "allow-list" || allow.length === 0;
   return providers.filter((provider) => !isIn(deny, provider) && (isOpen || isIn(allow, provider)));
 }
-
-/** @deprecated Use {@link filterTrusted}. */
-export const trustedAmong: typeof filterTrusted = filterTrusted;

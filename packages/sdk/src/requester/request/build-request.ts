@@ -12,13 +12,6 @@ import { bytesToBigInt, type Hex } from "viem";
 import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "./job-options.ts";
 import type { PreparedPackage } from "./make-package.ts";
 
-/**
- * The terms of a job.
- *
- * @deprecated Use `JobOptions` from `@quorate/sdk/jobs`.
- */
-export type JobWishes = JobOptions;
-
 /** Parameters of {@link buildRequest}. */
 export type BuildRequestParameters = {
   readonly wishes: JobOptions;
@@ -91,9 +84,3 @@ export function getMaxEscrow(
   const { priceCeiling, seats, spares, shadows, standbyBps, carrierFee } = request;
   return BigInt(seats + shadows) * priceCeiling + BigInt(spares) * shareOf(priceCeiling, standbyBps) + carrierFee;
 }
-
-/** @deprecated Use {@link getMaxEscrow}. */
-export const escrowBoundOf: typeof getMaxEscrow = getMaxEscrow;
-
-/** @deprecated Use {@link completeJobOptions}. */
-export const completeWishes: typeof completeJobOptions = completeJobOptions;

@@ -215,9 +215,3 @@ export function isSameView(a: JobView, b: JobView): boolean {
     JSON.stringify(view, (_, value: unknown) => (typeof value === "bigint" ? `${value}n` : value));
   return text(a) === text(b);
 }
-
-/** @deprecated Use {@link buildJobView}. */
-export const jobViewOf: typeof buildJobView = buildJobView;
-
-/** @deprecated Use {@link KeeperActionView}. */
-export type HelpView = KeeperActionView;

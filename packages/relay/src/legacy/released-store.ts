@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { Hex } from "@quorate/core";
 import { decodeState } from "@quorate/service";
 import { sql } from "kysely";
-import { type Connection, setLastSeq } from "./database.ts";
+import { type Connection, setLastSeq } from "../store/database.ts";
 
 /** The released tables, with their columns in the order of the table of text. Counters are recomputed. */
 const COLUMNS = {

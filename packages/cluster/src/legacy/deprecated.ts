@@ -1,4 +1,4 @@
-import type { StorageLayout } from "./state/move.ts";
+import type { StorageLayout } from "../state/move.ts";
 
 /** @deprecated Use {@link StorageLayout}. */
 export type Holdings = StorageLayout;

@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import { type Logger, pause, untilAborted } from "@quorate/core";
 import type { OpenDatabaseOptions, StateDatabase } from "@quorate/service";
-import { RECONNECT_MS } from "./leader.ts";
-import { type Link, unfinished } from "./link.ts";
-import { Member } from "./member.ts";
-import { WorkingCopy } from "./working-copy.ts";
+import { RECONNECT_MS } from "../state/leader.ts";
+import { type Link, unfinished } from "../state/link.ts";
+import { Member } from "../state/member.ts";
+import { WorkingCopy } from "../state/working-copy.ts";
 
 /** A database that other processes write to as well. */
 export type SharedDatabase = {

@@ -1,10 +1,10 @@
-import { getJournalStep } from "./internal/journal/journal-entry.ts";
-import { findPlace, getJobFacts } from "./internal/journal/state.ts";
-import { estimateDailyGasCost } from "./internal/runtime/gas-watch.ts";
-import { readPendingCalls } from "./internal/runtime/offline.ts";
-import { getProfilePrices } from "./internal/runtime/presence.ts";
-import { getTurnTime } from "./internal/runtime/rotation.ts";
-import { getAgentStorage } from "./internal/runtime/run-agent.ts";
+import { getJournalStep } from "../internal/journal/journal-entry.ts";
+import { findPlace, getJobFacts } from "../internal/journal/state.ts";
+import { estimateDailyGasCost } from "../internal/runtime/gas-watch.ts";
+import { readPendingCalls } from "../internal/runtime/offline.ts";
+import { getProfilePrices } from "../internal/runtime/presence.ts";
+import { getTurnTime } from "../internal/runtime/rotation.ts";
+import { getAgentStorage } from "../internal/runtime/run-agent.ts";
 
 /** @deprecated Use {@link estimateDailyGasCost}. */
 export const gasMoneyOfDay: typeof estimateDailyGasCost = estimateDailyGasCost;

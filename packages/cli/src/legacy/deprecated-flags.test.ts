@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Command } from "commander";
+import { ExitCode } from "../framework/exit-codes.ts";
 import { createOutput } from "../output/output.ts";
 import { createProgram, run } from "../program.ts";
-import { ExitCode } from "./exit-codes.ts";
 
 /** Parses a command line without running it. */
 async function parse(line: string): Promise<{ readonly path: string; readonly options: Record<string, unknown> }> {

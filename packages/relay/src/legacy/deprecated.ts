@@ -1,4 +1,4 @@
-import { getRelayStorage } from "./storage.ts";
+import { getRelayStorage } from "../storage.ts";
 
 /** @deprecated Use {@link getRelayStorage}. */
 export const relayHoldings: typeof getRelayStorage = getRelayStorage;

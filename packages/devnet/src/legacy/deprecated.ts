@@ -1,7 +1,7 @@
-import { runScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
-import { type Fault, type Scenario, scenarios } from "./demo/scenarios.ts";
-import type { RequesterEventQueue } from "./event-queue.ts";
-import { getMoneyFlow } from "./observer.ts";
+import { runScenarios, type ScenariosSummary } from "../demo/run-scenarios.ts";
+import { type Fault, type Scenario, scenarios } from "../demo/scenarios.ts";
+import type { RequesterEventQueue } from "../event-queue.ts";
+import { getMoneyFlow } from "../observer.ts";
 
 /** @deprecated Use {@link getMoneyFlow}. */
 export const moneyOf: typeof getMoneyFlow = getMoneyFlow;

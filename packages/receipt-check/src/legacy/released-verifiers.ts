@@ -1,8 +1,8 @@
 // The first release's verifiers and development keys, for reading answers and receipts from markets that use them.
 // Their ciphertexts are malleable, so they mean nothing without their proof.
 import type { Hex } from "viem";
+import type { VerificationKey } from "../internal/verification-key.ts";
 import type { Circuit } from "../statement.ts";
-import type { VerificationKey } from "./verification-key.ts";
 
 /** Verification keys with the code hashes of their verifiers, by circuit. */
 export const releasedVerifiers: Readonly<Record<Circuit, VerificationKey & { readonly codeHash: Hex }>> = {

@@ -1,9 +1,9 @@
-import { checkpointWal } from "./database/checkpoint-wal.ts";
-import { throttleInfoLogs } from "./host/logger.ts";
-import { setJsonMembers } from "./host/policy-file.ts";
-import { createSourceResolver } from "./http/callers.ts";
-import type { ConcurrencyLimiter, RateLimiter, SharedQuota } from "./http/limiters.ts";
-import { createConcurrencyLimiter, createRateLimiter } from "./http/limiters.ts";
+import { checkpointWal } from "../database/checkpoint-wal.ts";
+import { throttleInfoLogs } from "../host/logger.ts";
+import { setJsonMembers } from "../host/policy-file.ts";
+import { createSourceResolver } from "../http/callers.ts";
+import type { ConcurrencyLimiter, RateLimiter, SharedQuota } from "../http/limiters.ts";
+import { createConcurrencyLimiter, createRateLimiter } from "../http/limiters.ts";
 
 /** @deprecated Use {@link checkpointWal}. */
 export const emptyLog: typeof checkpointWal = checkpointWal;
