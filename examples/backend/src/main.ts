@@ -12,7 +12,7 @@ if (NETWORK !== "local" && !(PRIVATE_KEY && MAX_PRICE)) {
 
 const wallet = PRIVATE_KEY ? privateKeyToAccount(PRIVATE_KEY as Hex) : testWallet();
 const store = DATABASE_URL ? postgresStore(DATABASE_URL) : undefined;
-const quorate = await connect({ network: NETWORK, wallet, store });
+const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.split(","), wallet, store });
 
 // Certificates from before the database keep their URLs.
 const files = fileRunStore({ directory: "certificates" });

@@ -13,7 +13,7 @@ if (NETWORK !== "local" && !(PRIVATE_KEY && PROVIDER_URL && PUBLIC_RPC)) {
 
 const wallet = PRIVATE_KEY ? privateKeyToAccount(PRIVATE_KEY as Hex) : testWallet();
 const store = DATABASE_URL ? postgresStore(DATABASE_URL) : undefined;
-const quorate = await connect({ network: NETWORK, wallet, store });
+const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.split(","), wallet, store });
 const rpc = PUBLIC_RPC?.split(",") ?? quorate.network.rpc;
 
 const app = createApp(quorate, { origin: ORIGIN, providerUrl: PROVIDER_URL, rpc, testKeys: TEST_KEYS === "1" });
