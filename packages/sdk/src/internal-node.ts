@@ -9,6 +9,7 @@ export {
 } from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
 export { openConnection } from "./connect/connect.ts";
+export type { FrontEnd, FrontEndCalls, LoadedWork, WithFrontEnd } from "./connect/front-end.ts";
 export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
 export { download } from "./internal/download.ts";

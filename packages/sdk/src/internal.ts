@@ -13,7 +13,6 @@ export { failover } from "./connection/failover.ts";
 export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";
-export { findLockedPackage } from "./draws/locked-version.ts";
 export { limitSignal } from "./internal/limit-signal.ts";
 export { findLogs } from "./internal/reading/find-log.ts";
 export { awaitVisible } from "./internal/sending/await-visible.ts";
@@ -29,7 +28,9 @@ export {
 } from "./jobs/fit-limits.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
 export { EMPTY_RESULT, requireOutput } from "./jobs/local-run.ts";
-export { findTermsProblem, termsNotTaken } from "./jobs/pricing/takers.ts";
+export { getDrawSettings, lockDraw } from "./jobs/prepare/draw.ts";
+export type { FitPackage, RunPlan, TaskTrial } from "./jobs/prepare/types.ts";
+export { findTermsProblem } from "./jobs/pricing/takers.ts";
 export { isUnpaid } from "./jobs/run-job.ts";
 export { needsSecondPanel } from "./jobs/second-panel.ts";
 export { parseRun, RUN_PREFIX } from "./jobs/storage/run-record.ts";

@@ -102,6 +102,7 @@ describe("connect", () => {
     const sent = await nonce();
     await assert.rejects(quorate.runJob(draw), { code: "USAGE_DRAW" });
     await assert.rejects(quorate.runJob({ ...job, draw: {} }), { code: "USAGE_DRAW" });
+    await assert.rejects(quorate.runJob({ ...draw, draw: { confirm: () => false } }), { code: "RUN_DECLINED" });
     assert.equal(await nonce(), sent);
     const onProgress = ({ step }: { step: string }): void =>
       void (step === "waiting" && market.chain.test.mine({ blocks: 1 }));
@@ -128,13 +129,13 @@ describe("connect", () => {
     ] as const)
       await assert.rejects(quorate.runBatch({ ...batch, ...changes }), { code });
     await assert.rejects(quorate.runBatch(batch, { confirm: () => false }), { code: "RUN_DECLINED" });
-    for (const _ of ["first", "again"]) {
+    for (const warning of [/tasks\[1\] fails/, /^$/]) {
       const { results, cost, warnings } = await quorate.runBatch(batch);
       assert.deepEqual(
         results.map((result) => result?.text ?? result?.kind),
         ["2\n", "failed", "6\n"],
       );
-      assert.match(warnings.join(), /tasks\[1\] fails/);
+      assert.match(warnings.join(), warning);
       assert.deepEqual([cost, money - (await getMoney(quorate))], [5_500_000n, 5_500_000n]);
     }
   });

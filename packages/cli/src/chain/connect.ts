@@ -1,6 +1,6 @@
 import { type CheckHooks, createConnection, type JobSettings } from "@quorate/sdk/internal";
 import { openConnection } from "@quorate/sdk/internal/node";
-import type { Connection, Token } from "@quorate/sdk/node";
+import type { Token } from "@quorate/sdk/node";
 import { openMarket } from "../directory/market.ts";
 import type { Context } from "../framework/context.ts";
 import { jobStore } from "../job/store/job-stores.ts";
@@ -20,7 +20,7 @@ type CommandSettings = {
 export async function connect(
   context: Context,
   { token, jobs, queries, checks }: CommandSettings = {},
-): Promise<Connection> {
+): Promise<ReturnType<typeof openConnection>> {
   const { home, sending, output } = context;
   const signing = await context.signingConnection();
   const market = await openMarket(context, jobs !== undefined);

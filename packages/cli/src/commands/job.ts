@@ -5,6 +5,7 @@ import { withSecondPanelOptions } from "../job/request/second-panel.ts";
 import { withOutOptions } from "../job/result/save-result.ts";
 
 const steps = () => import("../job/actions.ts");
+const starts = () => import("../job/run/start.ts");
 const runs = () => import("../job/run/run.ts");
 
 const WAIT = ["--wait <duration>", "how long to wait for offers (default: 2m, or more on a slow chain)"] as const;
@@ -26,7 +27,7 @@ export function jobCommand(command: Command): void {
   withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>")), { needsPrice: true }))
     .description("encrypt the program and data, and ask providers for offers")
     .option(...VERBOSE)
-    .action(lazyAction(async () => (await runs()).requestJob));
+    .action(lazyAction(async () => (await starts()).requestJob));
 
   withSecondPanelOptions(
     withOutOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
@@ -37,7 +38,7 @@ export function jobCommand(command: Command): void {
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)
-    .action(lazyAction(async () => (await runs()).runProgram));
+    .action(lazyAction(async () => (await starts()).runProgram));
 
   withOutOptions(command.command("resume <job>"))
     .description("resume an interrupted job run, and get its result")

@@ -76,7 +76,7 @@ function requireNoFailure(findings: readonly Finding[]): void {
 
 /** Runs `job run` with its defaults, which compares the result with a local run. */
 async function runTestJob(context: Context, { yes }: CheckOptions): Promise<Finding> {
-  const { runProgram } = await import("../job/run/run.ts");
+  const { runProgram } = await import("../job/run/start.ts");
   const program = join(context.home, "network-check.js");
   safeWriteFile(program, TEST_PROGRAM);
 

@@ -4,6 +4,8 @@ import { openJobClient, readHistory } from "@quorate/sdk/internal";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
 import { readExternalAccount } from "../account/external-accounts.ts";
+import { connect } from "../chain/connect.ts";
+import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { requireRelays } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
@@ -35,7 +37,6 @@ export type ClientNeeds = {
   readonly opens?: Hex;
   /** Any other existing job that the command works on. The client gets the stores that have it. */
   readonly continues?: Hex;
-  readonly via?: PublishVia | undefined;
 };
 
 /** Deriving the keys of jobs from other machines takes two signatures, so an external signer is asked only if needed. */
@@ -54,13 +55,10 @@ export async function getRequester(context: Context, needs: ClientNeeds): Promis
   return (await getJobClient(context, needs)).requester;
 }
 
-/** Creates the client for the SDK's workflows, with the state folder's keys, runs and trust policy. */
-export async function getJobClient(
-  context: Context,
-  options: ClientNeeds = { signs: true, judges: true },
-): Promise<JobClient> {
+/** Creates the client for a job that exists already, with the state folder's keys, runs and trust policy. */
+export async function getJobClient(context: Context, options: ClientNeeds): Promise<JobClient> {
   const { home } = context;
-  const { signs, judges, watches, via } = options;
+  const { signs, judges, watches } = options;
   const { network } = context.network();
   const trustPolicy = readTrust(home);
   const connection = signs ? await context.signingConnection() : await context.connection();
@@ -79,13 +77,28 @@ export async function getJobClient(
     ...stores,
     trustPolicy,
     ...(history && { history }),
-    ...(via && { via }),
     fromBlock: watched?.createdAtBlock ?? network.fromBlock,
     earlierSecrets: canDerive ? await deriveRequesterSecrets(connection.jobs) : [],
-    run: (pkg, { signal = context.signal } = {}) => preview(pkg, signal),
-    referenceRun: (pkg, { signal = context.signal } = {}) => runOnProvidersEngine(pkg, signal),
+    ...getRunners(context),
     sending: context.sending,
   });
+}
+
+/** Opens the connection for a command that starts work. */
+export async function connectForJobs(context: Context, token: Token, via?: PublishVia): ReturnType<typeof connect> {
+  const connection = await context.signingConnection();
+  requireRelays(context);
+  await encryptLegacyJobs(context);
+
+  const history = await readHistory(connection, readTrust(context.home), context.address(), context.signal);
+  return connect(context, { token, jobs: { ...getRunners(context), history, ...(via && { via }) } });
+}
+
+function getRunners(context: Context): Pick<JobClient, "run" | "referenceRun"> {
+  return {
+    run: (pkg, { signal = context.signal } = {}) => preview(pkg, signal),
+    referenceRun: (pkg, { signal = context.signal } = {}) => runOnProvidersEngine(pkg, signal),
+  };
 }
 
 /** A job from the SDK stays in its own stores, so that a command and a backend see each other's progress and locks. */

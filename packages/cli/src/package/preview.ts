@@ -15,7 +15,14 @@ import { isFolder, toPackageName } from "@quorate/core/node";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { hitLimit, measureLimits } from "@quorate/sdk";
-import { type FittedRun, findExceededLimit, fitLimits, isSameLimits, requireOutput } from "@quorate/sdk/internal";
+import {
+  type FitPackage,
+  type FittedRun,
+  findExceededLimit,
+  fitLimits,
+  isSameLimits,
+  requireOutput,
+} from "@quorate/sdk/internal";
 import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
@@ -118,14 +125,16 @@ export async function sizeProgram(unsized: UnsizedPackage, context: PreviewConte
 /**
  * Like {@link sizeProgram} for a job, so it also rejects a result that isn't worth paying for.
  *
+ * @param fit - The connection's own local run.
  * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
  */
 export async function requireResult(
   unsized: UnsizedPackage,
   context: PreviewContext,
   run: typeof preview = preview,
+  fit?: FitPackage,
 ): Promise<GoodRun> {
-  const fitted = await runWithAutoLimits(unsized, context, run);
+  const fitted = await runWithAutoLimits(unsized, context, run, fit);
   requireProgram(fitted.pkg, fitted.result);
 
   const raised = describeRaise(unsized.manifest.limits, fitted.pkg.manifest.limits);
@@ -144,6 +153,8 @@ async function runWithAutoLimits(
   { manifest, files, autoLimits }: UnsizedPackage,
   { signal, output }: PreviewContext,
   run: typeof preview,
+  fit: FitPackage = (onRaise) =>
+    fitLimits({ manifest, files }, autoLimits, { run: (pkg) => run(pkg, signal), onRaise }),
 ): Promise<FittedRun> {
   const onRaise = (limits: RunLimits): void =>
     output.progress(`it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`);
@@ -152,7 +163,7 @@ async function runWithAutoLimits(
 
   const timer = "wallTimeMs" in autoLimits ? setTimeout(onLongRun, LONG_RUN_MS) : undefined;
   try {
-    return await fitLimits({ manifest, files }, autoLimits, { run: (pkg) => run(pkg, signal), onRaise });
+    return await fit(onRaise);
   } finally {
     clearTimeout(timer);
   }

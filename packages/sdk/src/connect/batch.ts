@@ -1,10 +1,10 @@
 import { FatalError, type Package, programHashOf, readProgramResult, type TaskResult } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import type { BatchOutput } from "../jobs/batch/types.ts";
-import type { JobClient } from "../jobs/client.ts";
-import { EMPTY_RESULT, requireSuccess, runLocally } from "../jobs/local-run.ts";
+import { EMPTY_RESULT } from "../jobs/local-run.ts";
+import { describeFailures } from "../jobs/prepare/size-batch.ts";
+import type { TaskTrial } from "../jobs/prepare/types.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
-import { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "../tasks/trial.ts";
 
 /** A task's result. `text` is its standard output, decoded as UTF-8. */
 export type TaskOutput =
@@ -48,38 +48,12 @@ export function checkTaskTables(
   if (isReady || hasOptions) warn(`${fact} ${advice}`);
 }
 
-/**
- * Runs a few tasks on this machine, and returns how many fit into one job.
- *
- * @throws FatalError `PREVIEW_FAILED` if none of them gives a result.
- */
-export async function previewTasks(
-  client: JobClient,
-  work: Package & { readonly tasks: readonly MapTask[] },
-  { warn, signal }: { readonly warn: (message: string) => void; readonly signal: AbortSignal | undefined },
-): Promise<number> {
-  const numbers = sampleTasks(work.tasks);
-  const sample = numbers.map((number) => work.tasks[number] as MapTask);
-  const result = await runLocally(client, buildTrialPackage(work, sample), signal);
-  requireSuccess(result);
-  if (result.kind !== "ok") throw previewFailed(result.kind === "report" ? result.detail : "");
+/** Warns about sampled tasks that failed or gave nothing. If all failed, the batch is refused instead. */
+export function warnAboutTrial({ tried }: TaskTrial, warn: (message: string) => void): void {
+  const outputs = tried.flatMap(({ result }) => (result.kind === "ok" ? [result.output] : []));
+  if (outputs.length === 0) return;
 
-  const tried = readTrialResults(result, numbers);
-  const failures = tried.flatMap(({ number, result: task, said }) =>
-    task.kind === "failed" ? `tasks[${number}] fails on this machine: ${findErrorLine(said) || task.cause}` : [],
-  );
-  if (failures.length === numbers.length) throw previewFailed(failures.join("\n"));
-  for (const failure of failures) warn(failure);
+  for (const failure of describeFailures(tried)) warn(failure);
   // Other tasks may well have output, as in a search.
-  if (tried.every(({ result: task }) => task.kind !== "ok" || task.output.length === 0)) warn(EMPTY_RESULT);
-
-  return fitTasks(work, { tried: numbers.length, usage: result.usage }).perJob;
-}
-
-function previewFailed(reason: string): FatalError {
-  return new FatalError(
-    "PREVIEW_FAILED",
-    "None of the tasks that ran on this machine gave a result. This call paid nothing. " +
-      `Fix the program, raise its limits, or pass localRun: false.\n${reason}`,
-  );
+  if (outputs.every(({ length }) => length === 0)) warn(EMPTY_RESULT);
 }

@@ -10,6 +10,7 @@ import type { QueryClient } from "../queries/types.ts";
 import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { createCheckCalls, openQueryClient } from "./checks.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
+import type { FrontEndCalls } from "./front-end.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
 import { abortOnLostLock } from "./shared/lost-locks.ts";
 
@@ -54,7 +55,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
 }
 
 /** Binds the workflows to a market, an account and its stores. The command line brings its own of each. */
-export function openConnection(context: ConnectionContext): Connection {
+export function openConnection(context: ConnectionContext): FrontEndCalls & Connection {
   const { market, connection, stores, token } = context;
   const queries = openQueryClient(context);
 

@@ -1,5 +1,5 @@
-import type { DrawOptions } from "../draws/draw-options.ts";
 import type { BatchParameters } from "../jobs/batch/types.ts";
+import type { DrawDraft } from "../jobs/prepare/types.ts";
 import type { SeriesParameters } from "../jobs/series/run-series.ts";
 import type { RunParameters } from "../jobs/types.ts";
 import type { FileReport, ProgramSource } from "../load/types.ts";
@@ -33,9 +33,10 @@ export type JobRequest = ProgramSource &
     readonly localRun?: boolean | undefined;
     /**
      * Lets a draw without a seed lock its list on chain and wait for one. That can't be undone. `name` is what
-     * participants were told beforehand, and becomes public.
+     * participants were told beforehand, and becomes public. The lock comes after every check, but before offers, so
+     * it has its own `confirm`.
      */
-    readonly draw?: (Pick<DrawOptions, "seedFrom" | "onProgress"> & { readonly name?: string | undefined }) | undefined;
+    readonly draw?: Pick<DrawDraft, "name" | "seedFrom" | "onProgress" | "confirm"> | undefined;
   };
 
 /** Without `maxPrice`, the estimate is for the suggested one. */
@@ -47,7 +48,10 @@ export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | 
     readonly tasks: readonly Partial<MapTask>[];
     /** Tasks in one job, which share its limits. Default: as many as fit by the local run, up to 100. */
     readonly perJob?: number | undefined;
-    /** Whether a few tasks run here first, so that a broken program costs nothing. Default true. */
+    /**
+     * Whether a few tasks run here first, so that a broken program costs nothing. That run also raises the memory and
+     * output `limits` that you leave out. Default true.
+     */
     readonly localRun?: boolean | undefined;
   };
 

@@ -6,6 +6,7 @@ import { createPublicClient, custom } from "viem";
 import type { JobClient } from "../jobs/client.ts";
 import { memoryRunStore } from "../jobs/storage/run-store.ts";
 import type { EventsRecipe } from "../origins/recipe.ts";
+import { memoryRelays } from "../testing/memory-relays.ts";
 import { changeLogs, createArchive, FINAL_BLOCK, makeTransfer, TOKEN, TRANSFER } from "../testing/origin-chain.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
 import type { ConnectionContext } from "./context.ts";
@@ -29,7 +30,11 @@ function connect(ends: number[] = []): JobCalls {
   });
   const transport = custom({ request: async (call) => archive(call) }, { retryCount: 0 });
   const chain = { chainId: 31_337, market: testAddress(1), wallet: { account: { address: testAddress(3) } } };
-  const client = { client: { ...chain, public: createPublicClient({ transport }) }, runStore: memoryRunStore() };
+  const client = {
+    client: { ...chain, public: createPublicClient({ transport }) },
+    relays: memoryRelays(chain),
+    runStore: memoryRunStore(),
+  };
   const context = {
     token: { address: testAddress(2), symbol: "tUSD", decimals: 6 },
     market: { trustPolicy: parseTrustPolicy({ version: 1, accept: "anyone" }) },

@@ -79,6 +79,7 @@ const COMMON_SHAPE = {
   label: text.optional(),
   public: flag,
   localRun: flag,
+  frontEnd: z.looseObject({ load: z.function() }).optional(),
 };
 
 const JOB_SHAPE = {
@@ -108,7 +109,12 @@ export const seriesSchema: z.ZodType = z.strictObject({
 export const jobSchema: z.ZodType = z.strictObject({
   ...JOB_SHAPE,
   draw: z
-    .strictObject({ name: text.optional(), seedFrom: z.enum(["beacon", "block"]).optional(), onProgress: callback })
+    .strictObject({
+      name: text.optional(),
+      seedFrom: z.enum(["beacon", "block"]).optional(),
+      onProgress: callback,
+      confirm: callback,
+    })
     .optional(),
 } satisfies Shape<JobRequest>);
 

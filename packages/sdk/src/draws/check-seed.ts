@@ -17,8 +17,10 @@ import { verifyDraw } from "./verify-draw.ts";
  */
 export async function checkSeed(client: MarketClient, pkg: Package, requester: Address): Promise<void> {
   const { public: publicClient, chainId } = client;
-  const { args } = pkg.manifest;
-  const program = programOfHash(programHashOf(pkg));
+  const { args, engine } = pkg.manifest;
+  // Every ready program is a script, and an interpreter takes long to hash.
+  const isScript = engine.name === "quickjs" && pkg.files.has(pkg.manifest.program);
+  const program = isScript ? programOfHash(programHashOf(pkg)) : undefined;
   if (program?.options.some(({ comesLater }) => comesLater !== undefined) !== true) {
     const drawn = drawnByBlock(args);
     if (drawn !== undefined) await checkDraw(publicClient, { drawn, draw: toFixedDraw(pkg, []), requester, chainId });

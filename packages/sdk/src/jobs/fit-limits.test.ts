@@ -4,7 +4,7 @@ import { type Engine, FailureCause, fuelFor, type Package, ReportCode, type RunL
 import { newestEngine, type RunResult } from "@quorate/sandbox";
 import { fitLimits } from "./fit-limits.ts";
 import { getAutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";
-import { previewWithLimits } from "./local-run.ts";
+import { sizeJob } from "./prepare/size-job.ts";
 
 const MIB = 2 ** 20;
 const DEFAULTS = resolveLimits();
@@ -125,7 +125,7 @@ test("a job isn't paid for with guessed limits when this machine gives up above 
     return { kind: "report", code: ReportCode.HostFailure, detail: "Out of memory.", usage: result.usage };
   };
 
-  await assert.rejects(previewWithLimits({ run }, buildPackage(WASI, DEFAULTS), DEFAULTS), {
+  await assert.rejects(sizeJob({ run }, buildPackage(WASI, DEFAULTS), { autoLimits: DEFAULTS }, {}), {
     code: "PREVIEW_FAILED",
     message: /set its limits and pass localRun: false/,
   });

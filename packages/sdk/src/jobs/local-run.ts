@@ -18,8 +18,7 @@ import { hashLocalResult } from "../requester/results/result-hash.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import { updateRecord } from "../requester/storage/update-record.ts";
 import { getContext, type JobClient } from "./client.ts";
-import { type FittedRun, fitLimits, isSameLimits } from "./fit-limits.ts";
-import type { AutoLimits } from "./limits.ts";
+import { type FittedRun, isSameLimits } from "./fit-limits.ts";
 
 type Host = { readonly navigator?: { readonly hardwareConcurrency: number } };
 
@@ -43,22 +42,14 @@ export async function runLocally(
 }
 
 /**
- * Runs a package on this machine, with its automatic limits raised as far as it needs.
+ * Refuses a program that fails here, or that needs more than the default limits when nobody knows how much.
  *
- * @throws FatalError `PREVIEW_FAILED` if it fails, or if it needs more than the defaults and nobody knows how much.
+ * @throws FatalError `PREVIEW_FAILED`
  */
-export async function previewWithLimits(
-  client: Pick<JobClient, "run">,
-  pkg: Package,
-  auto: AutoLimits,
-  signal?: AbortSignal,
-): Promise<FittedRun> {
-  const fitted = await fitLimits(pkg, auto, { run: (raised) => runLocally(client, raised, signal) });
-  signal?.throwIfAborted();
-
+export function requireFit(pkg: Package, fitted: FittedRun): void {
   const { result } = fitted;
   requireSuccess(result);
-  if (result.kind !== "report" || isSameLimits(pkg.manifest.limits, fitted.pkg.manifest.limits)) return fitted;
+  if (result.kind !== "report" || isSameLimits(pkg.manifest.limits, fitted.pkg.manifest.limits)) return;
 
   throw new FatalError(
     "PREVIEW_FAILED",

@@ -1,16 +1,16 @@
-import { isQuorateError, type Package, readProgramResult } from "@quorate/core";
+import { isQuorateError, readProgramResult } from "@quorate/core";
 import type { Hex } from "viem";
-import { checkArguments } from "../internal/check-arguments.ts";
-import { encodeFiles } from "../internal/encode-files.ts";
+import { checkArguments, pickOptions } from "../internal/check-arguments.ts";
+import { encodeFiles, toPackage } from "../internal/encode-files.ts";
+import { toPreviousVersion } from "../legacy/previous-version.ts";
 import { uniqueAddresses } from "../requester/offers/gather-offers.ts";
 import { resolveVia } from "../requester/payment/resolve-via.ts";
 import { readPaymentStatus } from "../requester/payment/unpaid.ts";
 import { assertNotCanceled } from "../requester/storage/update-record.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getContext, type JobClient } from "./client.ts";
-import { budgetTooLow, requireFunds } from "./engine/checks.ts";
+import { requireFunds } from "./engine/checks.ts";
 import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
-import { withDefaultFee } from "./engine/default-fee.ts";
 import { drive } from "./engine/drive.ts";
 import { hasIdentity, identifyJob, joinIdentities } from "./engine/identity.ts";
 import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
@@ -20,12 +20,13 @@ import { type Attempt, getCurrent, getDishonest, getSpent, lowerLimits, type Run
 import { isSameLimits, withLimits } from "./fit-limits.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { adoptJob, createJobSession, hasLocalResult } from "./job-session.ts";
-import { previewWithLimits, requireOutput, requireSuccess } from "./local-run.ts";
 import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
-import { toPreviousVersion } from "./previous-version.ts";
-import { getMaxJobCost } from "./pricing/budget.ts";
+import { withSeed } from "./prepare/draw.ts";
+import { type Preparation, prepareRun } from "./prepare/prepare-run.ts";
+import { priceRun, withGivenPrice } from "./prepare/price.ts";
+import { sizeJob } from "./prepare/size-job.ts";
+import type { JobDraft, SizedWork } from "./prepare/types.ts";
 import { resolveRunTerms } from "./pricing/prices.ts";
-import { requireTakers } from "./pricing/takers.ts";
 import { getRuntime } from "./runtime.ts";
 import { getRequestOptions } from "./second-panel.ts";
 import { findRun } from "./storage/run-record.ts";
@@ -33,6 +34,7 @@ import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./ty
 import type { LocalState } from "./verify-job.ts";
 
 type JobSession = Session<CheckedResult>;
+type JobCall = RunOptions & Pick<Preparation, "opensNow">;
 
 /**
  * Runs a program with several providers, and returns its checked result. It runs the program here, requests offers,
@@ -41,8 +43,8 @@ type JobSession = Session<CheckedResult>;
  * pays for no job twice.
  *
  * @throws Before any payment: `PREVIEW_FAILED`, `RESULT_EMPTY`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `FUNDS_MISSING`,
- *   `TOO_FEW_OFFERS`, `RUN_DECLINED`. Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`, `JOB_REPORTED`,
- *   `RESULT_WRONG`. After any RetryableError, call again.
+ *   `DRAW_REFUSED`, `TOO_FEW_OFFERS`, `RUN_DECLINED`. Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`,
+ *   `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call again.
  */
 export async function runJob(
   client: JobClient,
@@ -50,31 +52,36 @@ export async function runJob(
   options: RunOptions = {},
 ): Promise<RunOutput> {
   checkJobArguments("runJob", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
+  return runDraft(client, pickOptions(parameters, RUN_PARAMETERS), options);
+}
 
-  return withJob(client, parameters, options, async (session, pkg) => {
-    if (isNew(session)) await requireTakers(client, pkg, session.options, options);
-    return finishJob(session, options);
-  });
+/** {@link runJob} for a connection. */
+export async function runDraft(client: JobClient, given: JobDraft, options: RunOptions): Promise<RunOutput> {
+  const call = { ...options, opensNow: true };
+  const draft = await withSeed(client, given, call);
+
+  const jobId = await draft.hooks?.findEarlierJob?.(toPackage(draft.package));
+  if (jobId === undefined) return withJob(client, draft, call, (session) => finishJob(session, options));
+
+  const run = toRun(adoptJob(await requireRecord(getContext(client), jobId)));
+  options.onEvent?.({ type: "resumed", jobId, run });
+  return resumeRun(client, jobId, { ...options, verify: draft.localRun !== false });
 }
 
 /** The first half of {@link runJob}: it publishes the request, and pays nothing. {@link resumeRun} does the rest. */
 export async function startRun(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<Run> {
   checkJobArguments("startRun", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
-
-  return withJob(client, parameters, options, async (session) => {
-    if (isNew(session)) await publishPart(session, 0, session.options, "first");
-    return toRun(session.state);
-  });
+  return startDraft(client, pickOptions(parameters, RUN_PARAMETERS), { ...options, opensNow: false });
 }
 
-/** Like {@link startRun} for a new run that is resumed at once, and so has to pass the checks of {@link runJob}. */
-export async function startCheckedRun(client: JobClient, parameters: RunParameters, options: RunOptions): Promise<Hex> {
-  checkJobArguments("runSeries", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
+/** {@link startRun} for a connection or a series. A run that is resumed at once passes the checks of `runJob`. */
+export async function startDraft(client: JobClient, draft: JobDraft, call: JobCall): Promise<Run> {
+  return withJob(client, await withSeed(client, draft, call), call, async (session) => {
+    if (!isNew(session)) return toRun(session.state);
 
-  return withJob(client, parameters, options, async (session, pkg) => {
-    await requireTakers(client, pkg, session.options, options);
-    await requireFunds(session, session.options, undefined);
-    return publishPart(session, 0, session.options, "first");
+    if (call.opensNow) await requireFunds(session, session.options, undefined);
+    await publishPart(session, 0, session.options, "first");
+    return toRun(session.state);
   });
 }
 
@@ -111,89 +118,84 @@ export async function isUnpaid(
   return (await readPaymentStatus(getContext(client), jobId, { signal, marginS })).isUnpaid;
 }
 
-/** Finds or starts the run of some parameters, and holds its lock while `use` runs with it and its package. */
+/** Finds or prepares a draft's run, and holds its lock while `use` runs with it. */
 async function withJob<T>(
   client: JobClient,
-  parameters: RunParameters,
-  call: RunOptions,
-  use: (session: JobSession, pkg: Package) => Promise<T>,
+  draft: JobDraft,
+  { opensNow, ...call }: JobCall,
+  use: (session: JobSession) => Promise<T>,
 ): Promise<T> {
   const runtime = getRuntime(client);
-  const calledAt = runtime.context.clock.now();
-  const { id, label, localRun = true, autoLimits = {} } = parameters;
-  const { signal, onEvent } = call;
+  const { context } = runtime;
+  const calledAt = context.clock.now();
+  const { id, label, autoLimits = {} } = draft;
+  const { signal } = call;
   signal?.throwIfAborted();
 
-  const { options, secondPanel, maxTotal } = resolveRunTerms(parameters);
-  const needed = getMaxJobCost(options);
-  if (maxTotal < needed) throw budgetTooLow({ needed, maxTotal, jobs: 1 }, call);
-
-  const files = encodeFiles(parameters.package.files);
-  let prepared = await runtime.context.makePackage({ ...parameters.package, files });
-  const local: LocalState = { package: prepared.package, result: typeof localRun === "object" ? localRun : undefined };
+  const asked = withGivenPrice(draft);
+  const { options } = resolveRunTerms(asked);
+  const given = await context.makePackage({ ...draft.package, files: encodeFiles(draft.package.files) });
+  const pkg = given.package;
 
   // Two local runs may choose different limits, and mustn't lead to two payments.
-  const unsized = withLimits(prepared.package, autoLimits);
-  const own = identifyJob(client, unsized, options, parameters);
+  const unsized = withLimits(pkg, autoLimits);
+  const own = identifyJob(client, unsized, options, draft);
   const previous = await toPreviousVersion(unsized);
-  const identity = joinIdentities(own, previous && identifyJob(client, previous, options, parameters));
+  const identity = joinIdentities(own, previous && identifyJob(client, previous, options, draft));
   const { key, saved, unlock } = await (id === undefined
-    ? claimUnfinished(client, identity, parameters)
-    : claimById(client, identity, id, signal));
+    ? claimUnfinished(client, identity, asked)
+    : claimById(client, identity, { ...asked, id }, signal));
 
   try {
     const status = saved?.parts[0]?.length === 1 ? await readPartStatus(runtime, saved, 0, signal) : undefined;
     if (saved !== undefined && !status?.isUnpaid) {
-      lowerLimits(saved, resolveRunTerms(await withDefaultFee(client, parameters, saved)));
-      if (parameters.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...parameters.excluded]);
-      await saveState(client.runStore, saved);
-      onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
-      return await use(await resumeSession(client, saved, local, call, hasIdentity(saved, own)), prepared.package);
+      await applyLaterCall(client, saved, draft, call);
+      const local = { package: pkg, result: typeof draft.localRun === "object" ? draft.localRun : undefined };
+      return await use(await resumeSession(client, saved, local, call, hasIdentity(saved, own)));
     }
 
     // A cancellation also ends the calls that were waiting for the same run.
     const isCanceledSince = (status?.record.canceledAt ?? 0) > calledAt && saved?.finishedAt !== undefined;
     if (status !== undefined && isCanceledSince) assertNotCanceled(status.record);
 
-    if (localRun === true) {
-      onEvent?.({ type: "localRun", purpose: "preview" });
-      const { pkg, result } = await previewWithLimits(client, prepared.package, autoLimits, signal);
-      const isRaised = !isSameLimits(pkg.manifest.limits, prepared.requirements.limits);
-      if (isRaised) prepared = await runtime.context.makePackage(pkg);
-
-      local.package = prepared.package;
-      local.result = result;
-    }
-    if (local.result !== undefined) {
-      requireSuccess(local.result);
-      requireOutput(local.result);
-    }
+    const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
+    const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
+    const isRaised = !isSameLimits(plan.pkg.manifest.limits, pkg.manifest.limits);
+    const prepared = isRaised ? await context.makePackage(plan.pkg) : given;
 
     if (saved !== undefined && status !== undefined) await dropRequest(runtime, saved, 0, status, signal);
 
-    // The fee follows gas, so it's no part of the run's identity.
-    const terms = resolveRunTerms(await withDefaultFee(client, parameters));
+    const terms = resolveRunTerms({ ...draft, options: plan.options });
     const state: RunState = {
       version: 2,
       key,
       fingerprint: identity.fingerprints[0],
-      createdAt: runtime.context.clock.now(),
-      secondPanel,
+      createdAt: context.clock.now(),
+      secondPanel: terms.secondPanel,
       maxTotal: terms.maxTotal,
-      via: parameters.via ?? (await resolveVia(runtime.context)),
-      public: parameters.public === true,
-      preferred: parameters.preferred ?? [],
-      excluded: parameters.excluded,
-      snapshot: parameters.snapshot,
+      via: draft.via ?? (await resolveVia(context)),
+      public: draft.public === true,
+      preferred: draft.preferred ?? [],
+      excluded: draft.excluded,
+      snapshot: draft.snapshot,
       candidates: [],
       parts: [[]],
       replaced: saved?.replaced,
     };
-    const session = createJobSession(client, { state, options: terms.options, label, local, prepared }, call);
-    return await use(session, prepared.package);
+    const local = { package: prepared.package, result: plan.result };
+    return await use(createJobSession(client, { state, options: terms.options, label, local, prepared }, call));
   } finally {
     await unlock();
   }
+}
+
+/** A later call can lower a paid run's limits and exclude more providers. */
+async function applyLaterCall(client: JobClient, saved: RunState, draft: JobDraft, call: RunOptions): Promise<void> {
+  lowerLimits(saved, resolveRunTerms(await priceRun(client, draft, { pkg: draft.package, jobs: 1, saved }, call)));
+  if (draft.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...draft.excluded]);
+  await saveState(client.runStore, saved);
+
+  call.onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
 }
 
 function isNew({ state }: JobSession): boolean {

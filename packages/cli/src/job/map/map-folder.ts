@@ -16,8 +16,8 @@ import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { parseFile } from "../../input/json-file.ts";
+import { toLegacyPackage } from "../../legacy/legacy-package.ts";
 import { safeWriteFile } from "../../state/atomic-write.ts";
-import { toLegacyPackage } from "../store/legacy-package.ts";
 
 /**
  * Which batch a results folder belongs to. The batch's progress is in the run store. `jobs`, `leftOut` and `lost` are a

@@ -1,22 +1,11 @@
-import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
-import type { MapTask } from "@quorate/sdk";
-import { isSameLimits, MAX_LABEL, withLimits } from "@quorate/sdk/internal";
-import {
-  type BatchOutput,
-  type BatchParameters,
-  type BatchProposal,
-  estimateCost,
-  type RunTerms,
-  runBatch,
-} from "@quorate/sdk/jobs";
+import { withLimits } from "@quorate/sdk/internal";
+import type { BatchOutput } from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
-import { showWaits } from "../../chain/show-waits.ts";
-import { chooseToken, type Token } from "../../chain/token.ts";
+import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
-import { Interrupted } from "../../framework/exit-codes.ts";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { withoutTableOptions } from "../../input/table-options.ts";
 import { createAsk, reportTables } from "../../input/table-prompts.ts";
@@ -26,22 +15,15 @@ import { getPackageWarnings } from "../../package/package-options.ts";
 import { findProject } from "../../package/project.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { lockFolder } from "../../state/locks.ts";
-import { getJobClient } from "../client.ts";
-import { getDefaultCap, requireWithinCap } from "../request/default-price.ts";
 import { fetchData } from "../request/origins.ts";
-import { confirm, type OpenOptions, parseWait, requireYes } from "../request/panel.ts";
 import { pinProgram } from "../request/pin-program.ts";
-import { getJobOptions, parseCommitWindow, parseVia, type RequestOptions, readFunds } from "../request/request.ts";
-import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
-import { checkTerms, createOptionFormatter } from "../request/terms.ts";
+import { parseCommitWindow } from "../request/request.ts";
 import { saveFiles } from "../result/save-result.ts";
-import { forecast } from "./forecast.ts";
 import { readLatest, requireUnchanged, saveLatest } from "./latest-map.ts";
-import { describeChecks, explainProblem, showBatchEvent } from "./map-events.ts";
+import { describeChecks, explainProblem } from "./map-events.ts";
 import {
   deleteTaskResults,
   hashWork,
-  type MapPricing,
   type MapState,
   readMap,
   readProgramId,
@@ -49,18 +31,9 @@ import {
   saveTaskResult,
   writeMap,
 } from "./map-folder.ts";
-import { explainFailures, planJobs, pluralize } from "./task-trial.ts";
-import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
-
-export type MapOptions = RequestOptions &
-  OpenOptions &
-  SecondPanelOptions &
-  TaskOptions & {
-    readonly check?: string;
-    readonly out: string;
-    readonly perJob?: string;
-    readonly retry?: boolean;
-  };
+import { type MapCommand, type MapOptions, runJobs } from "./map-jobs.ts";
+import { explainFailures, pluralize } from "./task-trial.ts";
+import { findFiles, readTasks } from "./tasks.ts";
 
 /** The wall time that providers allow by default. Longer jobs mean fewer jobs to pay for. */
 const MAX_WALL_TIME_S = 600;
@@ -93,26 +66,6 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     lock.close();
   }
 }
-
-/** What one `job map` command works on. */
-type MapCommand = {
-  readonly options: MapOptions;
-  readonly work: Tasks;
-  readonly pkg: LoadedPackage;
-  readonly token: Token;
-  readonly folder: string;
-  /** What a saved batch must match to be resumed. */
-  readonly identity: Pick<MapState, "chainId" | "market" | "token" | "programId" | "work">;
-  readonly sampleRate: number | undefined;
-  readonly isInteractive: boolean;
-  readonly isRetry: boolean;
-};
-
-type BatchTerms = {
-  readonly terms: Omit<RunTerms, "package">;
-  readonly flags: MapOptions;
-  readonly pricing: MapPricing;
-};
 
 /** Reads the tasks, and the program that runs them. */
 async function loadWork(
@@ -156,10 +109,9 @@ async function loadWork(
  */
 async function runMap(context: Context, program: string, map: MapCommand, remember: () => void): Promise<void> {
   const { output } = context;
-  const { options, work, pkg, token, folder, identity, isInteractive, isRetry } = map;
+  const { work, pkg, folder, identity, isRetry } = map;
   const saved = readMap(folder, identity, isRetry);
   const isNew = saved === undefined;
-  const offered = await getBatchTerms(context, pkg, map, saved?.pricing);
 
   if (isNew && !isRetry) deleteTaskResults(folder);
   const results: (TaskResult | undefined)[] = isRetry ? readTaskResults(folder, work) : work.tasks.map(() => undefined);
@@ -168,44 +120,11 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
     throw new FatalError("USAGE_TASKS", `Every task has a result in ${folder}, so there's nothing to retry.`);
   if (isRetry) output.step(`keeping ${pluralize(results.length - wanted.length, "result")} of the earlier run`);
 
-  const { state, terms } = isNew
-    ? await confirmNewBatch(context, map, wanted, offered)
-    : { state: saved, terms: offered.terms };
-  // Other options for an existing batch may yet be refused, and mustn't replace those that `--resume` uses.
-  if (isNew) remember();
-  else if (state.jobs.size > 0) output.step(`continuing with ${pluralize(state.jobs.size, "job")} of an earlier run`);
-
-  const { perJob } = state;
-  const sized = withLimits(pkg, state.limits ?? {});
-  const parameters: BatchParameters = {
-    ...terms,
-    package: sized,
-    tasks: wanted.map((number) => work.tasks[number] as MapTask),
-    sampleRate: map.sampleRate,
-    public: options.public === true,
-    label: options.label ?? `${basename(program)}, ${basename(options.each ?? "files")}`.slice(0, MAX_LABEL),
-  };
-
-  const { batch, problems } = await runJobs(context, parameters, state, {
-    folder,
-    token,
-    wanted,
-    wait: options.wait,
-    via: parseVia(options),
-    async agree(proposal) {
-      if (isNew) return true;
-      output.step(`${pluralize(proposal.jobs, "job")} to request. ${describeTotal(proposal, token)}`);
-      await confirm(context, "Continue?", "Not continued. You haven't paid more.", { yes: !isInteractive });
-      return true;
-    },
-    onAccepted: remember,
-    forget(number) {
-      const tasks = wanted.slice(number * perJob, (number + 1) * perJob);
-      const kept = readTaskResults(folder, work);
-      if (tasks.some((task) => kept[task] !== undefined)) rmSync(join(folder, "results.csv"), { force: true });
-      for (const task of tasks) saveTaskResult(folder, work, task, undefined);
-    },
-  });
+  if (saved !== undefined && saved.jobs.size > 0)
+    output.step(`continuing with ${pluralize(saved.jobs.size, "job")} of an earlier run`);
+  const { batch, state } = await runJobs(context, { ...map, program, wanted, remember }, saved);
+  const problems = await Promise.all(batch.problems.map((problem) => explainProblem(context, problem, map.token)));
+  const { perJob, limits = {} } = state;
 
   // Only checked results are kept, because --retry relies on them.
   const kept = readTaskResults(folder, work);
@@ -225,50 +144,7 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
   );
   writeMap(folder, { ...(readMap(folder, identity, isRetry) as MapState), isCollected });
 
-  await reportBatch(context, map, { batch, problems, sized, wanted, results });
-}
-
-/** Sizes a new batch's jobs, shows what they cost, and asks for confirmation. Nothing is paid yet. */
-async function confirmNewBatch(
-  context: Context,
-  map: MapCommand,
-  wanted: readonly number[],
-  offered: BatchTerms,
-): Promise<{ readonly state: MapState; readonly terms: BatchTerms["terms"] }> {
-  const { output } = context;
-  const { options, work, pkg, token, folder, isRetry } = map;
-
-  let { terms, flags, pricing } = offered;
-  let takers = await checkTerms(context, pkg, terms.options, token, true);
-  const { limits, perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
-  const raised = isSameLimits(limits, pkg.manifest.limits) ? undefined : limits;
-  if (raised !== undefined) {
-    const larger = withLimits(pkg, raised);
-    ({ terms, flags, pricing } = await getBatchTerms(context, larger, map, undefined));
-    takers = await checkTerms(context, larger, terms.options, token, true);
-  }
-
-  const jobs = Math.ceil(wanted.length / perJob);
-  const funds = await readFunds(context, token);
-  const estimate = estimateCost([], { ...terms, jobs });
-  const { maxCost } = estimateCost([], { ...terms, jobs, maxTotal: undefined });
-  requireWithinCap(maxCost, flags, token);
-  if (estimate.maxTotal < maxCost) throw budgetTooLow(maxCost, token);
-
-  output.step(
-    `${pluralize(wanted.length, "task")} in ${pluralize(jobs, "job")}. ` +
-      `${forecast({ jobs, seconds, funds }, estimate.options, takers, token)}`,
-  );
-  if (estimate.secondPanel) output.step(describeTotal(estimate, token));
-  requireYes(context, options);
-  await confirm(context, "Start?", "Not started. You haven't paid.", options);
-
-  if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
-  const only = isRetry ? wanted : undefined;
-  return {
-    state: { ...map.identity, id: randomUUID(), pricing, limits: raised, perJob, jobs: new Map(), only },
-    terms,
-  };
+  await reportBatch(context, map, { batch, problems, sized: withLimits(pkg, limits), wanted, results });
 }
 
 /** Writes the results table, and says what was paid and what's left to do. */
@@ -339,25 +215,6 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
   await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
 }
 
-/** Without `--price`, a batch keeps the price and the cap that it began with, whatever providers publish later. */
-async function getBatchTerms(
-  context: Context,
-  pkg: Package,
-  map: MapCommand,
-  saved: MapPricing | undefined,
-): Promise<BatchTerms> {
-  const { token } = map;
-  const options = { ...map.options, yes: !map.isInteractive };
-  const jobOptions = await getJobOptions(context, pkg, options, token, saved && BigInt(saved.price));
-
-  const flags = saved?.isCapped === false ? { ...options, yes: false } : options;
-  const cap = getDefaultCap(flags, token);
-  const { maxTotal = cap, ...repair } = parseSecondPanel(options, token);
-
-  const pricing = { price: String(jobOptions.priceCeiling), isCapped: cap !== undefined };
-  return { terms: { options: jobOptions, ...repair, maxTotal }, flags, pricing };
-}
-
 /** Checks that the results can be written, before anything is paid. */
 function requireFolder(folder: string): void {
   const probe = join(folder, ".quorate");
@@ -368,86 +225,6 @@ function requireFolder(folder: string): void {
     throw new FatalError("FILE_UNUSABLE", `Nothing can be written into ${folder}. Name another folder with --out.`, {
       cause,
     });
-  }
-}
-
-function budgetTooLow(needed: bigint, token: Token): FatalError {
-  return new FatalError(
-    "BUDGET_TOO_LOW",
-    `The jobs can cost ${token.format(needed)}, which is more than --max-total. You haven't paid. ` +
-      "Raise it, or lower --price.",
-  );
-}
-
-function describeTotal(
-  { secondPanel, maxTotal }: Pick<BatchProposal, "secondPanel" | "maxTotal">,
-  token: Token,
-): string {
-  const repair = secondPanel ? "A job without a right result goes to a second panel. With that, you" : "You";
-  return `${repair} pay at most ${token.format(maxTotal)} in all.`;
-}
-
-/** Runs a folder's batch, and records each job there before paying for it. */
-async function runJobs(
-  context: Context,
-  parameters: BatchParameters,
-  saved: MapState,
-  run: {
-    readonly folder: string;
-    readonly token: Token;
-    readonly wanted: readonly number[];
-    readonly wait: string | undefined;
-    readonly via: ReturnType<typeof parseVia>;
-    readonly agree: (proposal: BatchProposal) => Promise<boolean>;
-    readonly onAccepted: () => void;
-    /** Drops the saved results of a job that no longer counts. */
-    readonly forget: (number: number) => void;
-  },
-): Promise<{ readonly batch: BatchOutput; readonly problems: readonly string[] }> {
-  const { output, signal, next } = context;
-  const { folder, token, wanted } = run;
-  const offersTimeoutMs = parseWait(run);
-  const { id = randomUUID(), work: fingerprint, perJob, leftOut = {}, lost = "0" } = saved;
-  const hasBegun = saved.id === undefined || saved.jobs.size > 0 || lost !== "0";
-  const earlier = hasBegun ? { jobs: Object.fromEntries(saved.jobs), leftOut, lost: BigInt(lost) } : undefined;
-  const state = { ...saved, id, isCollected: undefined };
-  // `--resume` finds the run even if no key can be unlocked now.
-  writeMap(folder, state);
-
-  const client = await getJobClient(context, { signs: true, judges: true, via: run.via });
-  let known = saved.jobs;
-  let isAccepted = false;
-  try {
-    const batch = await runBatch(
-      client,
-      { ...parameters, id, fingerprint, perJob, earlier, retry: true },
-      {
-        signal,
-        offersTimeoutMs,
-        confirm: run.agree,
-        diagnose: { format: token.format, describe: createOptionFormatter(token) },
-        onWait: showWaits(context),
-        onEvent: (event) => showBatchEvent(context, token, wanted, event),
-        onProgress: ({ jobs, jobCount, costs, leftOut, lost }) => {
-          if (!isAccepted) run.onAccepted();
-          isAccepted = true;
-
-          const current = new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId]));
-          for (const [number, jobId] of known) if (current.get(number) !== jobId) run.forget(number);
-          known = current;
-          writeMap(folder, { ...state, jobs: current, leftOut, lost: String(lost) });
-          output.progress(`${Object.keys(costs).length} of ${jobCount} jobs done`);
-        },
-      },
-    );
-    const problems = batch.problems.map((problem) => explainProblem(context, problem, token));
-    return { batch, problems: await Promise.all(problems) };
-  } catch (error) {
-    if (isQuorateError(error, "BUDGET_TOO_LOW")) throw budgetTooLow(BigInt(error.details?.needed ?? 0), token);
-    if (!signal.aborted) throw error;
-    throw new Interrupted(
-      `Stopped. Open jobs keep running without this command. To pick them up again: ${next("job map --resume")}`,
-    );
   }
 }
 

@@ -1,31 +1,10 @@
 import { isUtf8 } from "node:buffer";
-import {
-  FatalError,
-  MAX_TASKS,
-  type Package,
-  type RunLimits,
-  readProgramResult,
-  readTaskResults,
-  type TaskResult,
-} from "@quorate/core";
-import type { RunResult, Usage } from "@quorate/sandbox";
+import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
-import {
-  buildTrialPackage,
-  EMPTY_RESULT,
-  fitLimits,
-  fitTasks,
-  readTrialResults,
-  sampleTasks,
-} from "@quorate/sdk/internal";
-import { DEFAULT_TASKS_PER_JOB, findFailureReasons, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
+import { buildTrialPackage, EMPTY_RESULT, type TaskTrial } from "@quorate/sdk/internal";
+import { findFailureReasons, type Tasks } from "@quorate/sdk/tasks";
 import type { Context } from "../../framework/context.ts";
-import { parseInteger } from "../../input/units.ts";
-import type { LoadedPackage } from "../../package/load-package.ts";
 import { findNeededLimits, preview, reportLimits, requireGood, withAdvice } from "../../package/preview.ts";
-
-/** A process's startup time before its first task. */
-const START_MS = 1_000;
 
 /** What to do about a task that reached a limit. */
 const LIMITS: Readonly<Record<string, string>> = {
@@ -38,54 +17,8 @@ const LIMITS: Readonly<Record<string, string>> = {
 const describeLimit = (result: TaskResult | undefined): string | undefined =>
   result?.kind === "failed" ? LIMITS[result.cause] : undefined;
 
-/** Runs a sample of the tasks locally, and returns the package with the limits that they need. */
-async function tryTasks(
-  unsized: LoadedPackage,
-  { tasks }: Tasks,
-  numbers: readonly number[],
-  context: Context,
-): Promise<{ readonly pkg: Package; readonly tried: readonly TriedTask[]; readonly usage: Usage }> {
-  const chosen = numbers.map((number) => tasks[number] as MapTask);
-  const fitted = await fitLimits(unsized, unsized.autoLimits, {
-    run: (raised) => preview(buildTrialPackage(raised, chosen), context.signal),
-    findExceeded: findExceededByTasks,
-  });
-  const { pkg } = fitted;
-  const result = await requireGood({ ...fitted, pkg: buildTrialPackage(pkg, chosen) }, {}, context);
-  reportLimits(unsized, fitted, context);
-
-  const elapsedMs = result.usage.elapsedMs - START_MS;
-  const cpuMs = result.usage.cpuMs && result.usage.cpuMs - START_MS;
-  return { pkg, tried: readTrialResults(result, numbers), usage: { ...result.usage, elapsedMs, cpuMs } };
-}
-
-/** A batch has its full time from the start, so only memory and output can be raised. */
-function findExceededByTasks(result: RunResult): keyof RunLimits | undefined {
-  if (result.kind !== "ok") return undefined;
-
-  const causes = readTaskResults(result.output).map((task) => task.kind === "failed" && task.cause);
-  if (causes.includes("MemoryExceeded") || result.wasRefusedMemory) return "memoryBytes";
-  return causes.includes("OutputExceeded") ? "outputBytes" : undefined;
-}
-
-/**
- * Runs a few tasks locally to work out a job's limits, and how many tasks fit in it.
- *
- * @param wanted - The numbers of the tasks to compute.
- * @returns The limits, tasks per job, and a job's run time if any tasks ran locally.
- * @throws FatalError `JOB_FAILED` if all of them fail, or if one does and there is no prompt
- */
-export async function planJobs(
-  context: Context,
-  unsized: LoadedPackage,
-  work: Tasks,
-  wanted: readonly number[],
-  options: { readonly perJob?: string; readonly preview?: boolean; readonly yes?: boolean },
-): Promise<{ readonly limits: RunLimits; readonly perJob: number; readonly seconds?: number }> {
-  const { output } = context;
-  const tasks = wanted.map((number) => work.tasks[number] as MapTask);
-  const max = options.perJob === undefined ? undefined : parseInteger(options.perJob, "--per-job", 1, MAX_TASKS);
-
+/** Warns about rows that would give the same result. */
+export function warnAboutRepeats({ output }: Context, tasks: readonly MapTask[]): void {
   const repeated = tasks.length - new Set(tasks.map(({ args }) => JSON.stringify(args))).size;
   if (repeated > 0)
     output.warn(
@@ -93,14 +26,30 @@ export async function planJobs(
         "and would get the same result, even with random numbers. " +
         "For other samples, add a column that numbers the lines.",
     );
+}
 
-  if (options.preview === false)
-    return { limits: unsized.manifest.limits, perJob: Math.min(tasks.length, max ?? DEFAULT_TASKS_PER_JOB) };
+/**
+ * Shows how a few tasks ended on this machine.
+ *
+ * @param wanted - The numbers of the tasks to compute.
+ * @throws FatalError `JOB_FAILED` if all of them failed, or if one did and there is no prompt
+ */
+export async function showTrial(
+  context: Context,
+  {
+    pkg: unsized,
+    work,
+    options,
+  }: { readonly pkg: Package; readonly work: Tasks; readonly options: { readonly yes?: boolean } },
+  wanted: readonly number[],
+  trial: TaskTrial,
+): Promise<void> {
+  const { output } = context;
+  const { pkg } = trial;
+  await requireGood({ ...trial, pkg: buildTrialPackage(pkg, work.tasks.slice(0, 1)) }, {}, context);
+  reportLimits(unsized, trial, context);
 
-  const numbers = sampleTasks(tasks).map((index) => wanted[index] as number);
-  output.progress(`running ${pluralize(numbers.length, "task")} here first`);
-  const { pkg, tried, usage } = await tryTasks(unsized, work, numbers, context);
-
+  const tried = trial.tried.map((task) => ({ ...task, number: wanted[task.number] as number }));
   const describeTask = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
   const failed = tried.filter(({ result }) => result.kind === "failed");
   for (const { number, result, said: diagnostics } of failed) {
@@ -125,8 +74,6 @@ export async function planJobs(
   // Not an error, since a search may find nothing in the sampled tasks.
   const isEmpty = tried.every(({ result }) => result.kind !== "ok" || result.output.length === 0);
   if (isEmpty) output.warn(EMPTY_RESULT);
-
-  return { limits: pkg.manifest.limits, ...fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, max) };
 }
 
 /** Packages one task as its own job. */

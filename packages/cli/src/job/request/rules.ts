@@ -8,7 +8,7 @@ import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
 import { withoutTableOptions } from "../../input/table-options.ts";
 import { loadPackage, type ProgramOptions, type ReadyPackage } from "../../package/load-package.ts";
-import { checkDrawOptions } from "./draw-seed.ts";
+import { checkDrawOptions } from "./draw.ts";
 
 type RulesOptions = ProgramOptions & { readonly announce?: string };
 

@@ -9,19 +9,14 @@ import {
   type TermsChange,
   type TermsComparison,
 } from "@quorate/sdk";
-import { findTermsProblem, limitSignal, termsNotTaken } from "@quorate/sdk/internal";
-import {
-  estimateWithProviders,
-  JOB_DEFAULTS,
-  type JobOptions,
-  resolveJobOptions,
-  suggestSettlementFee,
-} from "@quorate/sdk/jobs";
+import { findTermsProblem, limitSignal } from "@quorate/sdk/internal";
+import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
 import { readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { toDurationFlag, toSizeFlag } from "../../input/units.ts";
 import { getRelayClient } from "../../network/relay-client.ts";
+import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
 
 /** How long to wait for providers' terms. A job can be requested without them. */
@@ -78,39 +73,19 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
   }
 }
 
-/** Raises the default settlement fee to what settling costs, so that every amount that is shown includes it. */
-export async function coverSettlement(context: Context, options: JobOptions): Promise<JobOptions> {
-  if (options.carrierFee !== undefined) return options;
+/** Says who would take a request that is opened later. */
+export function showTakers({ output }: Context, comparison: TermsComparison, token: Token): void {
+  const problem = explainTerms(comparison, token);
+  if (problem !== undefined)
+    output.warn(`Too few providers would take this job: ${problem}. The request is published anyway.`);
 
-  const online = (await onlineProviders(context)) ?? [];
-  const carrierFee = suggestSettlementFee(filterTrusted(online, readTrust(context.home)), options);
-  return carrierFee > resolveJobOptions(options).carrierFee ? { ...options, carrierFee } : options;
+  for (const { provider, price } of comparison.takers)
+    if (price !== undefined) output.step(`${oneLine(provider.profile.body.name)} would ask ${token.format(price)}`);
 }
 
-/**
- * Checks that enough providers would take a job, before it runs locally or is uploaded.
- *
- * @param opensNow - Whether the command waits for offers right away, so that too few providers is an error.
- * @returns Who would take it and at what price, as far as the relays know.
- * @throws FatalError `TERMS_NOT_TAKEN`
- */
-export async function checkTerms(
-  context: Context,
-  pkg: Package,
-  jobOptions: PlannedJob["wishes"],
-  token: Token,
-  opensNow: boolean,
-): Promise<readonly TermsAnswer[]> {
-  const online = await onlineProviders(context);
-  const comparison =
-    online &&
-    compareTerms(filterTrusted(online, readTrust(context.home)), { wishes: jobOptions, ...describeWork(pkg) });
-  const problem = comparison && explainTerms(comparison, token);
-  const takers = comparison?.takers ?? [];
-  if (problem === undefined) return takers;
-  if (opensNow) throw termsNotTaken(problem);
-  context.output.warn(`Too few providers would take this job: ${problem}. The request is published anyway.`);
-  return takers;
+/** Says which price a command without `--price` offers. */
+export function showSuggestedPrice({ output }: Context, { priceCeiling }: JobOptions, token: Token): void {
+  output.step(`offering up to ${token.format(priceCeiling)} per provider, based on their published prices`);
 }
 
 /**

@@ -29,7 +29,7 @@ import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package
 import { sizeProgram } from "../../package/preview.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { isLocal, type Network } from "../../state/config.ts";
-import { typedSeedWarnings } from "../request/draw-seed.ts";
+import { typedSeedWarnings } from "../request/draw.ts";
 import { fetchData } from "../request/origins.ts";
 import { describeCost } from "../request/terms.ts";
 import { detail, shortId } from "../run/progress.ts";

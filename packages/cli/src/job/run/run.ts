@@ -1,15 +1,13 @@
-// The commands that call the SDK's workflows for one job. They collect input and show what happens.
+// The commands that continue a job, and how every command shows a run.
 
-import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
-import { isUnpaid, limitSignal } from "@quorate/sdk/internal";
+import { limitSignal } from "@quorate/sdk/internal";
 import {
   type CheckedResult,
   type CollectResultOptions,
   collectResult,
   findRun,
-  getMaxJobCost,
   getRunCost,
   type JobClient,
   openRequestedJob,
@@ -17,106 +15,23 @@ import {
   type RunEvent,
   type RunOptions,
   type RunOutput,
-  type RunParameters,
   resumeRun,
-  runJob,
-  startRun,
 } from "@quorate/sdk/jobs";
 import { describeOffersWait, showSending, showWaits } from "../../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../../framework/exit-codes.ts";
 import { parseInteger } from "../../input/units.ts";
+import { forgetRun } from "../../legacy/run-note.ts";
 import { getJobClient } from "../client.ts";
-import { getDefaultCap, requireWithinCap } from "../request/default-price.ts";
 import { confirm, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
-import { type Draft, draftJob, getLabel, parseVia, type RequestOptions } from "../request/request.ts";
-import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
 import { createOptionFormatter } from "../request/terms.ts";
 import { type CertifyOptions, certify, type PackageSource, showResult } from "../result/result.ts";
 import { type OutOptions, requireDestination } from "../result/save-result.ts";
-import { forgetRun, takeRunNote } from "../store/run-note.ts";
 import { findJobId, findSdkFolder, readSavedJob } from "../store/saved-jobs.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
 import { describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
-import { pointToPaidRuns } from "./unfinished-runs.ts";
-
-/** `job request` */
-export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
-  const draft = await draftJob(context, program, options);
-  const { token, jobOptions } = draft;
-  // Each request is a separate job, and the follow-up commands never pay for another one.
-  const parameters = { ...toParameters(draft, options), id: randomUUID(), secondPanel: false };
-  context.output.progress("uploading the package and publishing the request");
-  const run = await startRun(await getJobClient(context, { signs: true }), parameters, {
-    signal: context.signal,
-    diagnose: { format: token.format },
-    onEvent: showEvents(context, token),
-  }).catch((error: unknown) => {
-    throw context.signal.aborted ? stoppedEarly() : error;
-  });
-  const jobId = run.attempts[0]?.jobId as Hex;
-  const escrowBound = getMaxJobCost(jobOptions);
-  context.output.result({ jobId, escrowBound }, [
-    `Job ${jobId}`,
-    `Starting it costs at most ${token.format(escrowBound)}, plus gas.`,
-    `Next: ${context.next(`job open ${shortId(jobId)}`)}`,
-  ]);
-}
-
-/** `job run` */
-export async function runProgram(
-  context: Context,
-  program: string,
-  options: RequestOptions & OpenOptions & SecondPanelOptions,
-): Promise<void> {
-  requireYes(context, options);
-  await requireTrust(context, options);
-  // Report mistakes before a draw is committed or a request is published.
-  requireDestination(options);
-  parseWaits(options);
-  parseSecondPanel(options, { parse: () => 0n });
-
-  const checkCap = (needed: bigint, token: Token): void => requireWithinCap(needed, options, token);
-  const draft = await draftJob(context, program, options, checkCap, () =>
-    confirm(
-      context,
-      "Lock this list and its settings on chain? A locked draw can't be changed, even if you don't open the job.",
-      "This run locked nothing, and you haven't paid.",
-      options,
-    ),
-  ).catch(async (error: unknown) => {
-    await pointToPaidRuns(context, getLabel(program, options), error);
-    throw error;
-  });
-  const { pkg, token, jobOptions } = draft;
-  const { maxTotal = getDefaultCap(options, token), ...repair } = parseSecondPanel(options, token);
-  const parameters = { ...toParameters(draft, options), ...repair, maxTotal };
-
-  const client = await getJobClient(context);
-  const { chainId, market } = context.network().network;
-  const { carrierFee: _fee, ...withoutFee } = jobOptions;
-  const typed = options.carrierFee === undefined ? withoutFee : jobOptions;
-  const command = { chainId, market, requester: context.address(), pkg, options: typed, public: options.public };
-  const note = await takeRunNote(
-    context.home,
-    { ...command, label: getLabel(program, options) },
-    async (jobId) =>
-      (await readSavedJob(context.home, jobId))?.isSent === true &&
-      !(await isUnpaid(client, { jobId }, context.signal)),
-  );
-  try {
-    if (note !== undefined) await continueRun(context, client, note.jobId, options, options.preview);
-    else {
-      context.output.progress(`uploading the package and ${describeOffersWait(context, parseWait(options))}`);
-      const start = (call: RunOptions) => runJob(client, parameters, call);
-      await followRun(context, client, { token, options, getPackage: async () => pkg, start });
-    }
-  } finally {
-    await note?.unlock();
-  }
-}
 
 /** `job resume` */
 export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
@@ -177,24 +92,7 @@ export async function certifyJob(context: Context, job: string, options: Certify
   });
 }
 
-export function toParameters(
-  { pkg, autoLimits, jobOptions, label, localRun, snapshot }: Draft,
-  options: RequestOptions,
-): RunParameters {
-  return {
-    package: pkg,
-    autoLimits,
-    options: jobOptions,
-    label,
-    public: options.public,
-    via: parseVia(options),
-    snapshot,
-    // A draw was only rehearsed, so it runs again with its seed.
-    localRun: localRun ?? options.preview === true,
-  };
-}
-
-function parseWaits({
+export function parseWaits({
   wait,
   offers,
 }: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "waitForSpares" | "minOffers"> {
@@ -230,13 +128,11 @@ export function getRunOptions(
   };
 }
 
-/** @param verify - Whether to run the job's program locally. Earlier releases didn't save their preview's result. */
 async function continueRun(
   context: Context,
   client: JobClient,
   jobId: Hex,
   options: OpenOptions & OutOptions,
-  verify = false,
 ): Promise<void> {
   const run = await findRun(client.runStore, jobId);
   const token = await getJobToken(context, jobId);
@@ -245,7 +141,7 @@ async function continueRun(
     options: { ...options, public: run?.public ?? options.public ?? false },
     getPackage: fetchPackage(context, client, jobId),
     resumed: run?.attempts.at(-1)?.jobId ?? jobId,
-    start: (call) => resumeRun(client, jobId, { ...call, verify }),
+    start: (call) => resumeRun(client, jobId, { ...call, verify: false }),
   });
 }
 
@@ -253,7 +149,7 @@ async function continueRun(
 class OutputLost extends Error {}
 
 /** Shows a run up to its result, what it cost, and who lied. */
-async function followRun(
+export async function followRun(
   context: Context,
   client: JobClient,
   run: {
@@ -277,6 +173,7 @@ async function followRun(
     if (event.type === "resumed") isResumed = true;
     part = PHASE_AFTER[event.type] ?? part;
     call.onEvent?.(event);
+    if (event.type === "requested") context.output.progress(describeOffersWait(context, parseWait(options)));
   };
   const onResult = async (result: RunOutput): Promise<void> => {
     const { cost, dishonest, run } = result;
@@ -382,7 +279,7 @@ async function deliverResult({ home }: Context, jobId: Hex, print: () => Promise
 /** A result is shown as it is if its package takes longer than this to fetch. */
 const PACKAGE_TIMEOUT_MS = 5_000;
 
-function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex): PackageSource {
+export function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex): PackageSource {
   return () =>
     requester.fetchPackage(jobId, { signal: limitSignal(signal, PACKAGE_TIMEOUT_MS) }).catch(() => undefined);
 }
@@ -395,7 +292,10 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 
 /** Formats the amounts in an SDK error, and adds the command that resumes. */
 export function advise(context: Context, error: unknown, again: "open" | "resume"): unknown {
-  if (isQuorateError(error, "BUDGET_TOO_LOW")) return reword(error, `${error.message} See --max-total and --price.`);
+  if (isQuorateError(error, "BUDGET_TOO_LOW") && !error.message.includes("--max-total"))
+    return reword(error, `${error.message} See --max-total and --price.`);
+  if (isQuorateError(error, "PRICE_UNKNOWN"))
+    return reword(error, `${error.message} Add --price, or see who's online: ${context.next("provider list")}`);
   if (!isQuorateError(error, "TOO_FEW_OFFERS") && !isQuorateError(error, "FUNDS_MISSING")) return error;
 
   const { jobId } = error.details;
@@ -411,7 +311,7 @@ function reword(error: QuorateError, message: string, details: Readonly<Record<s
   return new Class(code, message, { details: { ...error.details, ...details }, ...(docsPath && { docsPath }) });
 }
 
-function stoppedEarly(): Interrupted {
+export function stoppedEarly(): Interrupted {
   return new Interrupted("Stopped before the request was published. You haven't paid. Request the job again.");
 }
 

@@ -4,20 +4,23 @@ import { basename, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { MAX_LABEL } from "@quorate/sdk/internal";
-import { getPeriod, type PeriodLength, type RunParameters, runSeries } from "@quorate/sdk/jobs";
+import type { WithFrontEnd } from "@quorate/sdk/internal/node";
+import { getPeriod, type PeriodLength } from "@quorate/sdk/jobs";
+import type { JobRequest } from "@quorate/sdk/node";
 import { chooseToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { withErrorCode } from "../../framework/exit-codes.ts";
 import { parseDay } from "../../input/units.ts";
 import { rejectFixedSeed } from "../../package/load-package.ts";
 import { lockFolder } from "../../state/locks.ts";
-import { getJobClient } from "../client.ts";
+import { connectForJobs } from "../client.ts";
+import { loadJob, toJobRequest } from "../request/job-request.ts";
 import { type OpenOptions, requireTrust } from "../request/panel.ts";
 import { pinProgram } from "../request/pin-program.ts";
-import { draftJob, type RequestOptions } from "../request/request.ts";
+import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
 import { type CertifyOptions, howToCheck, parseShows } from "../result/result.ts";
-import { advise, getRunOptions, toParameters } from "../run/run.ts";
+import { advise, getRunOptions } from "../run/run.ts";
 import { PERIOD, requireFolder, resolveFiles } from "./period-files.ts";
 import { publishSeries, readSeries, type Series } from "./series.ts";
 
@@ -78,11 +81,11 @@ export async function repeat(context: Context, program: string, options: RepeatO
     }
 
     const missing: Record<string, string> = {};
-    const getJob = async (period: string, budgetLeft: bigint): Promise<RunParameters | undefined> => {
+    const getJob = async (period: string): Promise<WithFrontEnd<JobRequest> | undefined> => {
       // Without one file per period, today's data says nothing about earlier periods.
       if (period !== now && !listFiles(options).some((name) => name.includes(PERIOD))) return undefined;
-      const work = { period, program: pinned, options, title: series.title, token, budgetLeft };
-      const job = await draftPeriod(context, work).catch((error: unknown) => {
+      const work = { period, program: pinned, options, title: series.title, token };
+      const job = await toPeriodRequest(context, work).catch((error: unknown) => {
         throw withErrorCode(error);
       });
       if (typeof job !== "string") return { ...job, ...secondPanel };
@@ -92,21 +95,24 @@ export async function repeat(context: Context, program: string, options: RepeatO
     };
 
     const call = getRunOptions(context, token, options, "open");
-    const { done } = await runSeries(
-      await getJobClient(context),
-      { id: folder, every, budget, shows, getJob },
-      {
-        ...call,
-        ...publishSeries(folder, series, now, howToCheck(network, "FILE")),
-        onEvent(event) {
-          if (event.type === "periodDone") output.step(`${event.period}: computed for ${token.format(event.cost)}`);
-          else if (event.type === "periodFailed") output.warn((advise(context, event.error, "open") as Error).message);
-          else call.onEvent?.(event);
+    const quorate = await connectForJobs(context, token);
+    const { done } = await quorate
+      .runSeries(
+        { id: folder, every, budget, shows, getJob },
+        {
+          ...call,
+          ...publishSeries(folder, series, now, howToCheck(network, "FILE")),
+          onEvent(event) {
+            if (event.type === "periodDone") output.step(`${event.period}: computed for ${token.format(event.cost)}`);
+            else if (event.type === "periodFailed")
+              output.warn((advise(context, event.error, "open") as Error).message);
+            else call.onEvent?.(event);
+          },
         },
-      },
-    ).catch((error: unknown) => {
-      throw advise(context, error, "open");
-    });
+      )
+      .catch((error: unknown) => {
+        throw advise(context, error, "open");
+      });
 
     const idle = Object.keys(missing).length === 0 ? "Nothing was due." : "There's no new data yet.";
     output.result({ folder, done, missing }, [
@@ -127,14 +133,13 @@ type Work = {
   readonly options: RepeatOptions;
   readonly title: string;
   readonly token: Token;
-  readonly budgetLeft: bigint;
 };
 
-/** Drafts a period's job, or returns the name of a file that doesn't exist yet. */
-async function draftPeriod(
+/** Loads a period's job, or returns the name of a file that doesn't exist yet. */
+async function toPeriodRequest(
   context: Context,
-  { period, program, options, title, token, budgetLeft }: Work,
-): Promise<RunParameters | string> {
+  { period, program, options, title, token }: Work,
+): Promise<WithFrontEnd<JobRequest> | string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const named = (text: string): string => text.replaceAll(PERIOD, period);
   try {
@@ -152,18 +157,8 @@ async function draftPeriod(
       preview: true,
     };
 
-    // The default price is that of the trusted providers.
-    if (options.price === undefined) await requireTrust(context, options);
-    // The SDK checks the budget too, but only after a draw would have been committed.
-    const draft = await draftJob(context, program, all, (needed) => {
-      if (needed <= budgetLeft) return requireTrust(context, options);
-      throw new FatalError(
-        "BUDGET_EXCEEDED",
-        `A job can cost ${token.format(needed)}, and the budget for ${period} has ${token.format(budgetLeft)} ` +
-          "left. Nothing was requested.",
-      );
-    });
-    return toParameters(draft, all);
+    await requireTrust(context, options);
+    return toJobRequest(context, await loadJob(context, program, all), token);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

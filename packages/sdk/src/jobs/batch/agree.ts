@@ -5,8 +5,8 @@ import { getMaxEscrow } from "../../requester/request/build-request.ts";
 import type { JobOptions } from "../../requester/request/job-options.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getContext, type JobClient } from "../client.ts";
+import { findChangedTerm } from "../engine/changed-terms.ts";
 import { budgetTooLow } from "../engine/checks.ts";
-import { findUnmetTerm } from "../engine/identity.ts";
 import { dropRequest, readPartStatus } from "../engine/request.ts";
 import {
   type Attempt,
@@ -22,9 +22,7 @@ import {
 } from "../engine/state.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
-import { requireTakers } from "../pricing/takers.ts";
 import { getRuntime } from "../runtime.ts";
-import { getRequestOptions } from "../second-panel.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
 type Identity = Pick<RunState, "key" | "fingerprint">;
@@ -47,7 +45,6 @@ export async function agreeOnBatch(
   state.public = parameters.public === true;
 
   if (saved === undefined && parameters.earlier === undefined) {
-    await requireTakers(client, parameters.package, options, call);
     await raiseTotal(state, "start", parameters, call);
     return state;
   }
@@ -72,7 +69,7 @@ async function requireTermsMet({ keyStore }: JobClient, state: RunState, terms: 
   const dishonest = getDishonest(state);
   for (const attempt of listCurrent(state).filter((each) => !hasFailed(each, dishonest))) {
     const record = await keyStore.get(attempt.jobId);
-    const unmet = record && findUnmetTerm(record.request, terms);
+    const unmet = record && (await findChangedTerm(record, terms, "sufficient"));
     if (unmet === undefined) continue;
 
     throw new FatalError(
@@ -175,6 +172,7 @@ async function createBatch(
     }
   }
 
+  const { limits } = parameters.package.manifest;
   const leftOut = { ...earlier?.leftOut };
   return {
     version: 2,
@@ -187,7 +185,7 @@ async function createBatch(
     preferred: [],
     candidates: [],
     parts,
-    split: { token: options.token, taskCount: tasks.length, perJob, leftOut, lostEarlier: earlier?.lost ?? 0n },
+    split: { token: options.token, taskCount: tasks.length, perJob, limits, leftOut, lostEarlier: earlier?.lost ?? 0n },
   };
 }
 
@@ -213,15 +211,8 @@ async function dropUnusedRequests(
     if (!status?.isUnpaid) continue;
 
     const isOverTotal = parameters.maxTotal !== undefined && getCommitted(state) > parameters.maxTotal;
-    const isSameAudience = state.public === (parameters.public === true);
-    const isAsAsked =
-      isSameAudience && attempt.panel === "first" && isSameTerms(getRequestOptions(status.record.request), options);
+    const changed = await findChangedTerm(status.record, { ...parameters, options }, "exact");
+    const isAsAsked = attempt.panel === "first" && changed === undefined;
     if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(runtime, state, part, status, signal);
   }
-}
-
-function isSameTerms(requested: JobOptions, options: JobOptions): boolean {
-  return Object.entries(requested).every(
-    ([name, value]) => `${value}`.toLowerCase() === `${options[name as keyof JobOptions]}`.toLowerCase(),
-  );
 }

@@ -1,9 +1,10 @@
 import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core";
-import { encodeFiles } from "../../internal/encode-files.ts";
+import { pickOptions } from "../../internal/check-arguments.ts";
+import { toPackage } from "../../internal/encode-files.ts";
+import { toPreviousVersion } from "../../legacy/previous-version.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
-import { withDefaultFee } from "../engine/default-fee.ts";
 import { drive } from "../engine/drive.ts";
 import { identifyBatch } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
@@ -11,8 +12,12 @@ import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { loadState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
+import { withLimits } from "../fit-limits.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
-import { toPreviousVersion } from "../previous-version.ts";
+import { prepareRun } from "../prepare/prepare-run.ts";
+import { priceRun } from "../prepare/price.ts";
+import { sizeBatch } from "../prepare/size-batch.ts";
+import type { BatchDraft, RunPlan, SizedWork } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
@@ -38,32 +43,53 @@ export async function runBatch(
   options: BatchOptions = {},
 ): Promise<BatchOutput> {
   checkJobArguments("runBatch", [parameters, BATCH_PARAMETERS], [options, BATCH_OPTIONS]);
+  return runBatchDraft(client, pickOptions(parameters, BATCH_PARAMETERS), options);
+}
 
-  requireValidSizes(parameters, options);
-  requireDistinctFiles(parameters.package, parameters.tasks);
+/** {@link runBatch} for a connection. */
+export async function runBatchDraft(client: JobClient, given: BatchDraft, options: BatchOptions): Promise<BatchOutput> {
+  requireValidSizes(given, options);
+  requireDistinctFiles(given.package, given.tasks);
 
-  const work = await keepProgramVersion(client, parameters);
-  const identity = identifyBatch(client, work);
+  const draft = await keepProgramVersion(client, given);
+  const identity = identifyBatch(client, draft);
   const { saved, unlock } = await claim(client, identity.key, options.signal);
   try {
-    const jobs =
-      saved?.parts.length ?? Math.ceil(parameters.tasks.length / (parameters.perJob ?? DEFAULT_TASKS_PER_JOB));
-    const priced = await withDefaultFee(client, work, saved, jobs);
+    const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
+    const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
 
-    const state = await agreeOnBatch(client, { ...identity, saved }, priced, options);
-    return await finishBatch(client, state, priced, options);
+    const state = await agreeOnBatch(client, { ...identity, saved }, parameters, options);
+    return await finishBatch(client, state, parameters, options);
   } finally {
     await unlock();
   }
 }
 
+/** Prepares a new batch. One that has begun keeps its split, and the limits that were raised for it. */
+async function planBatch(
+  client: JobClient,
+  draft: BatchDraft,
+  saved: RunState | undefined,
+  call: BatchOptions,
+): Promise<RunPlan> {
+  const given = toPackage(draft.package);
+  if (saved === undefined && draft.earlier === undefined) {
+    const size = (): Promise<SizedWork> => sizeBatch(client, given, draft, call.signal);
+    return prepareRun(client, draft, { pkg: given, size, opensNow: true, call });
+  }
+
+  const { perJob = DEFAULT_TASKS_PER_JOB } = saved?.split ?? draft;
+  const pkg = withLimits(given, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
+  const sized = { pkg, perJob, jobs: Math.ceil(draft.tasks.length / perJob) };
+  return { ...sized, options: (await priceRun(client, draft, { ...sized, saved }, call)).options };
+}
+
 /** A batch that began before an update continues with the version of its ready program that it began with. */
-async function keepProgramVersion(client: JobClient, parameters: BatchParameters): Promise<BatchParameters> {
-  const { manifest, files } = parameters.package;
-  const previous = await toPreviousVersion({ manifest, files: encodeFiles(files) });
+async function keepProgramVersion(client: JobClient, parameters: BatchDraft): Promise<BatchDraft> {
+  const previous = await toPreviousVersion(toPackage(parameters.package));
   if (previous === undefined) return parameters;
 
-  const hasBegun = async (work: BatchParameters): Promise<boolean> => {
+  const hasBegun = async (work: BatchDraft): Promise<boolean> => {
     const { key, fingerprint } = identifyBatch(client, work);
     return (await loadState(client.runStore, key))?.fingerprint === fingerprint;
   };
@@ -123,7 +149,7 @@ function toOutput(session: Session<readonly TaskResult[]>): BatchOutput {
 }
 
 function requireValidSizes(
-  { perJob = DEFAULT_TASKS_PER_JOB, sampleRate = DEFAULT_SAMPLE_RATE }: BatchParameters,
+  { perJob = DEFAULT_TASKS_PER_JOB, sampleRate = DEFAULT_SAMPLE_RATE }: BatchDraft,
   { concurrency = DEFAULT_CONCURRENCY }: BatchOptions,
 ): void {
   const isSplitValid = Number.isInteger(perJob) && perJob >= 1 && perJob <= MAX_TASKS;

@@ -8,6 +8,9 @@ import { getMaxJobCost } from "../pricing/budget.ts";
 import type { RunOptions } from "../types.ts";
 import type { Session } from "./session.ts";
 
+/** The part of a session that says who pays, and in what. */
+type Payer = Pick<Session, "context" | "options" | "call"> & { readonly state: Pick<Session["state"], "parts"> };
+
 /** Writes an amount for a message. */
 export function formatAmount(amount: bigint, { diagnose }: Pick<RunOptions, "diagnose">): string {
   return diagnose?.format?.(amount) ?? `${amount} base units`;
@@ -28,7 +31,7 @@ export function budgetTooLow(
 }
 
 /** What the requester has in the market and in the wallet. */
-export async function getAvailableFunds({ context, state, options }: Session): Promise<bigint> {
+export async function getAvailableFunds({ context, state, options }: Payer): Promise<bigint> {
   // A run can be followed without a wallet.
   const [attempt] = state.parts.flat();
   const record = attempt && (await context.keyStore.get(attempt.jobId));
@@ -48,7 +51,7 @@ export async function getAvailableFunds({ context, state, options }: Session): P
  * @param jobId The job that the run can be resumed by.
  * @throws RetryableError `FUNDS_MISSING`
  */
-export async function requireFunds(session: Session, options: JobOptions, jobId: Hex | undefined): Promise<void> {
+export async function requireFunds(session: Payer, options: JobOptions, jobId: Hex | undefined): Promise<void> {
   const { call } = session;
   const needed = getMaxJobCost(options);
   const available = await getAvailableFunds(session);

@@ -2,9 +2,9 @@ import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/c
 import { bytesToHex, type Hex } from "viem";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getContext, type JobClient } from "../client.ts";
-import type { RunTerms } from "../pricing/prices.ts";
 import type { Unlock } from "../storage/run-store.ts";
-import { findUnmetTerm, getRunKey, type JobIdentity } from "./identity.ts";
+import { type AskedTerms, findChangedTerm } from "./changed-terms.ts";
+import { getRunKey, type JobIdentity } from "./identity.ts";
 import { loadState } from "./saved-state.ts";
 import type { Attempt, RunState } from "./state.ts";
 
@@ -59,35 +59,52 @@ export async function claim(client: JobClient, key: string, signal: AbortSignal 
 export async function claimById(
   client: JobClient,
   { fingerprints }: JobIdentity,
-  id: string,
+  terms: AskedTerms & { readonly id: string },
   signal: AbortSignal | undefined,
 ): Promise<Claim> {
-  const claimed = await claim(client, getRunKey(client, id), signal);
-  if (claimed.saved === undefined || fingerprints.includes(claimed.saved.fingerprint)) return claimed;
+  const claimed = await claim(client, getRunKey(client, terms.id), signal);
+  const { saved } = claimed;
+  if (saved === undefined) return claimed;
 
-  const { jobId } = claimed.saved.parts.flat()[0] as Attempt;
-  const isFree = await isCanceledForGood(client, jobId).catch(() => false);
-  if (isFree) return claimed;
+  try {
+    const { jobId } = saved.parts.flat()[0] as Attempt;
+    const record = await client.keyStore.get(jobId);
+    const changed = record && (await findChangedTerm(record, terms, "exact"));
 
-  await claimed.unlock();
-  throw new FatalError(
+    const isSame = changed === undefined && fingerprints.includes(saved.fingerprint);
+    if (isSame || (await isCanceledForGood(client, jobId))) return claimed;
+    throw idReused(jobId, changed);
+  } catch (error) {
+    await claimed.unlock();
+    throw error;
+  }
+}
+
+/** The first job of the run that has an idempotency key. Undefined if the key is free. */
+export async function findJobOfId(client: JobClient, id: string): Promise<Hex | undefined> {
+  const jobId = (await loadState(client.runStore, getRunKey(client, id)))?.parts.flat()[0]?.jobId;
+  return jobId === undefined || (await isCanceledForGood(client, jobId)) ? undefined : jobId;
+}
+
+export function idReused(jobId: Hex, difference = "another program, other data or other terms"): FatalError {
+  return new FatalError(
     "RUN_ID_REUSED",
-    `This id belongs to job ${jobId}, which has another program, other data or other terms. Nothing more was paid. ` +
+    `This id belongs to job ${jobId}, which has ${difference}. Nothing more was paid. ` +
       "Use a new id, or cancel that job if it's unpaid.",
     { details: { jobId } },
   );
 }
 
 async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean> {
-  const { record, isUnpaid } = await readPaymentStatus(getContext(client), jobId);
-  return isUnpaid && record.canceledAt !== undefined;
+  const status = await readPaymentStatus(getContext(client), jobId).catch(() => undefined);
+  return status?.isUnpaid === true && status.record.canceledAt !== undefined;
 }
 
 /** Claims an unfinished run of a job that meets the terms and that nobody is working on, or else a new key. */
 export async function claimUnfinished(
   client: JobClient,
   { keyPrefixes }: JobIdentity,
-  terms: RunTerms,
+  terms: AskedTerms,
 ): Promise<Claim> {
   const { runStore, clock = systemClock } = client;
   const isOpen = (state: RunState | undefined): boolean => state !== undefined && isResumable(state, clock.now());
@@ -99,7 +116,7 @@ export async function claimUnfinished(
     if (first === undefined || !isOpen(state)) continue;
 
     const record = await client.keyStore.get(first.jobId);
-    if (record !== undefined && findUnmetTerm(record.request, terms) !== undefined) continue;
+    if (record !== undefined && (await findChangedTerm(record, terms, "sufficient")) !== undefined) continue;
 
     // Its holder may have finished it just now.
     const claimed = await tryClaim(client, key);

@@ -1,21 +1,38 @@
 // How a later call recognizes a run. An engine's version never counts, so that an update doesn't pay for a run again.
 
-import { type Engine, encodePackage, type Package, type Request, utf8 } from "@quorate/core";
-import { isAddressEqual, sha256 } from "viem";
+import { type Engine, encodePackage, type Package, utf8 } from "@quorate/core";
+import { sha256 } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import { completeJobOptions } from "../../requester/request/build-request.ts";
 import type { JobOptions, ResolvedJobOptions } from "../../requester/request/job-options.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import type { JobClient } from "../client.ts";
-import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
-import { getRequestOptions } from "../second-panel.ts";
 import { RUN_PREFIX } from "../storage/run-record.ts";
 import type { RunParameters } from "../types.ts";
 import type { RunState } from "./state.ts";
 
 /** These stand for every version, because saved fingerprints include them. Never change them. */
 const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
+
+/** Saved fingerprints hash these by position. Never change the list: a new term gets a rule in `changed-terms.ts`. */
+const HASHED_TERMS = [
+  "token",
+  "priceCeiling",
+  "bond",
+  "carrierFee",
+  "seats",
+  "quorum",
+  "spares",
+  "shadows",
+  "calloutBps",
+  "standbyBps",
+  "commitWindow",
+  "revealWindow",
+  "flags",
+  "callback",
+  "callbackGas",
+] as const;
 
 /** What identifies the run of a job. */
 export type JobIdentity = {
@@ -33,8 +50,8 @@ export function identifyJob(
   { label, public: isPublic }: Pick<RunParameters, "label" | "public">,
 ): JobIdentity {
   const hash = (options: JobOptions, packageHash: string): string => {
-    const values = Object.values(completeJobOptions({ ...options, setVotes: false }));
-    const request = values.map((value) => String(value).toLowerCase());
+    const values = completeJobOptions({ ...options, setVotes: false });
+    const request = HASHED_TERMS.map((name) => String(values[name]).toLowerCase());
     return hashForAccount(client, [request, label, isPublic === true, packageHash]);
   };
   const toPrefix = (fingerprint: string): string => `${RUN_PREFIX}${fingerprint}-`;
@@ -67,25 +84,12 @@ export function hasIdentity(run: Pick<RunState, "key" | "fingerprint">, identity
 /** A batch's terms aren't part of its identity, because its remaining jobs may need a higher price. */
 export function identifyBatch(
   { client }: JobClient,
-  parameters: BatchParameters,
+  parameters: Pick<BatchParameters, "id" | "fingerprint" | "package" | "tasks">,
 ): { readonly key: string; readonly fingerprint: string } {
   const fingerprint = parameters.fingerprint ?? hashTasks(parameters);
   const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };
   const hash = hashJson([client.chainId, client.market.toLowerCase(), name]);
   return { key: `batch-${hash.slice(0, 32)}`, fingerprint };
-}
-
-/** Says in what way a paid job gives less than these terms ask for, if it does. */
-export function findUnmetTerm(paid: Request, terms: RunTerms): string | undefined {
-  const asked = resolveRunTerms(terms).options;
-  // The default bond only follows the price.
-  const { bond = 0n } = terms.options;
-
-  if (paid.quorum < asked.quorum) return `a quorum of ${paid.quorum}, not ${asked.quorum}`;
-  if (getRequestOptions(paid).acceptProbation && !asked.acceptProbation) return "providers on probation allowed";
-  if (paid.bond < bond) return "a lower bond";
-  if (asked.callback !== undefined && !isAddressEqual(paid.callback, asked.callback)) return "another callback";
-  return undefined;
 }
 
 /** Where the run with an idempotency key is stored. */
@@ -109,7 +113,7 @@ function withoutPrice(terms: ResolvedJobOptions): ResolvedJobOptions {
   return { ...terms, priceCeiling: 0n, bond: 0n, carrierFee: 0n };
 }
 
-function hashTasks({ package: { manifest, files }, tasks }: BatchParameters): string {
+function hashTasks({ package: { manifest, files }, tasks }: Pick<BatchParameters, "package" | "tasks">): string {
   const hashFiles = (own: typeof files): unknown =>
     Object.fromEntries([...encodeFiles(own)].map(([name, bytes]) => [name, sha256(bytes)]));
   return hashJson([

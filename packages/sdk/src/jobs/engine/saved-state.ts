@@ -55,6 +55,7 @@ const stateSchema = z.strictObject({
       token: addressSchema,
       taskCount: z.int().min(0),
       perJob: z.int().min(1),
+      limits: z.record(z.enum(["fuel", "memoryBytes", "outputBytes", "wallTimeMs"]), z.int()).optional(),
       leftOut: z.record(z.string().regex(/^\d+$/), z.string()),
       lostEarlier: amount,
     })

@@ -1,3 +1,4 @@
+import type { RunLimits } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import { hasAddress, uniqueAddresses } from "../../requester/offers/gather-offers.ts";
 import type { PublishVia } from "../../requester/request/publish.ts";
@@ -35,6 +36,8 @@ export type TaskSplit = {
   readonly token: Address;
   readonly taskCount: number;
   readonly perJob: number;
+  /** Of each job, as the local run left them. Earlier releases saved none. */
+  readonly limits?: RunLimits | undefined;
   /** Tasks that would end their whole job, with the reason. */
   readonly leftOut: Record<number, string>;
   /** What jobs without results had cost before the batch was taken over. */

@@ -4,10 +4,10 @@ import { filterTrusted, type KnownProvider, listProviders } from "../../requeste
 import {
   compareTerms,
   describeChange,
+  type PlannedJob,
   type TermsChange,
   type TermsComparison,
 } from "../../requester/request/compare-terms.ts";
-import type { JobOptions } from "../../requester/request/job-options.ts";
 import { shareRead } from "../../requester/tracking/shared-reads.ts";
 import type { JobClient } from "../client.ts";
 import { formatAmount } from "../engine/checks.ts";
@@ -25,6 +25,17 @@ export async function listTrusted({ client, relays, trustPolicy }: JobClient): P
   return filterTrusted(providers, trustPolicy).filter(({ isOnline }) => isOnline);
 }
 
+/** Compares a job with the terms that the trusted, online providers publish. */
+export async function compareWithTrusted(
+  client: JobClient,
+  { manifest, files }: RunParameters["package"],
+  options: PlannedJob["wishes"],
+): Promise<TermsComparison> {
+  const trusted = await listTrusted(client);
+  const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
+  return compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes });
+}
+
 /**
  * Refuses a job that the providers' published terms rule out, rather than wait for offers that won't come.
  *
@@ -32,18 +43,19 @@ export async function listTrusted({ client, relays, trustPolicy }: JobClient): P
  */
 export async function requireTakers(
   client: JobClient,
-  { manifest, files }: RunParameters["package"],
-  options: JobOptions,
+  pkg: RunParameters["package"],
+  options: PlannedJob["wishes"],
   call: Pick<RunOptions, "diagnose">,
 ): Promise<void> {
-  const trusted = await listTrusted(client);
-
-  const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
-  const comparison = compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes });
+  const comparison = await compareWithTrusted(client, pkg, options);
 
   const describe = (change: TermsChange): string =>
     call.diagnose?.describe?.(change) ?? describeChange(change, (amount) => formatAmount(amount, call));
-  const problem = findTermsProblem(comparison, (changes) => changes.map(describe).join(" and "));
+  // Flags are listed as they're typed.
+  const list = (changes: readonly TermsChange[]): string =>
+    changes.map(describe).reduce((text, next) => `${text}${next.startsWith("--") ? " " : " and "}${next}`);
+
+  const problem = findTermsProblem(comparison, list);
   if (problem !== undefined) throw termsNotTaken(problem);
 }
 
@@ -65,7 +77,7 @@ export function findTermsProblem(
 }
 
 /** The error for a problem from {@link findTermsProblem}. */
-export function termsNotTaken(problem: string): FatalError {
+function termsNotTaken(problem: string): FatalError {
   return new FatalError(
     "TERMS_NOT_TAKEN",
     `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,

@@ -11,14 +11,13 @@ import { formatAmount } from "../engine/checks.ts";
 import { requireLock } from "../engine/claim.ts";
 import { hashForAccount } from "../engine/identity.ts";
 import { getJobResult } from "../get-job-result.ts";
-import { RUN_OPTIONS } from "../option-names.ts";
-import { getMaxJobCost } from "../pricing/budget.ts";
-import { resolveRunTerms } from "../pricing/prices.ts";
-import { resumeRun, startCheckedRun } from "../run-job.ts";
+import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
+import type { JobDraft } from "../prepare/types.ts";
+import { resumeRun, startDraft } from "../run-job.ts";
 import { getRuntime } from "../runtime.ts";
 import { findRun, getRunCost, listRuns } from "../storage/run-record.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "../storage/series-store.ts";
-import type { RunEvent, RunOptions, RunParameters } from "../types.ts";
+import type { RunAttempt, RunEvent, RunOptions, RunParameters } from "../types.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
 import { type PeriodPorts, runPeriod } from "./run-period.ts";
 
@@ -90,6 +89,27 @@ export async function runSeries(
   const optionNames: OptionNames<SeriesOptions> = { ...RUN_OPTIONS, onCertificate: true, store: true };
   checkArguments("runSeries", { parameters: [parameters, PARAMETERS], "last argument": [options, optionNames] });
 
+  const getJob: SeriesDraft["getJob"] = async (period, budgetLeft) => {
+    const job = await parameters.getJob(period, budgetLeft);
+    if (job === undefined) return undefined;
+
+    checkJobArguments("runSeries", [job, RUN_PARAMETERS], [{}, RUN_OPTIONS]);
+    return pickOptions(job, RUN_PARAMETERS);
+  };
+  return runSeriesDraft(client, { ...parameters, getJob }, options);
+}
+
+/** A series whose jobs may still lack a price or a seed. */
+export type SeriesDraft = Omit<SeriesParameters, "getJob"> & {
+  readonly getJob: (period: string, budgetLeft: bigint) => Promise<JobDraft | undefined>;
+};
+
+/** {@link runSeries} for a connection. */
+export async function runSeriesDraft(
+  client: JobClient,
+  parameters: SeriesDraft,
+  options: SeriesOptions,
+): Promise<SeriesOutput> {
   const { runStore, clock = systemClock } = client;
   const { every } = parameters;
   const key = `series-${hashForAccount(client, parameters.id)}`;
@@ -116,7 +136,7 @@ export async function runSeries(
 /** A call that holds a series' lock. */
 type SeriesCall = {
   readonly client: JobClient;
-  readonly parameters: SeriesParameters;
+  readonly parameters: SeriesDraft;
   readonly options: SeriesOptions;
   readonly store: SeriesStore;
   state: SeriesState;
@@ -225,7 +245,7 @@ async function cancelIfUnpaid(client: JobClient, jobId: Hex, signal: AbortSignal
   return isUnpaid;
 }
 
-function createSeries({ every, from }: SeriesParameters, now: number): SeriesState {
+function createSeries({ every, from }: SeriesDraft, now: number): SeriesState {
   const time = from === undefined ? now : Date.parse(from);
   const isDay = from === undefined || (!Number.isNaN(time) && getPeriod("day", time) === from);
   if (isDay && ["month", "week", "day"].includes(every)) return { every, from: getPeriod(every, time), periods: {} };
@@ -235,15 +255,18 @@ function createSeries({ every, from }: SeriesParameters, now: number): SeriesSta
   );
 }
 
-async function requestWithin(
-  client: JobClient,
-  job: Omit<RunParameters, "id">,
-  budget: bigint,
-  options: RunOptions,
-): Promise<Hex> {
-  const { options: terms, maxTotal } = resolveRunTerms(job);
-  const needed = getMaxJobCost(terms);
-  if (needed > budget) {
+async function requestWithin(client: JobClient, job: JobDraft, budget: bigint, options: RunOptions): Promise<Hex> {
+  // Two periods with the same data must not share a run, so each has an id of its own.
+  const id = crypto.randomUUID();
+  const maxTotal = job.maxTotal !== undefined && job.maxTotal < budget ? job.maxTotal : budget;
+
+  try {
+    const { attempts } = await startDraft(client, { ...job, id, maxTotal }, { ...options, opensNow: true });
+    return (attempts[0] as RunAttempt).jobId;
+  } catch (error) {
+    const needed = isQuorateError(error, "BUDGET_TOO_LOW") ? BigInt(error.details?.needed ?? 0) : undefined;
+    if (needed === undefined || needed <= budget) throw error;
+
     throw new FatalError(
       "BUDGET_EXCEEDED",
       `A job can cost ${formatAmount(needed, options)}, ` +
@@ -251,8 +274,4 @@ async function requestWithin(
       { details: { needed: String(needed), available: String(budget) } },
     );
   }
-
-  // Two periods with the same data must not share a run, so each has an id of its own.
-  const id = crypto.randomUUID();
-  return startCheckedRun(client, { ...job, id, maxTotal: maxTotal > budget ? budget : job.maxTotal }, options);
 }

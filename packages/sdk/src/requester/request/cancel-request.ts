@@ -7,7 +7,7 @@ import { mayTakeEffect } from "../../internal/sending/resolve-pending.ts";
 import type { RequesterContext } from "../context.ts";
 import { createSender } from "../payment/open-selected-job.ts";
 import { restoreSharedTransaction } from "../payment/shared-transaction.ts";
-import { deriveJobKeys, publicSecret } from "../storage/derive-job-keys.ts";
+import { isPublicJob } from "../storage/derive-job-keys.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { updateRecord } from "../storage/update-record.ts";
 
@@ -95,9 +95,7 @@ async function chooseSender(
   { domain, signer, via }: RequesterContext,
   { request }: JobRecord,
 ): Promise<EnvelopeSigner | undefined> {
-  const { encryption } = await deriveJobKeys(publicSecret, request.nonce, domain);
-  const isPublic = encryption.publicKey === request.encryptionKey.toLowerCase();
-  if (!isPublic) return privateKeyToAccount(generatePrivateKey());
+  if (!(await isPublicJob(request, domain))) return privateKeyToAccount(generatePrivateKey());
 
   const canSign = via !== "chain" && signer !== undefined && isAddressEqual(signer.address, request.requester);
   return canSign ? signer : undefined;

@@ -72,10 +72,7 @@ export async function requestJob(
 ): Promise<RequestedJob> {
   const { client, clock, keyStore, domain } = context;
   const requester = (context.contract ?? requireAccount(client)).address;
-  const [head, windowLimits] = await Promise.all([
-    getBlockHead(client),
-    shareRead(client, "window limits", Number.POSITIVE_INFINITY, () => readWindowLimits(context)),
-  ]);
+  const [head, windowLimits] = await Promise.all([getBlockHead(client), getWindowLimits(context)]);
 
   const secret = parameters.public === true ? publicSecret : options.secret;
   const { prepared, encryption, nonce } = await resolveKeys(context, parameters, requester, secret);
@@ -223,6 +220,11 @@ async function requireUnusedNonce(context: RequesterContext, requester: Address,
       `A job with nonce ${nonce} was requested before. Leave the nonce out to get a random one.`,
     );
   }
+}
+
+/** The shortest and longest windows that the market accepts. */
+export function getWindowLimits(context: RequesterContext): Promise<WindowLimits> {
+  return shareRead(context.client, "window limits", Number.POSITIVE_INFINITY, () => readWindowLimits(context));
 }
 
 async function readWindowLimits({ client }: RequesterContext): Promise<WindowLimits> {

@@ -3,6 +3,7 @@ import {
   encryptionPublicKey,
   FatalError,
   type MarketDomain,
+  type Request,
   recoverSigner,
   rejectExposedSignatures,
 } from "@quorate/core";
@@ -164,4 +165,13 @@ async function hkdf(secret: Uint8Array, salt: Uint8Array, info: string): Promise
     256,
   );
   return new Uint8Array(bits);
+}
+
+/** Whether anyone can derive a job's keys. */
+export async function isPublicJob(
+  { nonce, encryptionKey }: Request,
+  { chainId, market }: MarketDomain,
+): Promise<boolean> {
+  const { encryption } = await deriveJobKeys(publicSecret, nonce, { chainId, market });
+  return encryption.publicKey === encryptionKey.toLowerCase();
 }

@@ -1,11 +1,11 @@
 import { isLocalChain } from "@quorate/chain";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { FatalError, isQuorateError, type Package } from "@quorate/core";
 import { markTypedSeed, parseSeedSource, readDrawSource, TYPED_SEED } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
-import { type DrawProgress, drawSeed, toFixedDraw } from "@quorate/sdk";
+import type { DrawProgress } from "@quorate/sdk";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-import { useSession } from "../../connection/index.ts";
+import { useJobClient, useSession } from "../../connection/index.ts";
 import { settingTitle } from "../../parts/program-words.ts";
 import { Connect } from "../../shell/connect.tsx";
 import { Button, Disclosure, ErrorNote, Note, TextField, Wait } from "../../ui/index.ts";
@@ -13,20 +13,24 @@ import { buildParts } from "./build-parts.ts";
 import type { DraftFiles } from "./draft.ts";
 import { settingsOfDraw, settingsOfList } from "./fixed-list.ts";
 import type { Prepared } from "./table/prepare.ts";
+import type { Terms } from "./terms/use-terms.ts";
 import type { StoredDraft } from "./use-draft.ts";
-import type { Ready } from "./use-ready.ts";
+import { type Ready, STAND_INS } from "./use-ready.ts";
 
 /** The seed of a draw: from a beacon once the list is locked, or typed. */
 export function LaterNumber({
   stored,
   ready: { program, later, isTrial, isFixed },
+  terms,
   prepared: { files },
 }: {
   readonly stored: StoredDraft;
   readonly ready: Ready;
+  readonly terms: Terms | undefined;
   readonly prepared: Prepared;
 }): ReactNode {
   const { jobs, account, network } = useSession();
+  const client = useJobClient();
   const { drawName = "" } = stored.draft;
   const list = files?.data[0]?.bytes;
   const isLocal = isLocalChain(network.chainId);
@@ -41,21 +45,28 @@ export function LaterNumber({
       setProgress(undefined);
       const parts = buildParts({ ...stored.draft, later: undefined }, given, engines);
       const [fixed] = given.data;
-      if (parts.problems !== undefined || fixed === undefined)
+      if (parts.problems !== undefined || fixed === undefined || terms === undefined)
         throw new FatalError("FORM_INCOMPLETE", "Finish the settings above first.");
+      if (terms.options === undefined)
+        throw new FatalError("FORM_INCOMPLETE", "Correct the marked fields under Advanced to see the price.");
+
       // After a reload, only the same name finds this draw again.
       await stored.flush();
-      const { seed, source } = await drawSeed(jobs, {
-        draw: toFixedDraw(parts, [nameOf("number"), nameOf("source")]),
+
+      const { getDrawSettings, lockDraw } = await import("./workflow.ts");
+      const draw = {
+        ...getDrawSettings(network),
         name: drawName.trim() === "" ? undefined : drawName,
         // The page promises drand, so no block may stand in for it.
-        seedFrom: isLocal ? undefined : "beacon",
-        beaconRelays: network.beaconRelays ?? (isLocal ? network.relays : undefined),
-        confirmations: network.confirmations,
-        signal: stopper.current.signal,
+        seedFrom: isLocal ? undefined : ("beacon" as const),
         onProgress: setProgress,
         ...options,
-      });
+      };
+      const standIns = { [nameOf("number")]: STAND_INS.number, [nameOf("source")]: STAND_INS.source };
+      const job = { package: withSettings(parts, standIns), options: terms.options, draw };
+      const call = { signal: stopper.current.signal, opensNow: false };
+      const { seed, source } = await lockDraw(client, job, call, Object.keys(standIns));
+
       const settings = { [nameOf("number")]: seed, [nameOf("source")]: source };
       stored.change({ later: settingsOfDraw(fixed.bytes, settings, parts.manifest.args) });
     },
@@ -87,7 +98,11 @@ export function LaterNumber({
       if (account === undefined) return <Connect />;
 
       return (
-        <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => drawing.mutate({ given: files })}>
+        <Button
+          isSmall
+          isDisabled={jobs.wallet === undefined || terms === undefined}
+          onPress={() => drawing.mutate({ given: files })}
+        >
           Lock the list and draw
         </Button>
       );
@@ -172,6 +187,12 @@ export function LaterNumber({
       )}
     </div>
   );
+}
+
+function withSettings({ manifest, files }: Package, settings: Readonly<Record<string, string>>): Package {
+  const others = manifest.args.filter((arg) => !Object.hasOwn(settings, arg.split("=")[0] ?? ""));
+  const args = [...others, ...Object.entries(settings).map((setting) => setting.join("="))];
+  return { manifest: { ...manifest, args }, files };
 }
 
 function Waiting({ progress }: { readonly progress: DrawProgress | undefined }): ReactNode {

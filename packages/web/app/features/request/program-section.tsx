@@ -12,6 +12,7 @@ import { chooseProgram } from "./open-link.ts";
 import { OwnProgram, written } from "./own-program.tsx";
 import { getCustomProgramFiles, type Prepared } from "./table/prepare.ts";
 import type { KnownTasks } from "./tasks/use-tasks.ts";
+import type { Terms } from "./terms/use-terms.ts";
 import type { StoredDraft } from "./use-draft.ts";
 import type { Ready } from "./use-ready.ts";
 
@@ -25,6 +26,7 @@ export function ProgramSection({
   stored,
   known,
   ready,
+  terms,
   prepared,
   problems,
   preview,
@@ -32,6 +34,7 @@ export function ProgramSection({
   readonly stored: StoredDraft;
   readonly known: KnownTasks;
   readonly ready: Ready | undefined;
+  readonly terms: Terms | undefined;
   readonly prepared: Prepared;
   readonly problems: PartProblems | undefined;
   /** Stands beside the editor. */
@@ -125,7 +128,9 @@ export function ProgramSection({
           ) : undefined}
           {draft.source === "ready" && files.program !== undefined ? (
             <Suspense fallback={<Wait>Loading the program</Wait>}>
-              {ready === undefined ? undefined : <ReadyProgram stored={stored} ready={ready} prepared={prepared} />}
+              {ready === undefined ? undefined : (
+                <ReadyProgram stored={stored} ready={ready} terms={terms} prepared={prepared} />
+              )}
             </Suspense>
           ) : undefined}
           <OwnProgram stored={stored} onEdit={edit} preview={preview} />

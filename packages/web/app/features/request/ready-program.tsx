@@ -10,6 +10,7 @@ import { LaterNumber } from "./later-number.tsx";
 import styles from "./request.module.css";
 import { withNextRank } from "./table/ballots.ts";
 import type { Prepared } from "./table/prepare.ts";
+import type { Terms } from "./terms/use-terms.ts";
 import type { StoredDraft } from "./use-draft.ts";
 import type { Ready } from "./use-ready.ts";
 
@@ -21,10 +22,12 @@ const RARE = new Set(["places", "decimal", "total-line", "lower"]);
 export default function ReadyProgram({
   stored,
   ready,
+  terms,
   prepared,
 }: {
   readonly stored: StoredDraft;
   readonly ready: Ready;
+  readonly terms: Terms | undefined;
   readonly prepared: Prepared;
 }): ReactNode {
   const { draft, change } = stored;
@@ -87,7 +90,7 @@ export default function ReadyProgram({
       {renderColumns()}
       {first.length === 0 ? undefined : fields(first)}
       {program.options.some(({ comesLater }) => comesLater !== undefined) ? (
-        <LaterNumber stored={stored} ready={ready} prepared={prepared} />
+        <LaterNumber stored={stored} ready={ready} terms={terms} prepared={prepared} />
       ) : undefined}
       {rest.length === 0 ? undefined : <Disclosure title="More settings">{fields(rest)}</Disclosure>}
     </div>

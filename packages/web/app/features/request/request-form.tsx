@@ -103,6 +103,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
           stored={stored}
           known={known}
           ready={ready}
+          terms={terms}
           prepared={prepared}
           problems={built?.problems}
           preview={isEditing && preview}

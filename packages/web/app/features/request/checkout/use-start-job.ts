@@ -16,7 +16,7 @@ type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<vo
 /** Publishes the request, and lets this tab pay for it unless the user reviews the offers. */
 export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
   const { draft } = stored;
-  const { account, jobs, networkKey } = useSession();
+  const { networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
   return async (parts, { options, secondPanel, maxCost, maxTotal }, isReviewing) => {
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
@@ -25,9 +25,6 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
     const label = getJobName(stored).slice(0, MAX_NAME_LENGTH) || undefined;
     const startedAt = Date.now();
     try {
-      if (draft.later !== undefined && account !== undefined) {
-        await (await import("../check-seed.ts")).checkSeed(jobs, parts, account.address);
-      }
       const { startRun } = await import("../workflow.ts");
       const { attempts } = await startRun(client, {
         package: parts,

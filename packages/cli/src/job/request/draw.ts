@@ -1,18 +1,10 @@
 import { FatalError, programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
-import {
-  type DrawProgress,
-  drawSeed,
-  findNotedProgram,
-  type MarketClient,
-  parseDrawName,
-  toFixedDraw,
-} from "@quorate/sdk";
-import { findLockedPackage } from "@quorate/sdk/internal";
+import { type DrawProgress, parseDrawName, toFixedDraw } from "@quorate/sdk";
+import type { JobRequest } from "@quorate/sdk/node";
 import { showSending } from "../../chain/show-waits.ts";
 import type { Context } from "../../framework/context.ts";
-import { type DrawnSeed, getSeedSettings, type ReadyPackage } from "../../package/load-package.ts";
-import { isLocal } from "../../state/config.ts";
+import type { ReadyPackage } from "../../package/load-package.ts";
 
 /** Options of a draw without a typed seed. */
 export type DrawOptions = {
@@ -46,70 +38,26 @@ export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
   ];
 }
 
-/**
- * Finds a list that was committed with an older version of a ready program. Only that version can finish the draw.
- *
- * @returns `name@version`, if the program was typed without a version.
- */
-export async function findLockedVersion(
-  context: Context,
-  program: string,
-  pkg: ReadyPackage,
-  { announce: name, label }: DrawOptions,
-): Promise<string | undefined> {
-  const client = await getDrawClient(context);
-  const draw = toFixedDraw(pkg, []);
-  const previous = await findLockedPackage(client, pkg, { name, label });
-  const hash = previous ? programHashOf(previous) : await findNotedProgram(client, { list: draw.list, name: label });
-
-  const locked = hash === undefined || hash === draw.program ? undefined : programOfHash(hash);
-  return locked?.name === program ? `${locked.name}@${locked.version}` : undefined;
-}
-
-/**
- * Commits a draw on chain, and waits for its seed.
- *
- * @param pkg - A rehearsal, with one table.
- */
-export async function commitAndAwaitSeed(
+/** The `draw` of a request, if its package still needs a seed. `confirm` may throw to decline. */
+export function toDrawRequest(
   context: Context,
   pkg: ReadyPackage,
   options: DrawOptions,
-): Promise<DrawnSeed> {
-  const { output, signal } = context;
-  const { network } = context.network();
-  const { confirmations } = network;
-  const client = await getDrawClient(context);
-  const draw = toFixedDraw(pkg, getSeedSettings(pkg));
-  const { announce: name, label, seedFrom } = options;
-  const beaconRelays = network.beaconRelays ?? (isLocal(network) ? network.relays : undefined);
+  confirm?: () => Promise<void>,
+): JobRequest["draw"] {
+  if (pkg.isRehearsal !== true) return undefined;
 
-  let onLocked: () => void;
-  const locked = new Promise<void>((resolve) => {
-    onLocked = resolve;
-  });
-  const onProgress = (progress: DrawProgress): void => {
-    report(context, progress, draw.list, options);
-    if (progress.step !== "deployed") onLocked();
+  const { list } = toFixedDraw(pkg, []);
+  return {
+    name: options.announce,
+    seedFrom: options.seedFrom,
+    onProgress: (progress) => report(context, progress, list, options),
+    async confirm() {
+      await confirm?.();
+      showSending(context, "locking the list on chain");
+      return true;
+    },
   };
-
-  showSending(context, "locking the list on chain");
-  // Other commands may send transactions while this one waits for the seed.
-  const { drawing } = await context.sending(async () => {
-    const drawing = drawSeed(client, { draw, name, label, seedFrom, beaconRelays, confirmations, signal, onProgress });
-    await Promise.race([drawing, locked]);
-    return { drawing };
-  });
-
-  const { seed, source } = await drawing;
-  output.step(`the seed is from ${source.replace(/, signature \w+$/, "")}`);
-  return { number: seed, source };
-}
-
-async function getDrawClient(context: Context): Promise<MarketClient> {
-  const { network } = context.network();
-  const { agreement = isLocal(network) ? 1 : 2 } = network;
-  return { ...(await context.signer()), agreement };
 }
 
 function report({ output }: Context, progress: DrawProgress, list: string, { announce, seedFrom }: DrawOptions): void {

@@ -1,13 +1,15 @@
 import type { Package } from "@quorate/core";
+import { programHashOf } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
 import type { MarketClient } from "../client.ts";
+import { getBeacons } from "../draws/beacons.ts";
+import { type DrawSeedParameters, getDrawId } from "../draws/draw-seed.ts";
+import { findNotedProgram } from "../draws/fix-draw.ts";
+import { getDrawDigest, readCommitment } from "../draws/registry.ts";
+import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
-import { toPreviousVersion } from "../jobs/previous-version.ts";
 import { getSeedSettings } from "../load/seed-placeholders.ts";
-import { getBeacons } from "./beacons.ts";
-import { type DrawSeedParameters, getDrawId } from "./draw-seed.ts";
-import { findNotedProgram } from "./fix-draw.ts";
-import { getDrawDigest, readCommitment } from "./registry.ts";
-import { toFixedDraw } from "./to-fixed-draw.ts";
+import { toPreviousVersion } from "./previous-version.ts";
 
 /**
  * Finds a draw that the account locked before an update, with the program's previous version. Only that version can
@@ -32,4 +34,23 @@ export async function findLockedPackage(
   const found = await readCommitment(client.public, requireAccount(client).address, id, client.agreement);
   const sources = ["block" as const, ...getBeacons(client.chainId).map((beacon) => beacon.name)];
   return sources.some((source) => getDrawDigest(draw, source) === found?.digest) ? previous : undefined;
+}
+
+/**
+ * Finds the older version of a ready program that a list was locked with, by any release.
+ *
+ * @returns `name@version`, if `program` names no version.
+ */
+export async function findLockedVersion(
+  client: MarketClient,
+  program: string,
+  pkg: Package,
+  { name, label }: Pick<DrawSeedParameters, "name" | "label">,
+): Promise<string | undefined> {
+  const draw = toFixedDraw(pkg, []);
+  const previous = await findLockedPackage(client, pkg, { name, label });
+  const hash = previous ? programHashOf(previous) : await findNotedProgram(client, { list: draw.list, name: label });
+
+  const locked = hash === undefined || hash === draw.program ? undefined : programOfHash(hash);
+  return locked?.name === program ? `${locked.name}@${locked.version}` : undefined;
 }

@@ -1,15 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { getDefaultCap, requireWithinCap } from "./default-price.ts";
+import { FatalError } from "@quorate/core";
+import { explainCap, getDefaultCap } from "./default-cap.ts";
 
 const usdc = { symbol: "USDC", decimals: 6, format: (amount: bigint) => `${Number(amount) / 1e6} USDC` };
 
-test("--yes without an amount spends up to the cap, and not one unit more", () => {
-  requireWithinCap(10_000_000n, { yes: true }, usdc);
-  assert.throws(() => requireWithinCap(10_000_001n, { yes: true }, usdc), {
-    code: "BUDGET_TOO_LOW",
-    message: /10\.000001 USDC.*at most 10 USDC.*--max-total/,
-  });
+test("a refusal that comes from the cap says so, and how to allow more", () => {
+  const error = new FatalError("BUDGET_TOO_LOW", "", { details: { needed: "10000001", maxTotal: "10000000" } });
+  assert.match(explainCap(error, { yes: true }, usdc)?.message ?? "", /10\.000001 USDC.*at most 10 USDC.*--max-total/);
+  assert.equal(explainCap(error, { yes: true, maxTotal: "10" }, usdc), undefined);
 });
 
 test("there is no cap if an amount is given or someone is asked", () => {

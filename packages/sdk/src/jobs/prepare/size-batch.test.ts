@@ -1,26 +1,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { type Package, utf8 } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
-import { EMPTY_RESULT } from "@quorate/sdk/internal";
-import type { Tasks } from "@quorate/sdk/tasks";
-import type { Context } from "../../framework/context.ts";
-import type { LoadedPackage } from "../../package/load-package.ts";
-import { planJobs } from "./task-trial.ts";
+import { warnAboutTrial } from "../../connect/batch.ts";
+import { EMPTY_RESULT } from "../local-run.ts";
+import { sizeBatch } from "./size-batch.ts";
 
 async function plan(source: string) {
-  const warnings: string[] = [];
-  const output = { progress() {}, step() {}, warn: (text: string) => warnings.push(text) };
-  const context = { signal: new AbortController().signal, output } as unknown as Context;
   const limits = { fuel: 1_000_000_000, memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 60_000 };
-  const pkg: LoadedPackage = {
+  const pkg: Package = {
     manifest: { version: 1, engine: newestEngine("quickjs"), program: "task.js", args: [], env: {}, limits },
     files: new Map([["task.js", utf8(source)]]),
-    autoLimits: { outputBytes: limits.outputBytes },
   };
 
-  const work = { tasks: [{ args: ["a"] }, { args: ["b"] }] } as unknown as Tasks;
-  return { ...(await planJobs(context, pkg, work, [0, 1], {})), warnings };
+  const warnings: string[] = [];
+  const sized = await sizeBatch({}, pkg, {
+    tasks: [{ args: ["a"] }, { args: ["b"] }],
+    localRun: true,
+    autoLimits: { outputBytes: limits.outputBytes },
+    hooks: { showTrial: async (_, run) => warnAboutTrial(await run(), (text) => warnings.push(text)) },
+  });
+  return { limits: sized.pkg.manifest.limits, warnings };
 }
 
 test("a batch warns before payment only if none of its sampled tasks has output", async () => {

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
-import type { Token } from "../../chain/token.ts";
-import { loadPackage } from "../../package/load-package.ts";
-import { parseJobOptions, type RequestOptions } from "../request/request.ts";
+import type { Token } from "../chain/token.ts";
+import { parseJobOptions, type RequestOptions } from "../job/request/request.ts";
+import { loadPackage } from "../package/load-package.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 
 const jobId = testHash(1);

@@ -8,7 +8,7 @@ import { findProgram, TYPED_SEED } from "@quorate/programs";
 import { identifyProgram } from "@quorate/sdk";
 import type { JobOptions, Unlock } from "@quorate/sdk/jobs";
 import * as z from "zod";
-import { toJson } from "../../output/output.ts";
+import { toJson } from "../output/output.ts";
 import { toLegacyPackage } from "./legacy-package.ts";
 
 /** After this, the same command starts a new job. A daily script must not get yesterday's. */

@@ -1,0 +1,110 @@
+// Turns the flags of `job run`, `job request` and `job repeat` into the request that a connection takes.
+import type { Package } from "@quorate/core";
+import { identifyProgram } from "@quorate/sdk";
+import { certificateWording } from "@quorate/sdk/certificate-wording";
+import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
+import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
+import type { JobRequest } from "@quorate/sdk/node";
+import type { Token } from "../../chain/token.ts";
+import type { Context } from "../../framework/context.ts";
+import { createAsk, reportTables } from "../../input/table-prompts.ts";
+import { type LoadedPackage, loadPackage } from "../../package/load-package.ts";
+import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
+import { checkStartup, getShortResult, getStartupWarning, preview, requireResult } from "../../package/preview.ts";
+import { requireDestination } from "../result/save-result.ts";
+import { checkDrawOptions, toDrawRequest, typedSeedWarnings } from "./draw.ts";
+import { fetchRunData, readRecipes } from "./origins.ts";
+import { checkFlags, getLabel, parseCommitWindow, parseTerms, parseVia, type RequestOptions } from "./request.ts";
+import { showSuggestedPrice, showTakers } from "./terms.ts";
+
+/** A command's program, with its data. */
+export type LoadedJob = {
+  readonly program: string;
+  readonly options: RequestOptions;
+  readonly work: LoadedWork & { readonly pkg: LoadedPackage };
+};
+
+/**
+ * Loads a program and its data, and shows what was read.
+ *
+ * @param program - A path, or the name of a ready program.
+ */
+export async function loadJob(context: Context, program: string, options: RequestOptions): Promise<LoadedJob> {
+  const { output, signal } = context;
+  checkFlags(options);
+
+  const { origins, snapshot } = (await fetchRunData(context, options)) ?? {};
+  const pkg = await loadPackage(program, { ...options, origins }, context.home, true, createAsk(context, options));
+  if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
+  reportTables(output, pkg.tables);
+  checkDrawOptions(pkg, options);
+  for (const text of findWarnings(pkg, options)) output.warn(text);
+
+  const work = { pkg, autoLimits: pkg.autoLimits, snapshot };
+  if (options.preview === true || pkg.isRehearsal) return { program, options, work };
+
+  const seen = await checkStartup(pkg, signal);
+  const failure = getStartupWarning(pkg, seen);
+  if (failure !== undefined) output.warn(failure);
+
+  // `job request` has no preview, but still compares the result of a short program.
+  const result = options.preview === undefined ? await getShortResult(pkg, seen, signal) : undefined;
+  return { program, options, work: { ...work, localRun: result ?? false } };
+}
+
+/** @param confirmLock - Called before a draw is locked on chain, which can't be undone. It may throw. */
+export function toJobRequest(
+  context: Context,
+  job: LoadedJob,
+  token: Token,
+  confirmLock?: () => Promise<void>,
+): WithFrontEnd<JobRequest> & { readonly frontEnd: FrontEnd } {
+  const { output } = context;
+  const { program, options, work } = job;
+
+  const frontEnd: FrontEnd = {
+    defaultLabel: getLabel(program, options),
+    async load(wanted) {
+      if (wanted === program) return work;
+      output.step(`this list was locked for ${wanted}, so that version draws`);
+      return (await loadJob(context, wanted, options)).work;
+    },
+    showPreview: (pkg, fit) => showPreview(context, job, pkg, fit),
+    confirmPlan(plan, providers) {
+      if (options.price === undefined) showSuggestedPrice(context, plan.options, token);
+      // `job request` has no preview option, because its job is opened later.
+      if (options.preview === undefined) showTakers(context, providers, token);
+    },
+    onSeed: (source) => output.step(`the seed is from ${source.replace(/, signature \w+$/, "")}`),
+  };
+
+  const draw = toDrawRequest(context, work.pkg, options, confirmLock);
+  return { program, ...parseTerms(options, token, work.pkg), via: parseVia(options), draw, frontEnd };
+}
+
+async function showPreview(context: Context, job: LoadedJob, pkg: Package, fit: FitPackage): Promise<void> {
+  const { pkg: sized, result } = await requireResult({ ...job.work.pkg, ...pkg }, context, preview, fit);
+  requireDestination(job.options, result.output);
+
+  const isRaised = !isSameLimits(sized.manifest.limits, pkg.manifest.limits);
+  if (isRaised && identifyProgram(pkg).kind !== "ready")
+    context.output.step("a rules hash only matches this job if it has these limits");
+}
+
+function findWarnings(pkg: LoadedPackage, options: RequestOptions): readonly string[] {
+  const warnings = [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)];
+
+  const identified = identifyProgram(pkg);
+  if (identified.kind === "unidentified")
+    warnings.push(
+      `A certificate of this job won't name its program. ${certificateWording.alterations[identified.reason]}`,
+    );
+
+  const { wallTimeMs } = pkg.manifest.limits;
+  if (wallTimeMs > parseCommitWindow(options, wallTimeMs) * 500)
+    warnings.push(
+      "Providers won't take a program that may run for more than half of the commit window. Yours may run for " +
+        `${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ${wallTimeMs / 500} s or more.`,
+    );
+  return warnings;
+}

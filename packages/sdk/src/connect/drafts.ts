@@ -1,0 +1,131 @@
+// Turns a connection's requests into what the preparation takes.
+import { FatalError } from "@quorate/core";
+import { pickOptions } from "../internal/check-arguments.ts";
+import type { JobClient } from "../jobs/client.ts";
+import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
+import { getDrawSettings } from "../jobs/prepare/draw.ts";
+import type { BatchDraft, JobDraft } from "../jobs/prepare/types.ts";
+import { findLockedVersion } from "../legacy/locked-version.ts";
+import type { LoadedProgram } from "../load/types.ts";
+import { requireOriginBlocks } from "../origins/recipe.ts";
+import { requireToken, toBaseUnits } from "./amounts.ts";
+import { checkTaskTables, warnAboutTrial } from "./batch.ts";
+import type { ConnectionContext } from "./context.ts";
+import type { WithFrontEnd } from "./front-end.ts";
+import type { BatchRequest, JobRequest, WithTables } from "./job-request.ts";
+import { describeTables, loadWork } from "./load-work.ts";
+import { TERM_NAMES } from "./request-schema.ts";
+import { requireTrust } from "./trust.ts";
+
+/** One call of a connection. */
+export type Call = {
+  readonly context: ConnectionContext;
+  readonly client: JobClient;
+  readonly signal: AbortSignal | undefined;
+  readonly warn: (message: string) => void;
+};
+
+type Job = WithFrontEnd<JobRequest>;
+
+/**
+ * What a request is for. An `estimate` needs no price or seed, a `request` chooses its providers later, and a `period`
+ * can't be a dry run.
+ */
+type Purpose = "run" | "request" | "estimate" | "period";
+
+/** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
+export async function toJobDraft(
+  call: Call,
+  request: Job,
+  purpose: Purpose,
+): Promise<{ readonly draft: JobDraft } & WithTables> {
+  const { context, client } = call;
+  const { program, frontEnd, label } = request;
+  const terms = parseTerms(context, request, purpose);
+
+  const draws = purpose !== "estimate" && request.draw !== undefined;
+  if (draws) requireOriginBlocks(request.origins ?? [], "A draw");
+  const draw = draws ? { ...request.draw, ...getDrawSettings(context.market.network), label } : undefined;
+
+  const loaded = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
+  const { pkg, localRun = request.localRun, ...work } = loaded;
+  if (purpose !== "estimate") requireDrawOption(request, pkg);
+
+  const locked = draw && (await findLockedVersion({ ...client.client, agreement: draw.agreement }, program, pkg, draw));
+  if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
+
+  const draft = {
+    ...pickOptions(request, RUN_PARAMETERS),
+    ...terms,
+    ...work,
+    package: { manifest: pkg.manifest, files: pkg.files },
+    label: label ?? frontEnd?.defaultLabel,
+    localRun,
+    draw,
+    hooks: frontEnd,
+  };
+  return { draft, tables: describeTables(pkg) };
+}
+
+/** @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`; what `loadProgram` throws. */
+export async function toBatchDraft(
+  call: Call,
+  request: WithFrontEnd<BatchRequest>,
+): Promise<{ readonly draft: BatchDraft } & WithTables> {
+  const { context, client, warn } = call;
+  const { frontEnd, localRun = true } = request;
+  const terms = parseTerms(context, request, "run");
+  requireOriginBlocks(request.origins ?? [], "A batch");
+
+  const { pkg, autoLimits } = await loadWork(client, request, { ...call, rehearse: false });
+  const tasks = request.tasks.map(({ args = [], ...task }) => ({ ...task, args }));
+  if (frontEnd === undefined) checkTaskTables({ ...pkg, tasks }, request.table, warn);
+
+  const draft: BatchDraft = {
+    ...pickOptions(request, BATCH_PARAMETERS),
+    ...frontEnd?.batch,
+    ...terms,
+    package: { manifest: pkg.manifest, files: pkg.files },
+    tasks,
+    autoLimits,
+    localRun,
+    hooks: frontEnd ?? { showTrial: async (_tasks, run) => warnAboutTrial(await run(), warn) },
+  };
+  return { draft, tables: describeTables(pkg) };
+}
+
+function parseTerms(
+  context: ConnectionContext,
+  request: Job,
+  purpose: Purpose,
+): Pick<JobDraft, "options"> & { readonly maxTotal: bigint | undefined } {
+  if (purpose !== "request") requireTrust(context.market.trustPolicy);
+  const token = requireToken(context.token);
+  const parse = (name: "maxPrice" | "bond" | "settlementFee" | "carrierFee" | "maxTotal"): bigint | undefined =>
+    request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
+
+  const carrierFee = parse("carrierFee");
+  const settlementFee = parse("settlementFee") ?? carrierFee;
+  if (carrierFee !== undefined && carrierFee !== settlementFee)
+    throw new FatalError("INVALID_OPTIONS", "carrierFee is the old name of settlementFee. Pass only settlementFee.");
+
+  const needsPrice = purpose !== "estimate" && request.frontEnd === undefined;
+  const priceCeiling = needsPrice ? toBaseUnits(request.maxPrice, "maxPrice", token) : parse("maxPrice");
+
+  const unchanged = Object.entries(request).filter(([name]) => TERM_NAMES.includes(name));
+  const amounts = Object.entries({ priceCeiling, bond: parse("bond"), carrierFee: settlementFee });
+  const options = Object.fromEntries([...unchanged, ...amounts].filter(([, value]) => value !== undefined));
+  return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal") };
+}
+
+function requireDrawOption({ program, draw }: Job, { isRehearsal }: LoadedProgram): void {
+  if ((isRehearsal === true) === (draw !== undefined)) return;
+  throw new FatalError(
+    "USAGE_DRAW",
+    isRehearsal
+      ? `${program} needs a seed that nobody can know yet. ` +
+          'Add draw: { name: "…" }, with the name that participants were told. ' +
+          "That locks the list on chain, for good. Nothing was locked or paid."
+      : "draw is for a draw without a seed. Leave out either it, or the settings seed and from.",
+  );
+}

@@ -1,0 +1,41 @@
+// How the command line uses a connection. None of this is public.
+import type { BatchOptions } from "../jobs/batch/types.ts";
+import type { BatchDraft, PrepareHooks } from "../jobs/prepare/types.ts";
+import type { SeriesOptions, SeriesOutput } from "../jobs/series/run-series.ts";
+import type { Run, RunOptions, RunOutput, RunParameters } from "../jobs/types.ts";
+import type { LoadedProgram } from "../load/types.ts";
+import type { BatchResult } from "./batch.ts";
+import type { BatchRequest, JobRequest, SeriesRequest, WithTables, WithWarnings } from "./job-request.ts";
+
+/** A program with its data, and what its loader knows about it. */
+export type LoadedWork = Pick<RunParameters, "autoLimits" | "snapshot" | "localRun"> & { readonly pkg: LoadedProgram };
+
+/** A front end's own loader and prompts. */
+export type FrontEnd = PrepareHooks & {
+  /** Gets the request's `program`, and then the version that a list was locked for, if that's another one. */
+  readonly load: (program: string) => Promise<LoadedWork>;
+  /** Unlike the request's `label`, it doesn't tell draws apart. */
+  readonly defaultLabel?: string | undefined;
+  readonly batch?: Pick<BatchDraft, "fingerprint" | "earlier" | "maxPerJob">;
+};
+
+/** A request that may come from a front end. That one shows or caps the total, so it needs no price. */
+export type WithFrontEnd<Request extends Pick<JobRequest, "maxPrice">> = Omit<Request, "maxPrice"> & {
+  readonly maxPrice?: Request["maxPrice"] | undefined;
+  readonly frontEnd?: FrontEnd;
+};
+
+type Job = WithFrontEnd<JobRequest>;
+type Notes = WithWarnings & WithTables;
+
+/** A connection's workflows, as front ends see them. */
+export type FrontEndCalls = {
+  runJob(request: Job, options?: RunOptions): Promise<RunOutput & Notes>;
+  /** Publishes the request, for a later command to open. */
+  startJob(request: Job, options?: RunOptions): Promise<Run>;
+  runBatch(request: WithFrontEnd<BatchRequest>, options?: BatchOptions): Promise<BatchResult & Notes>;
+  runSeries(
+    request: Omit<SeriesRequest, "getJob"> & { getJob(period: string): Job | undefined | Promise<Job | undefined> },
+    options: SeriesOptions,
+  ): Promise<SeriesOutput & WithTables>;
+};

@@ -1,0 +1,56 @@
+import { programHashOf } from "@quorate/core";
+import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
+import { describeReport } from "@quorate/tables";
+import type { JobClient } from "../jobs/client.ts";
+import { getAutoLimits } from "../jobs/limits.ts";
+import { loadProgram } from "../load/load-program.ts";
+import { findSandboxWarnings } from "../load/package-files.ts";
+import type { LoadedProgram } from "../load/types.ts";
+import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
+import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
+import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
+import type { JobRequest, TableReading } from "./job-request.ts";
+
+type LoadCall = {
+  /** Whether a draw may lack its seed. */
+  readonly rehearse: boolean;
+  readonly signal: AbortSignal | undefined;
+  readonly warn: (message: string) => void;
+};
+
+const TYPED_SEED =
+  "Nothing checks where your seed comes from, so a certificate will say that you could have chosen who wins. " +
+  "For a draw that others can verify, leave out seed and from.";
+
+/** Loads a request's program and data, with the front end's loader if it has one. */
+export async function loadWork(
+  client: JobClient,
+  request: WithFrontEnd<JobRequest>,
+  { rehearse, signal, warn }: LoadCall,
+): Promise<LoadedWork> {
+  const { frontEnd, origins, originRpc: rpc, id } = request;
+  if (frontEnd !== undefined) return frontEnd.load(request.program);
+
+  const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal, onWarning: warn }));
+  const pkg = await loadProgram(request, { rehearse, origins: fetched?.origins });
+  for (const warning of await findWarnings(pkg, "tasks" in request)) warn(warning);
+
+  return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), snapshot: fetched?.snapshot };
+}
+
+export function describeTables({ tables = [] }: LoadedProgram): TableReading[] {
+  return tables.map((table) => ({ ...table, description: describeReport(table) }));
+}
+
+async function findWarnings(pkg: LoadedProgram, hasTasks: boolean): Promise<readonly string[]> {
+  const ready = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
+  const hasTypedSeed = ready !== undefined && getUnverifiedSeedSource(ready, pkg.manifest.args) !== undefined;
+
+  return [
+    ...(pkg.notes ?? []),
+    ...findGarbledTexts(pkg),
+    ...(await findSandboxWarnings(pkg)),
+    ...(hasTasks ? [] : findUnsetValues(pkg)),
+    ...(hasTypedSeed ? [TYPED_SEED] : []),
+  ];
+}

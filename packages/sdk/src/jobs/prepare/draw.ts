@@ -1,0 +1,115 @@
+import { isLocalChain } from "@quorate/chain";
+import { FatalError } from "@quorate/core";
+import type { MarketClient } from "../../client.ts";
+import { type DrawSeedParameters, type DrawSeedReturnType, drawSeed, getDrawId } from "../../draws/draw-seed.ts";
+import { findNotedProgram } from "../../draws/fix-draw.ts";
+import { readCommitment } from "../../draws/registry.ts";
+import { toFixedDraw } from "../../draws/to-fixed-draw.ts";
+import { toPackage } from "../../internal/encode-files.ts";
+import { requireAccount } from "../../internal/sending/send-call.ts";
+import { getSeedSettings, withDrawnSeed } from "../../load/seed-placeholders.ts";
+import type { Network } from "../../network.ts";
+import { getContext, type JobClient } from "../client.ts";
+import { requireFunds } from "../engine/checks.ts";
+import { findJobOfId, idReused } from "../engine/claim.ts";
+import { resolveRunTerms } from "../pricing/prices.ts";
+import type { RunOptions } from "../types.ts";
+import { prepareRun } from "./prepare-run.ts";
+import { sizeJob } from "./size-job.ts";
+import type { DrawDraft, JobDraft, RunPlan } from "./types.ts";
+
+type Draw = JobDraft & { readonly draw: DrawDraft };
+type DrawCall = Pick<RunOptions, "signal" | "onEvent" | "diagnose"> & { readonly opensNow: boolean };
+
+/** What a network means for its draws. A local market's relays serve a test beacon. */
+export function getDrawSettings(
+  network: Pick<Network, "chainId" | "agreement" | "beaconRelays" | "relays" | "confirmations">,
+): Pick<DrawDraft, "beaconRelays" | "confirmations"> & { readonly agreement: number } {
+  const isLocal = isLocalChain(network.chainId);
+  const { agreement = isLocal ? 1 : 2, beaconRelays = isLocal ? network.relays : undefined, confirmations } = network;
+  return { agreement, beaconRelays, confirmations };
+}
+
+/** Gives a draw its seed, and returns any other job as it is. */
+export async function withSeed(client: JobClient, { draw, ...job }: JobDraft, call: DrawCall): Promise<JobDraft> {
+  if (draw === undefined) return job;
+
+  // Correcting a list after it's locked would amount to a second draw, so a draw always runs here.
+  const checked = { ...job, localRun: true };
+  const { seed, source, plan } = await lockDraw(client, { ...checked, draw }, call);
+
+  const pkg = withDrawnSeed(toPackage(job.package), { number: seed, source });
+  job.hooks?.onSeed?.(source, pkg);
+  if (plan === undefined) return { ...checked, package: pkg };
+
+  const { confirmPlan: _confirmed, ...hooks } = job.hooks ?? {};
+  return { ...checked, package: pkg, options: { ...job.options, priceCeiling: plan.options.priceCeiling }, hooks };
+}
+
+/**
+ * Locks a draw's list once its job has passed the preparation, and waits for the seed. A list that is locked already
+ * just gets its seed.
+ *
+ * @param seedSettings The names of the settings that the seed will replace. Default: those with placeholders.
+ * @throws FatalError `RUN_ID_REUSED`, `RUN_DECLINED`; what `prepareRun` and `drawSeed` throw.
+ */
+export async function lockDraw(
+  client: JobClient,
+  job: Draw,
+  call: DrawCall,
+  seedSettings: readonly string[] = getSeedSettings(toPackage(job.package)),
+): Promise<DrawSeedReturnType & { readonly plan: RunPlan | undefined }> {
+  const { agreement, confirm: _confirm, ...options } = job.draw;
+  const drawer = { ...client.client, ...(agreement !== undefined && { agreement }) };
+  const parameters = { ...options, draw: toFixedDraw(toPackage(job.package), seedSettings), signal: call.signal };
+
+  // A draw's run is saved after its lock. So one that was there before the lock is missing belongs to other work.
+  const other = job.id === undefined ? undefined : await findJobOfId(client, job.id);
+  const isNew = !(await isLocked(drawer, parameters));
+  if (isNew && other !== undefined) throw idReused(other);
+
+  const plan = isNew ? await prepareDraw(client, job, call) : undefined;
+  return { ...(await drawExclusively(client, drawer, parameters)), plan };
+}
+
+async function isLocked(client: MarketClient, parameters: DrawSeedParameters): Promise<boolean> {
+  const id = getDrawId(parameters);
+  const noted = await findNotedProgram(client, { list: parameters.draw.list, name: parameters.label });
+  const found = noted ?? (await readCommitment(client.public, requireAccount(client).address, id, client.agreement));
+  return found !== undefined;
+}
+
+async function prepareDraw(client: JobClient, job: Draw, { opensNow, ...call }: DrawCall): Promise<RunPlan> {
+  const pkg = toPackage(job.package);
+  const plan = await prepareRun(client, job, { pkg, size: () => sizeJob(client, pkg, job, call), opensNow, call });
+
+  const { options, maxTotal } = resolveRunTerms({ ...job, options: plan.options });
+  const payer = { context: getContext(client), state: { parts: [] }, options, call };
+  if (opensNow) await requireFunds(payer, options, undefined);
+
+  if ((await job.draw.confirm?.({ maxTotal })) !== false) return plan;
+  throw new FatalError("RUN_DECLINED", "The list wasn't locked, and you haven't paid.");
+}
+
+/** Holds the client's sending lock until the list is locked. Others may send during the wait for the seed. */
+async function drawExclusively(
+  { sending = (send) => send() }: JobClient,
+  drawer: MarketClient,
+  parameters: DrawSeedParameters,
+): Promise<DrawSeedReturnType> {
+  let onLocked: () => void;
+  const locked = new Promise<void>((resolve) => {
+    onLocked = resolve;
+  });
+  const onProgress: DrawSeedParameters["onProgress"] = (progress) => {
+    parameters.onProgress?.(progress);
+    if (progress.step !== "deployed") onLocked();
+  };
+
+  const { drawing } = await sending(async () => {
+    const drawing = drawSeed(drawer, { ...parameters, onProgress });
+    await Promise.race([drawing, locked]);
+    return { drawing };
+  });
+  return await drawing;
+}

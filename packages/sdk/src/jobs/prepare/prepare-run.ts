@@ -1,0 +1,86 @@
+// The one preparation of jobs, batches and series. A call that finds its saved run skips it.
+import { checkRequest, FatalError, type Package } from "@quorate/core";
+import { keccak256 } from "viem";
+import { checkSeed } from "../../draws/check-seed.ts";
+import { requireAccount } from "../../internal/sending/send-call.ts";
+import { completeJobOptions } from "../../requester/request/build-request.ts";
+import { getWindowLimits } from "../../requester/request/request-job.ts";
+import { MAX_LABEL } from "../../requester/storage/record.ts";
+import { getContext, type JobClient } from "../client.ts";
+import { budgetTooLow } from "../engine/checks.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
+import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
+import { compareWithTrusted, requireTakers } from "../pricing/takers.ts";
+import type { RunOptions } from "../types.ts";
+import { priceRun, withGivenPrice } from "./price.ts";
+import type { BatchDraft, JobDraft, RunPlan, SizedWork } from "./types.ts";
+
+/** What differs between the workflows. */
+export type Preparation = {
+  /** The draft's package, with its files encoded. */
+  readonly pkg: Package;
+  /** Runs the program here, if the draft asks for that. */
+  readonly size: () => Promise<SizedWork>;
+  /** False for a request that is opened later, when other providers may be online. */
+  readonly opensNow: boolean;
+  readonly call: Pick<RunOptions, "signal" | "diagnose">;
+};
+
+/**
+ * Validates, sizes and prices a new run, checks its seed, and has it confirmed. It uploads and sends nothing.
+ *
+ * @throws FatalError `INVALID_REQUEST_…`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `PREVIEW_FAILED`, `DRAW_REFUSED`;
+ *   RetryableError `PRICE_UNKNOWN`
+ */
+export async function prepareRun(
+  client: JobClient,
+  draft: JobDraft | BatchDraft,
+  { pkg, size, opensNow, call }: Preparation,
+): Promise<RunPlan> {
+  const price = async (work: SizedWork): Promise<RunTerms> => {
+    const terms = await priceRun(client, draft, work, call);
+    if (opensNow) await requireTakers(client, work.pkg, resolveRunTerms(terms).options, call);
+    return terms;
+  };
+
+  await validate(client, draft, call);
+
+  // Higher limits win no provider over, so a refusal needn't wait for the local run.
+  if (opensNow) await price({ pkg, jobs: 1 });
+
+  const sized = await size();
+  const terms = await price(sized);
+  requireBudget(terms, sized.jobs, call);
+
+  // A contract has fixed its order's program, and a keeper runs it as it is.
+  if (client.contract === undefined) await checkSeed(client.client, sized.pkg, requireAccount(client.client).address);
+
+  const plan = { ...sized, options: terms.options };
+  await draft.hooks?.confirmPlan?.(plan, await compareWithTrusted(client, sized.pkg, resolveRunTerms(terms).options));
+  return plan;
+}
+
+/** Refuses terms that the market or the key store would. */
+async function validate(client: JobClient, draft: JobDraft | BatchDraft, call: Preparation["call"]): Promise<void> {
+  const terms = withGivenPrice(draft);
+  const { options } = resolveRunTerms(terms);
+
+  // A batch's jobs aren't counted yet, and they shorten its label.
+  if (!("tasks" in draft)) {
+    requireBudget(terms, 1, call);
+    if ((draft.label?.length ?? 0) > MAX_LABEL)
+      throw new FatalError("INVALID_OPTIONS", `A label has at most ${MAX_LABEL} characters. You haven't paid.`);
+  }
+
+  const { address: requester } = client.contract ?? requireAccount(client.client);
+  const later = keccak256(requester);
+  const hashes = { packageHash: later, contentHash: later, requirementsHash: later, encryptionKey: later };
+  const request = { ...completeJobOptions(options), ...hashes, requester, expiry: 0, nonce: 0n };
+  checkRequest(request, await getWindowLimits(getContext(client)));
+}
+
+function requireBudget(terms: RunTerms, jobs: number, call: Preparation["call"]): void {
+  const { maxTotal } = terms;
+  const needed = getMaxJobCost(resolveRunTerms(terms).options) * BigInt(jobs);
+  if (maxTotal !== undefined && maxTotal < needed) throw budgetTooLow({ needed, maxTotal, jobs }, call);
+}

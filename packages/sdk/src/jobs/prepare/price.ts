@@ -1,0 +1,67 @@
+import { isQuorateError } from "@quorate/core";
+import type { JobClient } from "../client.ts";
+import type { RunState } from "../engine/state.ts";
+import { fitsTotal } from "../pricing/budget.ts";
+import { estimateJob } from "../pricing/estimate.ts";
+import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
+import { suggestSettlementFee } from "../pricing/settlement-fee.ts";
+import { listTrusted, requireTakers } from "../pricing/takers.ts";
+import type { RunOptions, RunParameters } from "../types.ts";
+import type { Draft } from "./types.ts";
+
+type DraftTerms = Draft<RunTerms & Pick<RunParameters, "preferred">>;
+type Call = Pick<RunOptions, "signal" | "diagnose">;
+
+type Work = {
+  readonly pkg: RunParameters["package"];
+  /** How many jobs share `maxTotal`. */
+  readonly jobs: number;
+  /** A run that continues. It keeps the price and the fee that its total was agreed for. */
+  readonly saved?: RunState | undefined;
+};
+
+/** A draft's terms, with a price of 0 if it has none yet. */
+export function withGivenPrice<Terms extends DraftTerms>(draft: Terms): Terms & RunTerms {
+  return { ...draft, options: { ...draft.options, priceCeiling: draft.options.priceCeiling ?? 0n } };
+}
+
+/**
+ * Fills in the price, and raises the default settlement fee to what settling costs if `maxTotal` has room. Otherwise
+ * providers add the difference to their prices.
+ *
+ * @throws Without a price: RetryableError `PRICE_UNKNOWN`, `RELAYS_UNREACHABLE`; FatalError `TERMS_NOT_TAKEN`
+ */
+export async function priceRun(client: JobClient, draft: DraftTerms, work: Work, call: Call): Promise<RunTerms> {
+  const { pkg, jobs, saved } = work;
+  const [first] = saved?.parts.flat() ?? [];
+  const earlier = first && (await client.keyStore.get(first.jobId))?.request;
+
+  const priceCeiling =
+    draft.options.priceCeiling ?? earlier?.priceCeiling ?? (await suggestPrice(client, draft, pkg, call));
+  const terms = { ...draft, package: pkg, options: { ...draft.options, priceCeiling } };
+  if (terms.options.carrierFee !== undefined) return terms;
+
+  const { carrierFee: minimum, ...options } = resolveRunTerms(terms).options;
+  const carrierFee =
+    earlier?.priceCeiling === priceCeiling
+      ? earlier.carrierFee
+      : suggestSettlementFee(await listTrusted(client), options);
+
+  const isRaised = carrierFee > minimum && fitsTotal({ ...options, carrierFee }, { jobs, maxTotal: terms.maxTotal });
+  return isRaised ? { ...terms, options: { ...terms.options, carrierFee } } : terms;
+}
+
+async function suggestPrice(client: JobClient, draft: DraftTerms, pkg: Work["pkg"], call: Call): Promise<bigint> {
+  const { options, replication, secondPanel, preferred } = draft;
+  try {
+    const parameters = { package: pkg, options, replication, secondPanel, preferred };
+    return (await estimateJob(client, parameters, { signal: call.signal })).options.priceCeiling;
+  } catch (error) {
+    if (!isQuorateError(error, "PRICE_UNKNOWN")) throw error;
+
+    // Providers may have no price for the job because its limits are too high.
+    const { commitWindow } = resolveRunTerms(withGivenPrice(draft)).options;
+    await requireTakers(client, pkg, { ...options, commitWindow }, call);
+    throw error;
+  }
+}

@@ -1,0 +1,41 @@
+import type { Package } from "@quorate/core";
+import type { JobClient } from "../client.ts";
+import { type FittedRun, fitLimits } from "../fit-limits.ts";
+import { requireFit, requireOutput, requireSuccess, runLocally } from "../local-run.ts";
+import type { RunOptions } from "../types.ts";
+import type { FitPackage, JobDraft, SizedWork } from "./types.ts";
+
+/**
+ * Runs a job's program here, with its automatic limits raised as far as it needs.
+ *
+ * @throws FatalError `PREVIEW_FAILED`, `RESULT_EMPTY`
+ */
+export async function sizeJob(
+  client: Pick<JobClient, "run">,
+  pkg: Package,
+  { localRun = true, autoLimits = {}, hooks }: Pick<JobDraft, "localRun" | "autoLimits" | "hooks">,
+  { signal, onEvent }: Pick<RunOptions, "signal" | "onEvent">,
+): Promise<SizedWork> {
+  if (localRun === false) return { pkg, jobs: 1 };
+
+  if (localRun !== true) {
+    requireSuccess(localRun);
+    requireOutput(localRun);
+    return { pkg, jobs: 1, result: localRun };
+  }
+
+  let fitting: Promise<FittedRun> | undefined;
+  const fit: FitPackage = (onRaise) => {
+    fitting ??= fitLimits(pkg, autoLimits, { run: (raised) => runLocally(client, raised, signal), onRaise });
+    return fitting;
+  };
+
+  onEvent?.({ type: "localRun", purpose: "preview" });
+  await hooks?.showPreview?.(pkg, fit);
+  const fitted = await fit();
+  signal?.throwIfAborted();
+
+  requireFit(pkg, fitted);
+  requireOutput(fitted.result);
+  return { ...fitted, jobs: 1 };
+}

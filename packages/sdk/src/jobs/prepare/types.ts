@@ -1,0 +1,69 @@
+import type { Hex, Package } from "@quorate/core";
+import type { RunResult } from "@quorate/sandbox";
+import type { DrawSeedParameters } from "../../draws/draw-seed.ts";
+import type { PlannedJob, TermsComparison } from "../../requester/request/compare-terms.ts";
+import type { JobOptions } from "../../requester/request/job-options.ts";
+import type { TriedTask } from "../../tasks/trial.ts";
+import type { BatchParameters } from "../batch/types.ts";
+import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
+import type { RunTerms } from "../pricing/prices.ts";
+import type { RunParameters } from "../types.ts";
+
+/** Parameters before preparation. Without a price, the run gets the suggested one. */
+export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> & {
+  readonly options: PlannedJob["wishes"];
+  readonly hooks?: PrepareHooks | undefined;
+};
+
+/** A job before preparation. With `draw`, its package is a dry run that still needs a seed. */
+export type JobDraft = Draft<RunParameters> & { readonly draw?: DrawDraft | undefined };
+
+/** A batch before preparation. */
+export type BatchDraft = Draft<BatchParameters> &
+  Pick<RunParameters, "autoLimits"> & {
+    /** Whether a few tasks run here first. */
+    readonly localRun?: boolean | undefined;
+    /** Caps the number of tasks that fit into a job, unless `perJob` sets it. */
+    readonly maxPerJob?: number | undefined;
+  };
+
+/** How a draw gets its seed. */
+export type DrawDraft = Omit<DrawSeedParameters, "draw" | "signal"> & {
+  readonly agreement?: number | undefined;
+  /** Asked before the list is locked. `maxTotal` is the most that its job can cost, in base units. */
+  readonly confirm?: ((proposal: { readonly maxTotal: bigint }) => boolean | Promise<boolean>) | undefined;
+};
+
+/** A package with its final limits, and the jobs that it takes. */
+export type SizedWork = {
+  readonly pkg: Package;
+  readonly jobs: number;
+  /** A job's result on this machine. */
+  readonly result?: RunResult | undefined;
+  /** A batch's tasks per job. */
+  readonly perJob?: number | undefined;
+  /** How long a job of a batch takes on a machine like this one. */
+  readonly seconds?: number | undefined;
+};
+
+/** A run that has passed every check before its first transaction. */
+export type RunPlan = SizedWork & { readonly options: JobOptions };
+
+/** How a sample of a batch's tasks ended on this machine. `tried` is empty if the whole sample failed. */
+export type TaskTrial = FittedRun & { readonly tried: readonly TriedTask[] };
+
+/** Lets a front end show a preparation, and stop it in its own words by throwing. No hook can skip a check. */
+export type PrepareHooks = {
+  /** Wraps the local run of a job. */
+  readonly showPreview?: (pkg: Package, fit: FitPackage) => Promise<unknown>;
+  /** Wraps the local run of so many sample tasks. */
+  readonly showTrial?: (tasks: number, run: () => Promise<TaskTrial>) => Promise<unknown>;
+  /** The last step before a new run's first transaction. */
+  readonly confirmPlan?: (plan: RunPlan, providers: TermsComparison) => void | Promise<void>;
+  readonly onSeed?: (source: string, pkg: Package) => void;
+  /** Finds a paid job that a release without a run store left unfinished. */
+  readonly findEarlierJob?: (pkg: Package) => Promise<Hex | undefined>;
+};
+
+/** Runs a package with the limits that it needs. */
+export type FitPackage = (onRaise?: FitLimitsOptions["onRaise"]) => Promise<FittedRun>;

@@ -1,2 +1,0 @@
-// Loaded when a draw is paid for.
-export { checkSeed } from "@quorate/sdk";
