@@ -8,16 +8,8 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import {
-  createJobClient,
-  type JobClient,
-  type RunOptions,
-  type RunParameters,
-  runBatch,
-  runJob,
-  runSeries,
-} from "@quorate/sdk/jobs";
-import { connect, loadProgram } from "@quorate/sdk/node";
+import type { RunOptions } from "@quorate/sdk/jobs";
+import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
 import { hexToString } from "viem";
 import { ExitCode } from "../../../packages/cli/src/framework/exit-codes.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
@@ -27,6 +19,7 @@ import { PRICE } from "../sdk/fixture.ts";
 import type { RelayMarket } from "../sdk/relay-market.ts";
 
 const PROGRAM = "print(42)";
+const NAMES = "name\nAda\nBen\nChloe\n";
 
 /** What differs from a plain call for three seats. */
 export type Call = {
@@ -34,6 +27,14 @@ export type Call = {
   readonly quorum?: number;
   /** In whole tokens. */
   readonly price?: number;
+  /** Default: a script that prints 42. */
+  readonly script?: string;
+  /** Runs a draw in its place. Without a seed in these settings, its list is locked. */
+  readonly draw?: Readonly<Record<string, string>>;
+  readonly maxTotal?: string;
+  readonly public?: boolean;
+  /** An idempotency key, for the front ends that take one. */
+  readonly id?: string;
   readonly hasOlderEngine?: boolean;
   /** Asked at each step. `isPaid` is true once the front end has said that a job is open. */
   readonly shouldKill?: (step: string, isPaid: boolean) => boolean;
@@ -44,7 +45,7 @@ export type Caller = (call?: Call) => Promise<string>;
 
 type FrontEnd = (market: RelayMarket, home: string) => Promise<Caller>;
 
-type Workflow = (client: JobClient, parameters: RunParameters, options: Pick<RunOptions, "signal">) => Promise<string>;
+type Workflow = (quorate: Connection, request: JobRequest, options: Pick<RunOptions, "signal">) => Promise<string>;
 
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
@@ -54,32 +55,25 @@ const generalize = (step: string): string => step.replace(/,"replaced":\[.*?\]|0
 /** Every write to the run store is two steps: just before it, and just after. */
 function throughSdk(workflow: Workflow): FrontEnd {
   return async ({ network, chain }, home) => {
-    const { client } = await connect({ network, home, wallet: chain.account(1) });
-    const { manifest, files } = await loadProgram({ program: "main.js", files: { "main.js": PROGRAM } });
-    const versions = engines.filter(({ name }) => name === "quickjs");
+    const quorate = await connect({ network, home, wallet: chain.account(1), onWarning() {} });
+    const { runStore } = quorate.client;
+    const { put } = runStore;
 
-    return async ({ price = 1, hasOlderEngine, shouldKill, ...panel } = {}) => {
+    return async ({ hasOlderEngine, shouldKill, ...call } = {}) => {
       const kill = new AbortController();
       const reach = (step: string): void => {
         if (!kill.signal.aborted && shouldKill?.(generalize(step), /^after.*"isOpened":true/.test(step))) kill.abort();
         kill.signal.throwIfAborted();
       };
-      const put = async (key: string, value: string): Promise<void> => {
+      runStore.put = async (key, value) => {
         reach(`before ${value}`);
-        await client.runStore.put(key, value);
+        await put(key, value);
         reach(`after ${value}`);
       };
 
-      const mortal = createJobClient({
-        ...client,
-        runStore: { ...client.runStore, put },
-        pollIntervalMs: 100,
-        run: undefined,
-      });
-      const pkg = { manifest: { ...manifest, engine: versions[hasOlderEngine ? 1 : 0] ?? manifest.engine }, files };
-      const options = { token: chain.token, priceCeiling: BigInt(price) * PRICE, spares: 0, ...panel };
+      const request = { ...toRequest(call), ...(hasOlderEngine && { frontEnd: { load: loadForOlderEngine } }) };
       try {
-        return (await workflow(mortal, { package: pkg, options }, { signal: kill.signal })).trim();
+        return (await workflow(quorate, request, { signal: kill.signal })).trim();
       } catch (error) {
         if (kill.signal.aborted) return "killed";
         if (!isQuorateError(error)) throw error;
@@ -87,6 +81,20 @@ function throughSdk(workflow: Workflow): FrontEnd {
       }
     };
   };
+}
+
+function toRequest({ price = 1, script = PROGRAM, draw, ...call }: Call): JobRequest {
+  const terms = { maxPrice: String(price), spares: 0, ...call };
+  if (draw === undefined) return { ...terms, program: "main.js", files: { "main.js": script } };
+
+  const lock = draw.seed === undefined && { draw: { name: "May", seedFrom: "block" as const } };
+  return { ...terms, program: "draw", files: { "names.csv": NAMES }, settings: draw, ...lock };
+}
+
+async function loadForOlderEngine() {
+  const { manifest, files } = await loadProgram(toRequest({}));
+  const [, engine] = engines.filter(({ name }) => name === "quickjs");
+  return { pkg: { manifest: { ...manifest, engine }, files } };
 }
 
 /** Once a callback has the result, a kill no longer matters. */
@@ -102,40 +110,56 @@ async function untilHandedOver(start: (handOver: (text: string) => void) => Prom
   return result ?? "no result";
 }
 
-const job = throughSdk((client, parameters, options) =>
-  untilHandedOver((handOver) => runJob(client, parameters, { ...options, onResult: ({ text }) => handOver(text) })),
+const job = throughSdk((quorate, request, options) =>
+  untilHandedOver((handOver) => quorate.runJob(request, { ...options, onResult: ({ text }) => handOver(text) })),
 );
 
-const batch = throughSdk(async (client, parameters, options) => {
+const batch = throughSdk(async (quorate, request, options) => {
   const {
     results: [result],
     problems,
-  } = await runBatch(client, { ...parameters, tasks: [{ args: [] }] }, options);
+  } = await quorate.runBatch({ ...request, tasks: [{ args: [] }] }, options);
   if (result?.kind === "ok") return decode(result.output);
   throw problems[0]?.error;
 });
 
-const series = throughSdk((client, parameters, options) => {
-  const monthly = { id: "report", every: "month", budget: 100n * PRICE, getJob: async () => parameters } as const;
+const series = throughSdk((quorate, { id = "report", ...request }, options) => {
+  const monthly = { id, every: "month", budget: 100n * PRICE, getJob: () => request } as const;
   return untilHandedOver((handOver) =>
-    runSeries(client, monthly, { ...options, onCertificate: (_, { result }) => handOver(decode(result)) }),
+    quorate.runSeries(monthly, { ...options, onCertificate: (_, { result }) => handOver(decode(result)) }),
   );
 });
 
 const commandLine: FrontEnd = async (market, home) => {
   const [program, passphraseFile] = [join(home, "main.js"), join(home, "passphrase")];
+  const names = join(home, "names.csv");
   await joinMarket(market, home);
   writeFileSync(passphraseFile, PASSPHRASE, { mode: 0o600 });
-  writeFileSync(program, PROGRAM);
+  writeFileSync(names, NAMES);
   const globals = ["--home", home, "--passphrase-file", passphraseFile];
 
   return async (call = {}) => {
-    const { seats = 3, quorum = Math.floor(seats / 2) + 1, price = 1 } = call;
+    const { seats = 3, quorum = Math.floor(seats / 2) + 1, price = 1, script = PROGRAM, draw, maxTotal } = call;
+    writeFileSync(program, script);
+
     const terms = `--yes --spares 0 --seats ${seats} --quorum ${quorum} --price ${price} --second-panel`;
-    const args = [...globals, "job", "run", program, ...terms.split(" ")];
+    const work = draw === undefined ? [program] : ["draw", "--data", names, ...toDrawFlags(draw)];
+    const args = [
+      ...globals,
+      "job",
+      "run",
+      ...work,
+      ...terms.split(" "),
+      ...(maxTotal ? ["--max-total", maxTotal] : []),
+    ];
     return call.shouldKill === undefined ? runInProcess(args) : runUntilKilled(args, call);
   };
 };
+
+function toDrawFlags(settings: Readonly<Record<string, string>>): readonly string[] {
+  if (settings.seed === undefined) return ["--announce", "May", "--seed-from", "block"];
+  return ["--set", ...Object.entries(settings).map((setting) => setting.join("="))];
+}
 
 const silent = { write: () => true };
 
