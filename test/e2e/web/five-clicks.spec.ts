@@ -33,12 +33,12 @@ for (const size of ["desktop", "phone"] as const) {
     };
     await open("#/");
     await page.getByRole("button", { name: "Add it up" }).click();
-    await expect(page.getByRole("main")).toContainText(/0\.2825\stUSD/);
+    await expect(page.getByRole("main")).toContainText(/0\.282\stUSD/);
     await page.getByRole("link", { name: "Let three providers check it" }).click();
 
-    // 8 + 9 + 10 cents, 5% of 11 for the spare, and 5% of the price limit of 14 for settling: the home page's figure.
+    // 8 + 9 + 10 cents, 5% of 11 for the spare, and 5% of the price limit of 13 for settling: the home page's figure.
     const checkout = getCheckout(page);
-    const likely = parseUnits("0.2825", DECIMALS);
+    const likely = parseUnits("0.282", DECIMALS);
     await pressInView(checkout.getByRole("button", { name: "Trust the founding providers" }));
     await pressInView(checkout.getByRole("button", { name: "Use a test wallet" }));
     await expect(getPayButton(page)).toBeEnabled();
@@ -80,7 +80,7 @@ for (const size of ["desktop", "phone"] as const) {
 
     await expect(page.getByText("6 lines in 3 groups")).toBeInViewport();
     await expect(page.getByRole("button", { name: "Share" })).toBeInViewport();
-    await expect(page.getByRole("banner")).toContainText("4,999.7175");
+    await expect(page.getByRole("banner")).toContainText("4,999.718");
 
     // A stranger's browser passes its certificate without a warning.
     await page.getByRole("button", { name: "Share" }).click();

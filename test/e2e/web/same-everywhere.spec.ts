@@ -59,9 +59,9 @@ test("the SDK, the command line and the web app give one request the same estima
   for (const [name, run] of Object.entries(frontEnds)) {
     const { account, ...told } = await test.step(name, run);
     // Seats at 9, 10 and 11 cents, 5% of 12 for the spare, and 5% of the maximum price for settling.
-    const cost = parseAmount("0.3135");
-    // A quarter above 12. The total covers 3 seats and then 5 at that price, each time with a spare and the fee.
-    const estimate = { suggestedMaxPrice: dollars(0.15), likelyCost: cost, maxTotal: dollars(1.23) };
+    const cost = parseAmount("0.313");
+    // A quarter above 11. The total covers 3 seats and then 5 at that price, each time with a spare and the fee.
+    const estimate = { suggestedMaxPrice: dollars(0.14), likelyCost: cost, maxTotal: parseAmount("1.148") };
     expect.soft(told, `what the ${name} said`).toStrictEqual({ ...estimate, cost });
     expect.soft(await getSpent(market, account), `what the chain took through the ${name}`).toBe(cost);
 
@@ -70,9 +70,9 @@ test("the SDK, the command line and the web app give one request the same estima
     );
     expect.soft(requests, `what the ${name} signed`).toMatchObject([
       {
-        priceCeiling: dollars(0.15),
-        bond: dollars(0.15),
-        carrierFee: parseAmount("0.0075"),
+        priceCeiling: dollars(0.14),
+        bond: dollars(0.14),
+        carrierFee: parseAmount("0.007"),
         seats: 3,
         quorum: 2,
         spares: 1,

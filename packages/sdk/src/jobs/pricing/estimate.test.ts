@@ -46,15 +46,28 @@ test("estimates the cheapest panel, the maximum, and the total with a second pan
     escrow: 315n,
   });
   const { likelyCost, maxCost, maxTotal, suggestedMaxPrice } = estimate;
-  assert.deepEqual([likelyCost, maxCost, maxTotal, suggestedMaxPrice], [255n, 620n, 620n + 1_020n, 130n]);
+  assert.deepEqual([likelyCost, maxCost, maxTotal, suggestedMaxPrice], [255n, 620n, 620n + 1_020n, 120n]);
   assert.equal(estimate.providers.others.length, 1);
 });
 
 test("uses the suggested maximum price if none is given", async () => {
   const estimate = await estimateJob(createClient([70n, 80n, 90n, 100n]), { package: pkg, options: { token } });
-  assert.deepEqual([estimate.options.priceCeiling, estimate.options.bond, estimate.likelyCost], [130n, 130n, 251n]);
+  assert.deepEqual([estimate.options.priceCeiling, estimate.options.bond, estimate.likelyCost], [120n, 120n, 251n]);
   assert.equal(suggestMaxPrice([1_001n]), 1_300n);
   assert.equal(suggestMaxPrice([]), undefined);
+});
+
+test("a spare or a shadow never sets the suggested price", async () => {
+  for (const optional of [[], [110n], [5_000n], [110n, 5_000n]]) {
+    const client = createClient([100n, 100n, 100n, ...optional]);
+    const estimate = await estimateJob(client, { package: pkg, options: { token, shadows: 1 } });
+    assert.deepEqual([estimate.options.priceCeiling, estimate.options.bond], [130n, 130n]);
+  }
+});
+
+test("two providers first leaves room for the third, who decides if they disagree", async () => {
+  const parameters = { package: pkg, options: { token }, replication: "two-first" } as const;
+  assert.equal((await estimateJob(createClient([100n, 100n, 200n, 5_000n]), parameters)).suggestedMaxPrice, 250n);
 });
 
 test("counts only providers that would be chosen: trusted, one per organization, the preferred first", async () => {

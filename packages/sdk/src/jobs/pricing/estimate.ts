@@ -98,11 +98,12 @@ export function estimateWithProviders(
   const resolve = (priceCeiling: bigint): CostEstimate["options"] =>
     resolveRunTerms({ ...parameters, options: { ...parameters.options, commitWindow, priceCeiling } }).options;
 
+  // If two providers disagree, the run needs a third at the same maximum price.
+  const seats = resolve(0n).seats + (parameters.replication === "two-first" ? 1 : 0);
   const { priceCeiling: given, ...unpriced } = parameters.options;
-  const suggestedMaxPrice = suggestMaxPrice(
-    listPrices(compare({ ...unpriced, commitWindow }), policy, preferred),
-    resolve(0n),
-  );
+  const suggestedMaxPrice = suggestMaxPrice(listPrices(compare({ ...unpriced, commitWindow }), policy, preferred), {
+    seats,
+  });
   const priceCeiling = given ?? suggestedMaxPrice;
   if (priceCeiling === undefined) return undefined;
 

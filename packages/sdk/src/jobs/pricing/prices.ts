@@ -80,8 +80,9 @@ export function resolveRunTerms(terms: RunTerms): ResolvedRunTerms {
 }
 
 /**
- * Suggests a maximum price per provider: enough for a full panel, plus a quarter, rounded up to two digits. The margin
- * lets the job go on if a provider leaves or raises its price. Providers still get only what they offer.
+ * Suggests a maximum price per provider: enough for the seats, plus a quarter, rounded up to two digits. The margin
+ * lets the job go on if a provider leaves or raises its price. Providers still get only what they offer. Spares and
+ * shadows are optional, so they don't count, and are hired only if they ask no more.
  *
  * @param prices What providers ask, in the order they'd be chosen.
  * @returns Undefined without any price.
@@ -90,8 +91,8 @@ export function suggestMaxPrice(
   prices: readonly bigint[],
   options: Pick<JobOptions, "seats" | "spares" | "shadows"> = {},
 ): bigint | undefined {
-  const { seats = JOB_DEFAULTS.seats, spares = JOB_DEFAULTS.spares, shadows = JOB_DEFAULTS.shadows } = options;
-  const panel = prices.slice(0, seats + spares + shadows);
+  const { seats = JOB_DEFAULTS.seats } = options;
+  const panel = prices.slice(0, seats);
   if (panel.length === 0) return undefined;
 
   const price = (panel.reduce((highest: bigint, each: bigint) => (each > highest ? each : highest)) * 5n) / 4n;

@@ -28,20 +28,20 @@ function getOptions(terms: Parameters<typeof readTerms>[0], changes: Partial<Ter
 describe("default terms", () => {
   it("follow what providers ask and the plan", () => {
     const options = getOptions({});
-    assert.equal(options.priceCeiling, 140n * unit);
-    assert.equal(options.bond, 140n * unit);
-    assert.equal(options.carrierFee, 7n * unit);
+    assert.equal(options.priceCeiling, 130n * unit);
+    assert.equal(options.bond, 130n * unit);
+    assert.equal(options.carrierFee, 6_500_000n);
     assert.deepEqual([options.seats, options.quorum, options.spares, options.shadows], [3, 2, 1, 0]);
     assert.equal(options.commitWindow, 3_600);
   });
 
   it("are the SDK's defaults", () => {
-    assert.deepEqual(getOptions({}), resolveJobOptions({ token, priceCeiling: 140n * unit }));
+    assert.deepEqual(getOptions({}), resolveJobOptions({ token, priceCeiling: 130n * unit }));
   });
 
   it("suggest a price for the trusted providers, if they're enough", () => {
     assert.equal(getOptions({}, { trustedAsking: [200n, 200n, 400n] }).priceCeiling, 500n);
-    assert.equal(getOptions({}, { trustedAsking: [200n, 200n] }).priceCeiling, 140n * unit);
+    assert.equal(getOptions({}, { trustedAsking: [200n, 200n] }).priceCeiling, 130n * unit);
   });
 
   it("have windows that fit the program and the market", () => {
