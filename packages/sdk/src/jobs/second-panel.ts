@@ -5,6 +5,7 @@ import { findBidders } from "../requester/offers/find-bidders.ts";
 import { hasAddress, type PanelPreferences, uniqueAddresses } from "../requester/offers/gather-offers.ts";
 import { completeJobOptions } from "../requester/request/build-request.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";
+import type { JobRecord } from "../requester/storage/record.ts";
 import type { JobClient } from "./client.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./pricing/budget.ts";
 import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
@@ -56,13 +57,14 @@ export function planSecondPanel({ options, end, candidates, budget }: SecondPane
   return { obstacle: "budget" };
 }
 
-/** Providers that the trust policy may accept: those that are online now, and those known to have offered. */
+/** Providers that the trust policy may accept: those online within the job's price, and those known to have offered. */
 export async function findCandidates(
   { relays, trustPolicy }: Pick<JobClient, "relays" | "trustPolicy">,
   known: readonly Address[],
+  job: JobRecord | undefined,
   signal?: AbortSignal,
 ): Promise<Address[]> {
-  const online = await findBidders(relays, trustPolicy, signal);
+  const online = await findBidders(relays, trustPolicy, signal, job);
   signal?.throwIfAborted();
 
   const denied = trustPolicy.deny.map(({ provider }) => provider);

@@ -77,7 +77,12 @@ async function perform(session: Session, step: Step): Promise<void> {
 
 async function survey(session: Session): Promise<void> {
   const { client, state, options, call } = session;
-  const online = await findCandidates(client, state.candidates, call.signal);
+  const [attempt] = state.parts.flat();
+  const record = attempt && (await client.keyStore.get(attempt.jobId));
+  // A batch may continue at another price.
+  const job = record && { ...record, request: { ...record.request, priceCeiling: options.priceCeiling } };
+
+  const online = await findCandidates(client, state.candidates, job, call.signal);
   const candidates = await filterSeatable(client, online, options);
   session.survey = { candidates, funds: await getAvailableFunds(session) };
 }

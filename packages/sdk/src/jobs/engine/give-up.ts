@@ -6,7 +6,8 @@ import type { Session } from "./session.ts";
 import { type Attempt, getCurrent, getDishonest, getOutcome, getSpent } from "./state.ts";
 
 const OBSTACLES: Readonly<Record<Obstacle, string>> = {
-  providers: "There was no second panel, because too few other providers that you trust are online.",
+  providers:
+    "There was no second panel, because too few other providers that you trust are online within your maximum price.",
   budget: "There was no second panel, because it doesn't fit within the maximum total.",
 };
 

@@ -2,6 +2,7 @@ import type { RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { TrustPolicy } from "../../trust/policy.ts";
 import type { Selection } from "../../trust/select-offers.ts";
+import type { RequesterKeyStore } from "../storage/key-store.ts";
 import type { CollectOffersOptions } from "./collect-offers.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
 import { findBidders } from "./find-bidders.ts";
@@ -58,14 +59,20 @@ const STRAGGLER_MS = 15_000;
 
 /**
  * Collects offers until the panel is full and no more come, every provider on the trust list has answered, or time is
- * up. With `relays`, it doesn't wait for a spare or shadow once every online provider has offered.
+ * up. With `relays`, it doesn't wait for a spare or shadow once every online provider within the price has offered.
  */
 export async function gatherOffers(
   {
     requester,
     trustPolicy,
     relays,
-  }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy; readonly relays?: RelayClient | undefined },
+    keyStore,
+  }: {
+    readonly requester: OfferSteps;
+    readonly trustPolicy: TrustPolicy;
+    readonly relays?: RelayClient | undefined;
+    readonly keyStore?: Pick<RequesterKeyStore, "get">;
+  },
   jobId: Hex,
   options: GatherOffersOptions = {},
 ): Promise<GatheredOffers> {
@@ -83,7 +90,7 @@ export async function gatherOffers(
   let bidders: Promise<readonly Address[]> | undefined;
   const isNobodyLeft = async (answered: readonly Address[]): Promise<boolean> => {
     if (relays === undefined) return false;
-    bidders ??= findBidders(relays, trustPolicy, signal);
+    bidders ??= findBidders(relays, trustPolicy, signal, await keyStore?.get(jobId));
     const online = (await bidders).filter((provider) => !hasAddress(exclude, provider));
     // A list that lacks some who offered may lack others too.
     return online.length === answered.length && online.every((provider) => hasAddress(answered, provider));

@@ -233,12 +233,12 @@ export class JobOpener {
    * timeout starts over while those run, unless a later request has been served.
    */
   async #gather(jobId: Hex, rules: PanelRules): Promise<GatheredOffers> {
-    const { client, confirmations, policy: trustPolicy } = this.#context;
+    const { client, confirmations, policy: trustPolicy, keyStore } = this.#context;
     const ticket = ++this.#lastTicket;
     const timeoutMs = rules.timeoutMs ?? getChainTimeouts(client.chainId, confirmations).offersMs;
     // The relays' list of providers would end the wait that the caller asked for.
     const relays = rules.waitForSpares === true ? undefined : this.#context.relays;
-    const steps = { requester: getOfferSteps(this.#context), trustPolicy, relays };
+    const steps = { requester: getOfferSteps(this.#context), trustPolicy, relays, keyStore };
 
     for (;;) {
       const releasedBefore = this.#releasedCount;
