@@ -65,6 +65,8 @@ async function run(base: JobClient, scenario: Scenario, signal: AbortSignal): Pr
     {
       signal,
       minOffers: scenario.offers,
+      // The demo shows a delivery, although the local run has the result.
+      deliveryTimeoutMs: 60_000,
       onEvent: forwardEvent,
       async confirm({ jobId, selection }) {
         if (mishap?.kind === "garbage-key")

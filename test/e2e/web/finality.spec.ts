@@ -3,7 +3,7 @@ import { expect, test } from "./support/fixtures.ts";
 import { savePicture } from "./support/looks.ts";
 import { CHOSEN, chooseOffers, fillInRequest, publishRequest } from "./support/request-form.ts";
 
-test("a settled job says that it waits for finality, and then shows a provider's delivery", async ({
+test("a settled job shows the preview's result at once, and without one waits for finality", async ({
   visit,
   market,
   chain,
@@ -26,9 +26,13 @@ test("a settled job says that it waits for finality, and then shows a provider's
   };
   await expect.poll(mineAndCheck, { intervals: [1_000] }).toBe(true);
 
+  const result = page.getByText("computed it, and its hash matches");
+  await expect(result).toBeVisible();
+
+  await page.reload();
   await expect(page.getByText(/once their payment is final, in about \d+/)).toBeVisible();
   await savePicture(page, "waiting-for-finality");
 
   await chain.resume();
-  await expect(page.getByText("delivered it, and its hash matches")).toBeVisible();
+  await expect(result).toBeVisible();
 });

@@ -63,6 +63,19 @@ describe("connect", () => {
     assert.equal(statSync(second.directory).mode & 0o777, 0o700);
   });
 
+  it("returns its own result without a delivery, and certifies it even if none ever comes", async (t) => {
+    const silent = await startRelayMarket({ misbehave: () => ({ withholds: true }) });
+    t.after(() => silent.stop());
+    const quorate = await open(t, { network: silent.network });
+
+    const waits: unknown[] = [];
+    const { jobId, text, from, recomputed } = await quorate.runJob(job, { onWait: (wait) => waits.push(wait) });
+    assert.deepEqual([text, recomputed, silent.providers.includes(from), waits], ["42\n", false, true, []]);
+
+    await silent.chain.test.mine({ blocks: 10, interval: 10 });
+    assert.equal(new TextDecoder().decode((await quorate.certify(jobId)).result), "42\n");
+  });
+
   it("raises the limits that a job leaves open, and pays once even if a later call doesn't raise them", async (t) => {
     const quorate = await open(t, { onWarning: () => {} });
     const money = await getMoney(quorate);

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { RetryableError } from "@quorate/core";
+import { type Hex, RetryableError } from "@quorate/core";
+import { showWaits } from "../chain/show-waits.ts";
 import { jobCommand } from "../commands/job.ts";
 import { refreshMarket } from "../directory/founders.ts";
 import type { Context } from "../framework/context.ts";
@@ -80,7 +81,7 @@ async function runTestJob(context: Context, { yes }: CheckOptions): Promise<Find
   const program = join(context.home, "network-check.js");
   safeWriteFile(program, TEST_PROGRAM);
 
-  let outcome: { readonly jobId?: string; readonly recomputed?: boolean } = {};
+  let outcome: { readonly jobId?: Hex } = {};
   const result = (value: unknown): void => {
     outcome = value as typeof outcome;
   };
@@ -94,10 +95,21 @@ async function runTestJob(context: Context, { yes }: CheckOptions): Promise<Find
   });
 
   const subject = `job ${outcome.jobId}`;
-  if (outcome.recomputed === false) return { status: "ok", subject, text: "paid for, agreed on and delivered" };
+  if (await isDelivered(context, outcome.jobId as Hex))
+    return { status: "ok", subject, text: "paid for, agreed on and delivered" };
   return {
     status: "failed",
     subject,
     text: "No provider delivered its result. Their operators can see why: quorate provider explain JOB",
   };
+}
+
+/** `job run` has the result from its own run, and doesn't wait for the providers' copy. */
+async function isDelivered(context: Context, jobId: Hex): Promise<boolean> {
+  const { getJobClient } = await import("../job/client.ts");
+  const { getJobResult } = await import("@quorate/sdk/jobs");
+
+  const client = await getJobClient(context, { signs: true, opens: jobId });
+  const { recomputed } = await getJobResult(client, jobId, { signal: context.signal, onWait: showWaits(context) });
+  return !recomputed;
 }

@@ -7,7 +7,7 @@ export type JobSettings = Omit<JobClientOptions, "client" | "relays" | "sources"
 /** Creates a connection's client for the job workflows. Keep it, and don't copy it: its calls share one queue. */
 export function openJobClient(connection: MarketConnection, settings: JobSettings): JobClient {
   const { network, jobs, sources, logger } = connection;
-  return createJobClient({
+  const client = createJobClient({
     client: jobs,
     relays: connection.getRelays(),
     sources,
@@ -16,4 +16,25 @@ export function openJobClient(connection: MarketConnection, settings: JobSetting
     logger,
     ...settings,
   });
+
+  Object.assign(client.requester, { certify: withRecovery(client, client.requester.certify) });
+  return client;
+}
+
+type Certify = JobClient["requester"]["certify"];
+
+/** A run returns its local result before providers deliver. If they never do, certifying has to recompute it. */
+function withRecovery(client: JobClient, certify: Certify): Certify {
+  return async (jobId, options) => {
+    try {
+      return await certify(jobId, options);
+    } catch (error) {
+      const { getJobResult, isUndelivered } = await import("../jobs/get-job-result.ts");
+      // Only a program that has run here before runs again unasked.
+      if (!isUndelivered(error) || (await client.keyStore.get(jobId))?.localVote === undefined) throw error;
+
+      await getJobResult(client, jobId, { signal: options?.signal, deliveryTimeoutMs: 0, redelivery: false });
+      return await certify(jobId, options);
+    }
+  };
 }

@@ -24,13 +24,13 @@ export type GetJobResultOptions = Pick<
 /** The result of one job. */
 export type CheckedResult = JobResult & Pick<RunOutput, "verified" | "recomputed">;
 
-/** The job has a result, but it hasn't arrived. */
 const UNDELIVERED = ["RESULT_NOT_DELIVERED", "RESULT_MISMATCH", "RELAYS_UNREACHABLE", "CLOCK_WRONG"];
 
 const DELIVERY_LIFETIME_S = 7 * 86_400;
 
 /**
- * Gets the result of a settled job. If no provider delivers it, it's recomputed here and matched with the settled hash.
+ * Gets the result of a settled job. A local result that matches the settled hash is returned at once. If no provider
+ * delivers, the result is recomputed here.
  *
  * @throws What `requester.fetchResult` throws.
  */
@@ -45,12 +45,15 @@ export async function getJobResult(
   const record = await requireRecord(getContext(client), jobId);
   const verified = record.localVote !== undefined;
 
+  // A caller that sets a timeout for the delivery wants one.
+  const known = timeoutMs === undefined && local.result?.kind === "ok" ? local.result.output : undefined;
+
   try {
-    const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery, onWait });
+    const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery, onWait, known });
     const isFromSelf = result.from.toLowerCase() === record.request.requester.toLowerCase();
     return { ...result, verified, recomputed: isFromSelf && verified };
   } catch (error) {
-    if (!UNDELIVERED.some((code) => isQuorateError(error, code))) throw error;
+    if (!isUndelivered(error)) throw error;
 
     onEvent?.({ type: "localRun", purpose: "recover" });
     const view = await waitForSettlement(client, jobId, { signal });
@@ -65,6 +68,11 @@ export async function getJobResult(
     const from = record.request.requester;
     return { outcome: "ok", bytes, resultHash, from, confirmed: true, verified: true, recomputed: true };
   }
+}
+
+/** Whether an error means that a job has a result, which hasn't arrived. */
+export function isUndelivered(error: unknown): boolean {
+  return UNDELIVERED.some((code) => isQuorateError(error, code));
 }
 
 /**

@@ -30,11 +30,15 @@ import { resolveRunTerms } from "./pricing/prices.ts";
 import { getRuntime } from "./runtime.ts";
 import { getRequestOptions } from "./second-panel.ts";
 import { findRun } from "./storage/run-record.ts";
+import type { RunStore } from "./storage/run-store.ts";
 import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
 
 type JobSession = Session<CheckedResult>;
 type JobCall = RunOptions & Pick<Preparation, "opensNow">;
+
+/** The local result of the run that was started last, so that resuming it needn't wait for a delivery. */
+const lastStarted = new WeakMap<RunStore, { readonly jobId: Hex; readonly result: LocalState["result"] }>();
 
 /**
  * Runs a program with several providers, and returns its checked result. It runs the program here, requests offers,
@@ -76,11 +80,12 @@ export async function startRun(client: JobClient, parameters: RunParameters, opt
 
 /** {@link startRun} for a connection or a series. A run that is resumed at once passes the checks of `runJob`. */
 export async function startDraft(client: JobClient, draft: JobDraft, call: JobCall): Promise<Run> {
-  return withJob(client, await withSeed(client, draft, call), call, async (session) => {
+  return withJob(client, await withSeed(client, draft, call), call, async (session, result) => {
     if (!isNew(session)) return toRun(session.state);
 
     if (call.opensNow) await requireFunds(session, session.options, undefined);
-    await publishPart(session, 0, session.options, "first");
+    const jobId = await publishPart(session, 0, session.options, "first");
+    lastStarted.set(client.runStore, { jobId, result });
     return toRun(session.state);
   });
 }
@@ -101,7 +106,13 @@ export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptio
   const unlock = await requireLock(client, key);
   try {
     const state = (await loadState(client.runStore, key)) ?? adopted;
-    return await finishJob(await resumeSession(client, state, {}, options), options);
+    const started = lastStarted.get(client.runStore);
+    const isStartedHere = started !== undefined && started.jobId === state.parts[0]?.[0]?.jobId;
+    const local = isStartedHere ? { result: started.result } : {};
+
+    const output = await finishJob(await resumeSession(client, state, local, options), options);
+    if (isStartedHere) lastStarted.delete(client.runStore);
+    return output;
   } finally {
     await unlock();
   }
@@ -123,7 +134,7 @@ async function withJob<T>(
   client: JobClient,
   draft: JobDraft,
   { opensNow, ...call }: JobCall,
-  use: (session: JobSession) => Promise<T>,
+  use: (session: JobSession, result?: LocalState["result"]) => Promise<T>,
 ): Promise<T> {
   const runtime = getRuntime(client);
   const { context } = runtime;
@@ -183,7 +194,10 @@ async function withJob<T>(
       replaced: saved?.replaced,
     };
     const local = { package: prepared.package, result: plan.result };
-    return await use(createJobSession(client, { state, options: terms.options, label, local, prepared }, call));
+    return await use(
+      createJobSession(client, { state, options: terms.options, label, local, prepared }, call),
+      plan.result,
+    );
   } finally {
     await unlock();
   }

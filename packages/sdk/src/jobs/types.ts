@@ -162,13 +162,13 @@ export type RunOutput = {
   /** The program's standard output, decoded as UTF-8. */
   readonly text: string;
   readonly resultHash: Hex;
-  /** The provider that delivered it, or the requester if it was recomputed. */
+  /** A provider that delivered it or voted for it, or the requester if it was recomputed. */
   readonly from: Address;
   /** False if only one RPC endpoint vouches for the settlement. */
   readonly confirmed: boolean;
   /** Whether a local run gave the same result. */
   readonly verified: boolean;
-  /** Whether no provider delivered, so that the local run's bytes were used. */
+  /** Whether a delivery was awaited and none came, so that the result was computed here. */
   readonly recomputed: boolean;
   /** What all jobs of the run cost, in base units, without gas. */
   readonly cost: bigint;
@@ -218,8 +218,8 @@ export type RunOptions = {
    */
   readonly verify?: boolean | undefined;
   /**
-   * How long to wait for a provider to deliver, before recomputing the result. Default: until the settlement is final,
-   * which providers wait for, and then a minute or two.
+   * How long to wait for a provider to deliver, before recomputing the result. Default: not at all if this call's local
+   * run has the result. Otherwise until the settlement is final, which providers wait for, and then a minute or two.
    */
   readonly deliveryTimeoutMs?: number | undefined;
 };

@@ -171,7 +171,7 @@ export async function showResult(
   } else if (output.json) {
     output.result({ ...known, bytes }, []);
   } else {
-    if (!recomputed) detail(context, `the result came from ${from} and matches the chain`);
+    if (!recomputed) detail(context, `${from} computed this result, and it matches the chain`);
     await print(context, bytes, getPackage);
   }
 }

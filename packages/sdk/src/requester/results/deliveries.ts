@@ -10,7 +10,7 @@ export type JobResult = {
   /** What the program returned. `readProgramResult` splits it into output and files. */
   readonly bytes: Uint8Array;
   readonly resultHash: Hex;
-  /** The provider that delivered it. */
+  /** The provider that delivered it. For a result that was known already, one that voted for it. */
   readonly from: Address;
   /**
    * Whether the settlement is backed by more than one RPC endpoint, or by reveals that a quorum of the panel signed.

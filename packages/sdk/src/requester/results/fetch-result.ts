@@ -13,6 +13,7 @@ import { agreedFailure } from "./agreed-failure.ts";
 import { agreedReport } from "./agreed-report.ts";
 import { type DeliveryProblem, type Expected, type JobResult, recoverSenders, tryDeliveries } from "./deliveries.ts";
 import { startDeliveryTimer } from "./delivery-timer.ts";
+import { hashResult } from "./result-hash.ts";
 import { readPanel } from "./settled-panel.ts";
 import type { ChainWait } from "./wait-for-finality.ts";
 
@@ -25,6 +26,8 @@ export type FetchResultOptions = {
   readonly onWait?: ((wait: ChainWait) => void) | undefined;
   /** Whether to ask providers to deliver again if the result is missing. Default true. */
   readonly redelivery?: boolean;
+  /** The result of your own run. If the settled hash matches it, it's returned without waiting for a delivery. */
+  readonly known?: Uint8Array | undefined;
 };
 
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
@@ -112,11 +115,20 @@ export async function fetchResult(
 
   const panel = await readPanel(context, record, job.resultHashPrefix);
   const expected = { panel, senders, resultKey, hashPrefix: job.resultHashPrefix };
-  const result = await awaitDelivery(context, record, expected, panel?.settledAt, options);
+  const result =
+    matchKnown(options.known, expected) ?? (await awaitDelivery(context, record, expected, panel?.settledAt, options));
 
   const confirmed = sure || signed?.resultHash === result.resultHash;
   if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
   return { ...result, confirmed };
+}
+
+function matchKnown(bytes: Uint8Array | undefined, { panel, resultKey }: Expected): JobResult | undefined {
+  const from = panel?.providers[panel.aligned.indexOf(true)];
+  if (bytes === undefined || from === undefined) return undefined;
+
+  const resultHash = hashResult(resultKey, bytes);
+  return resultHash === panel?.resultHash ? { outcome: "ok", bytes, resultHash, from } : undefined;
 }
 
 /** Polls the relays until a delivery matches the settled hash. It asks for redelivery once, if one is bad or overdue. */

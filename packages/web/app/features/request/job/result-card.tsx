@@ -88,7 +88,7 @@ export function ResultCard({
       </section>
       {output.recomputed ? undefined : (
         <p className="soft small">
-          <AddressName address={output.from} /> delivered it, and its hash matches the one on the chain:{" "}
+          <AddressName address={output.from} /> computed it, and its hash matches the one on the chain:{" "}
           <Hash value={output.resultHash} label="result hash" />
         </p>
       )}

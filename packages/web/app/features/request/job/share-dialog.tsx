@@ -65,7 +65,7 @@ export default function ShareDialog({
   const renderCertificate = (): ReactNode => {
     if (error !== null) return <ErrorNote error={error} onRetry={() => void refetch()} />;
 
-    if (data === undefined) return <Wait>Making the certificate</Wait>;
+    if (data === undefined) return <Wait>Making the certificate, once the payment is final</Wait>;
 
     return <CertificateLink key={title} jobId={jobId} {...data} title={title.trim()} />;
   };
