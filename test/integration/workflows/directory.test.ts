@@ -60,7 +60,6 @@ describe("a market with a directory", () => {
       await (await start())();
     });
 
-    if (name === "job run") continue;
     it(`${name} hires no founder whom the launcher has removed`, async (t) => {
       const launched = await launch(t, market);
       const runJob = await (await prepare(t, launched))();

@@ -1,5 +1,4 @@
-import { existsSync, fstatSync } from "node:fs";
-import { join } from "node:path";
+import { fstatSync } from "node:fs";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import type { Command } from "commander";
 import { abortRpcCalls } from "../chain/rpc-signal.ts";
@@ -31,17 +30,6 @@ function getWatchedStreams(command: Command): readonly NodeJS.WriteStream[] {
   // On Windows, fstat can fail for a console, and pipes have no inode.
   if (["start", "serve", "join"].includes(command.name()) || process.platform === "win32") return [stdout];
   return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
-}
-
-/** The commands that start work, and so need the market's current servers and founders. */
-const STARTS_WORK: readonly string[] = ["job run", "job request", "job map", "job repeat"];
-
-async function withMarketNews(context: Context, command: Command): Promise<Context> {
-  const startsWork = STARTS_WORK.includes(`${command.parent?.name()} ${command.name()}`);
-  if (!startsWork || !existsSync(join(context.home, "markets"))) return context;
-
-  const { refreshMarket } = await import("../directory/founders.ts");
-  return await refreshMarket(context, command.opts().yes !== true);
 }
 
 /** Two signals within this time count as one key press: npx and the launcher forward what the terminal already sent. */
@@ -82,7 +70,6 @@ export function action<Arguments extends readonly unknown[]>(
       const { createContext } = await import("./context.ts");
       context = createContext(options, getOutput(command, options.json), controller.signal);
       await (await import("./proxy.ts")).useProxy(process.env, context.output);
-      context = await withMarketNews(context, command);
       await body(context, ...([...command.processedArgs, command.opts()] as unknown as Arguments));
     } catch (thrown) {
       const error = findWalletError(thrown) ?? thrown;

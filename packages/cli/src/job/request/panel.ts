@@ -2,6 +2,7 @@ import { FatalError, type Hex } from "@quorate/core";
 import type { ReceivedOffer, Requester } from "@quorate/sdk";
 import { askTerminal, isAffirmative } from "../../account/passphrase.ts";
 import type { Token } from "../../chain/token.ts";
+import { refreshMarket } from "../../directory/founders.ts";
 import type { Context } from "../../framework/context.ts";
 import { parseDuration } from "../../input/units.ts";
 import { listUndecidedFounders, offerFounders } from "../../network/trust-founders.ts";
@@ -42,16 +43,28 @@ export function diagnose(
  *
  * @throws FatalError `TRUST_NOBODY`
  */
-export async function requireTrust(context: Context, { yes }: Pick<OpenOptions, "yes">): Promise<void> {
-  if (yes !== true) await offerFounders(context);
+export async function requireTrust(context: Context, options: Pick<OpenOptions, "yes">): Promise<void> {
+  const current = await offerTrust(context, options);
+  if (trustsNobody(context)) throw nobodyTrusted(current);
+}
 
-  const { accept, allow } = readTrust(context.home);
-  if (accept !== "allow-list" || allow.length > 0) return;
+/** Offers a user without a trust list the market's founders, who may have been named since they joined. */
+export async function offerTrust(context: Context, { yes }: Pick<OpenOptions, "yes">): Promise<Context> {
+  const current = trustsNobody(context) ? await refreshMarket(context, yes !== true) : context;
+  if (yes !== true) await offerFounders(current);
+  return current;
+}
 
+function trustsNobody({ home }: Context): boolean {
+  const { accept, allow } = readTrust(home);
+  return accept === "allow-list" && allow.length === 0;
+}
+
+export function nobodyTrusted(context: Context): FatalError {
   const commands = [context.next("trust allow ADDRESS")];
   if (listUndecidedFounders(context.home, context.network().network.foundingProviders ?? []).length > 0)
     commands.unshift(context.next("trust founders"));
-  throw new FatalError(
+  return new FatalError(
     "TRUST_NOBODY",
     "You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: " +
       commands.join(", or "),

@@ -24,7 +24,7 @@ import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../../framewo
 import { parseInteger } from "../../input/units.ts";
 import { forgetRun } from "../../legacy/run-note.ts";
 import { getJobClient } from "../client.ts";
-import { confirm, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
+import { confirm, nobodyTrusted, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
 import { createOptionFormatter } from "../request/terms.ts";
 import { type CertifyOptions, certify, type PackageSource, showResult } from "../result/result.ts";
 import { type OutOptions, requireDestination } from "../result/save-result.ts";
@@ -294,6 +294,7 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 export function advise(context: Context, error: unknown, again: "open" | "resume"): unknown {
   if (isQuorateError(error, "BUDGET_TOO_LOW") && !error.message.includes("--max-total"))
     return reword(error, `${error.message} See --max-total and --price.`);
+  if (isQuorateError(error, "TRUST_MISSING")) return nobodyTrusted(context);
   if (isQuorateError(error, "PRICE_UNKNOWN"))
     return reword(error, `${error.message} Add --price, or see who's online: ${context.next("provider list")}`);
   if (!isQuorateError(error, "TOO_FEW_OFFERS") && !isQuorateError(error, "FUNDS_MISSING")) return error;

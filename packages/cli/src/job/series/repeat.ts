@@ -15,7 +15,7 @@ import { rejectFixedSeed } from "../../package/load-package.ts";
 import { lockFolder } from "../../state/locks.ts";
 import { connectForJobs } from "../client.ts";
 import { loadJob, toJobRequest } from "../request/job-request.ts";
-import { type OpenOptions, requireTrust } from "../request/panel.ts";
+import { type OpenOptions, offerTrust } from "../request/panel.ts";
 import { pinProgram } from "../request/pin-program.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
@@ -95,6 +95,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
     };
 
     const call = getRunOptions(context, token, options, "open");
+    await offerTrust(context, options);
     const quorate = await connectForJobs(context, token);
     const { done } = await quorate
       .runSeries(
@@ -157,7 +158,6 @@ async function toPeriodRequest(
       preview: true,
     };
 
-    await requireTrust(context, options);
     return toJobRequest(context, await loadJob(context, program, all), token);
   } finally {
     rmSync(folder, { recursive: true, force: true });
