@@ -110,6 +110,16 @@ describe("imports", () => {
     assert.deepEqual(checkFrontEnd("packages/cli/src/a.ts", own), []);
   });
 
+  it("lets the command line start work only through its connection, and no front end prepare a job", () => {
+    const [cli, web] = ["packages/cli/src/a.ts", "packages/web/app/a.ts"];
+    for (const code of ['import { runJob } from "@quorate/sdk/jobs";', "sdk.runBatch(client);"]) {
+      assert.match(checkFrontEnd(cli, code).join(), /use the connection$/);
+      assert.deepEqual(checkFrontEnd(web, code), []);
+    }
+    assert.deepEqual(checkFrontEnd(cli, "quorate.runJob(request);"), []);
+    assert.equal(checkFrontEnd(web, 'import { drawSeed } from "@quorate/sdk";').length, 1);
+  });
+
   it("keeps the single steps of a query out of the command line and the web app", () => {
     const steps = [
       'import { createAsker } from "@quorate/sdk/queries";',

@@ -23,7 +23,20 @@ const FEE_ARITHMETIC = [
   "10000n",
 ];
 const JOB_STEPS = ["requestJob", "continueRequest", "collectOffers", "selectOffers", "openJob", "openJobs"];
-const RESTRICTED = new Set([...FEE_ARITHMETIC, ...JOB_STEPS]);
+const PREPARATION_STEPS = ["checkSeed", "drawSeed", "fixDraw", "withDrawnSeed", "fitLimits", "fitTasks"];
+const RESTRICTED = new Set([...FEE_ARITHMETIC, ...JOB_STEPS, ...PREPARATION_STEPS]);
+
+/** The command line starts work only through its connection, which also prices it. A page can't have one. */
+const CONNECTION_CALLS = [
+  "runJob",
+  "startRun",
+  "runBatch",
+  "runSeries",
+  "estimateJob",
+  "lockDraw",
+  "suggestMaxPrice",
+  "suggestSettlementFee",
+];
 
 /** The local market's scripted lender may take single steps. */
 const USER_FRONT_ENDS = /^packages\/(cli|web)\//;
@@ -38,6 +51,10 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // before it pays.
   "packages/web/app/features/request/job/offers/use-offers.ts": ["collectOffers"],
   "packages/web/app/features/request/job/offers/offers.ts": ["selectOffers"],
+  // Previews, which need no market and pay nothing.
+  "packages/cli/src/package/preview.ts": ["fitLimits"],
+  "packages/web/app/features/request/needed-limits.tsx": ["fitLimits"],
+  "packages/web/app/features/request/use-live-run.ts": ["fitTasks"],
 };
 
 /** Findings where a front end computes fees, or builds a workflow from the single steps of a job or query. */
@@ -52,6 +69,7 @@ export function checkFrontEnd(
     const name = getUsedName(node);
     if (name !== undefined && RESTRICTED.has(name)) used.add(name);
     if (name !== undefined && USER_FRONT_ENDS.test(path) && isQueryStep(node, name)) used.add(name);
+    if (name !== undefined && path.startsWith("packages/cli/") && bypassesConnection(node, name)) used.add(name);
     // Arrays have a `map` too.
     if (name === "map" && /^[\w.?]*requester\??\.map\(/i.test(node.getText())) used.add(name);
     ts.forEachChild(node, visit);
@@ -66,6 +84,11 @@ export function checkFrontEnd(
   ];
 }
 
+function bypassesConnection(node: ts.Node, name: string): boolean {
+  const isMethod = ts.isCallExpression(node) && node.expression.getText().replace(/\s/g, "") === `quorate.${name}`;
+  return CONNECTION_CALLS.includes(name) && !isMethod;
+}
+
 function isQueryStep(node: ts.Node, name: string): boolean {
   if (ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) return QUERY_IMPORTS.includes(name);
 
@@ -78,6 +101,7 @@ function isQueryStep(node: ts.Node, name: string): boolean {
 }
 
 function getAdvice(name: string): string {
+  if (CONNECTION_CALLS.includes(name)) return "the connection";
   const isOfQuery = [...QUERY_IMPORTS, ...QUERY_STEPS].includes(name);
   return isOfQuery ? "the connection's checks, requestConsent or runQuery" : "@quorate/sdk/jobs";
 }

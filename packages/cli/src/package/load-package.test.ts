@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { Package } from "@quorate/core";
 import { programs } from "@quorate/programs";
+import { withDrawnSeed } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
 import { readTasks } from "../job/map/tasks.ts";
-import { loadPackage, rejectFixedSeed, withDrawnSeed } from "./load-package.ts";
+import { loadPackage, rejectFixedSeed } from "./load-package.ts";
 import { getPackageWarnings } from "./package-options.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate ready "));

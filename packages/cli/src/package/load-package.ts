@@ -12,7 +12,7 @@ import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
 
-export { type DrawnSeed, getSeedSettings, type LoadedProgram as ReadyPackage, withDrawnSeed } from "@quorate/sdk/node";
+export type { LoadedProgram as ReadyPackage } from "@quorate/sdk/node";
 
 /** A program, and which of its limits the user left open. */
 export type LoadedPackage = LoadedProgram & { readonly autoLimits: AutoLimits };
