@@ -172,6 +172,7 @@ export function describeDataProviderApi(): Api {
   const schemas = {
     DomainInfo: fromWire(wire.domainInfoSchema, "DomainInfo"),
     KeyRequest: fromWire(wire.keyRequestSchema, "KeyRequest"),
+    KeyExpiry: fromWire(wire.keyExpirySchema, "KeyExpiry"),
     SignedQuestionKey: fromWire(wire.signedQuestionKeySchema, "SignedQuestionKey"),
     QuestionMessage: fromWire(wire.questionMessageSchema, "QuestionMessage"),
     SignedQuote: fromWire(wire.signedQuoteSchema, "SignedQuote"),
@@ -195,11 +196,18 @@ ${reply}, or the reason for a refusal.`,
       body: "KeyRequest",
       response: "SignedQuestionKey",
     },
+    postKeyExpiry: {
+      summary: "End a one-time key early",
+      description:
+        "Anyone who knows the key may shorten its life. The response is `{}`, whether or not the key exists.",
+      body: "KeyExpiry",
+      response: "application/json",
+    },
     postQuestion: {
       summary: "Request a quote for a question",
       description: `The encrypted question includes the subject's consent. The asker then pays for the quote on chain,
-where the answer arrives. A refusal that depends on a record, a subject or the policy is always \`CANNOT_ANSWER\`, so
-that it doesn't reveal its reason.`,
+where the answer arrives. A refusal that depends on a record or a subject is always \`CANNOT_ANSWER\`, so
+that it doesn't reveal its reason. After \`DOMAIN_BUSY\`, send the same message again.`,
       body: "QuestionMessage",
       response: "SignedQuote",
     },

@@ -50,6 +50,7 @@ const app = createDomainApp({
   logger: { debug() {}, info() {}, warn() {}, error() {}, child: () => ({}) as never },
   info: () => domain.info(),
   key: (request, source) => domain.key(request, source),
+  expireKey: (request) => domain.expireKey(request),
   question: (message) => domain.question(message),
   subject: (action, message) => domain.subject(action, message),
 });

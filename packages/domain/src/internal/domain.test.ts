@@ -299,14 +299,6 @@ describe("a refusal", () => {
         }),
     ],
     [
-      "a bond that the provider cannot cover",
-      "BOND_SHORT",
-      (world) => {
-        world.market.free = 4_999n;
-        return world.quote();
-      },
-    ],
-    [
       "a budget that is used up",
       "BUDGET_SPENT",
       async (world) => {
@@ -365,6 +357,17 @@ describe("a refusal", () => {
     );
   });
 
+  it("isn't final during a shortage, which looks the same whoever the question is about", async () => {
+    using world = await World.start();
+    const { message } = await world.prepare();
+    world.market.free = 4_999n;
+    await assertCode(world.domain.question(message), "DOMAIN_BUSY");
+    await assertCode(world.quote({ person: 5n }), "DOMAIN_BUSY");
+
+    world.market.free = 5_000n;
+    assert.equal((await world.domain.question(message)).quote.bond, 5_000n);
+  });
+
   it("applies to askers who are unlisted, denied or over their quota", async () => {
     for (const config of [
       { askers: { mode: "listed" } },
@@ -374,7 +377,7 @@ describe("a refusal", () => {
     ]) {
       using world = await World.start({ config });
       if ("limits" in config) await world.quote();
-      await assertCode(world.quote(), "CANNOT_ANSWER");
+      await assertCode(world.quote(), "limits" in config ? "DOMAIN_BUSY" : "CANNOT_ANSWER");
     }
     using world = await World.start({ config: { askers: { mode: "listed", allow: [asker.address] } } });
     await world.quote();

@@ -15,6 +15,7 @@ import { encodePublishRoot } from "@quorate/sdk";
 import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service";
 import type {
   DomainInfo,
+  KeyExpiry,
   KeyRequest,
   QuestionMessage,
   SealedReply,
@@ -144,6 +145,7 @@ export type Domain = {
   run(signal: AbortSignal): Promise<void>;
   info(): DomainInfo;
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
+  expireKey(request: KeyExpiry): void;
   question(message: QuestionMessage): Promise<SignedQuote>;
   subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
   /** Builds and publishes a root for a changed dataset. */
@@ -306,6 +308,10 @@ class DomainAgent implements Domain {
 
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey> {
     return this.#quotes.key(request, source);
+  }
+
+  expireKey(request: KeyExpiry): void {
+    this.#quotes.expireKey(request);
   }
 
   question(message: QuestionMessage): Promise<SignedQuote> {

@@ -250,18 +250,18 @@ describe("a quote", () => {
     using world = await World.start({ logger });
     const reason = (): unknown => logger.entries.findLast(({ event }) => event === "question_refused")?.fields.code;
     world.market.gasBalance = gasOfOne - 1n;
-    await assertCode(world.quote(), "CANNOT_ANSWER");
+    await assertCode(world.quote(), "DOMAIN_BUSY");
     assert.equal(reason(), "GAS_SHORT");
     world.market.gasBalance = 2n * gasOfOne - 1n;
     const { quote } = await world.quote();
-    await assertCode(world.quote(), "CANNOT_ANSWER");
+    await assertCode(world.quote(), "DOMAIN_BUSY");
     world.ask(quote);
-    await assertCode(world.quote(), "CANNOT_ANSWER");
+    await assertCode(world.quote(), "DOMAIN_BUSY");
     await world.work();
     await world.quote();
     world.market.gasPrice = 201n * 10n ** 9n;
     world.market.gasBalance = 10n ** 30n;
-    await assertCode(world.quote(), "CANNOT_ANSWER");
+    await assertCode(world.quote(), "DOMAIN_BUSY");
     assert.equal(reason(), "GAS_PRICE_HIGH");
   });
 
@@ -294,7 +294,7 @@ describe("a quote", () => {
     using limited = await World.start({ logger, config: { maxLockedBonds } });
     const { quote } = await limited.quote();
     limited.ask(quote);
-    await assertCode(limited.quote(), "CANNOT_ANSWER");
+    await assertCode(limited.quote(), "DOMAIN_BUSY");
     assert.equal(logger.entries.findLast(({ event }) => event === "question_refused")?.fields.code, "BOND_LIMIT");
     await limited.work();
     await limited.quote();

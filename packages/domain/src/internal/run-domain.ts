@@ -187,6 +187,7 @@ async function lead(
         config,
         info: () => domain.info(),
         key: (request, source) => domain.key(request, source),
+        expireKey: (request) => domain.expireKey(request),
         question: maintenance.question,
         subject: (action, message) => domain.subject(action, message),
         logger,

@@ -7,6 +7,7 @@ import { MAX_DOMAIN_ANSWER_BYTES } from "./limits.ts";
 import {
   type DomainInfo,
   domainInfoSchema,
+  type KeyExpiry,
   type KeyRequest,
   keyRequestSchema,
   type QuestionMessage,
@@ -47,6 +48,8 @@ export type DomainClient = {
   info(): Promise<DomainInfo>;
   /** A fresh one-time key for one question, or for one subject's message when `asker` is zero. */
   questionKey(request: KeyRequest): Promise<SignedQuestionKey>;
+  /** Ends a one-time key early. Data providers up to 0.3.0 answer `NOT_FOUND`. */
+  expireKey?(request: KeyExpiry): Promise<void>;
   /**
    * Sends a sealed question and gets a quote. If the response is lost, the same message can be sent again.
    *
@@ -121,6 +124,7 @@ export function createDomainClient(options: DomainClientOptions): DomainClient {
         throw badResponse(url, "the key is for another dataset or asker", undefined, "domain");
       return answer;
     },
+    expireKey: async (request) => void (await call(domainRoutes.postKeyExpiry, z.object({}), request)),
     question: (message) => call(domainRoutes.postQuestion, signedQuoteSchema, z.encode(questionMessageSchema, message)),
     subject: (action, message) =>
       call(subjectRoutes[action], sealedReplySchema, z.encode(subjectMessageSchema, message)),

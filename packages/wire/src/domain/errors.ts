@@ -2,7 +2,7 @@ import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 
 /**
  * A data provider's error codes, with their HTTP status and whether a retry may succeed. Anything that depends on a
- * record, subject or policy is `CANNOT_ANSWER`, so that a refusal leaks nothing.
+ * record or a subject is `CANNOT_ANSWER`, so that a refusal leaks nothing.
  */
 export const domainErrors = {
   MALFORMED_JSON: { status: 400, retryable: false },

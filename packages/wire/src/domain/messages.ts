@@ -117,6 +117,20 @@ export type KeyRequest = {
 /** Schema of {@link KeyRequest}. */
 export const keyRequestSchema: z.ZodType<KeyRequest, unknown> = z.strictObject({ dataset: bytes32, asker: address });
 
+/** Shortens the life of a one-time key, so that it stops counting against its asker's limit. */
+export type KeyExpiry = {
+  /** The one-time key. */
+  readonly encryptionKey: Hex;
+  /** The most seconds that it has left. 0 ends it now. */
+  readonly expiresInS: number;
+};
+
+/** Schema of {@link KeyExpiry}. */
+export const keyExpirySchema: z.ZodType<KeyExpiry, unknown> = z.strictObject({
+  encryptionKey: bytes32,
+  expiresInS: z.uint32(),
+});
+
 /** A one-time key with the signature of the provider or its agent over the EIP-712 `QuestionKey`. */
 export type SignedQuestionKey = {
   readonly key: QuestionKey;

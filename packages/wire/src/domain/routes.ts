@@ -4,6 +4,8 @@ export const domainRoutes = {
   getInfo: { method: "GET", path: "/v1/info" },
   /** Body: {@link KeyRequest}. Answer: {@link SignedQuestionKey}. */
   postKey: { method: "POST", path: "/v1/keys" },
+  /** Body: {@link KeyExpiry}. Answer: an empty object. */
+  postKeyExpiry: { method: "POST", path: "/v1/keys/expiry" },
   /** Body: {@link QuestionMessage}. Answer: {@link SignedQuote}. */
   postQuestion: { method: "POST", path: "/v1/questions" },
   /** Body: {@link SubjectMessage}, action `enrol`. Answer: {@link SealedReply}. */

@@ -37,7 +37,7 @@ export type Liabilities = {
    * Throws unless the balances cover one more quote on top of the rest. No other quote may be made until this one is
    * stored.
    *
-   * @throws FatalError `BOND_SHORT`, `BOND_LIMIT`, `GAS_SHORT`, `GAS_PRICE_HIGH`.
+   * @throws FatalError `BOND_SHORT`, `BOND_LIMIT`, `GAS_SHORT`, `GAS_PRICE_HIGH`, `PROVIDER_LEAVING`.
    */
   assertCovered(balances: Balances, offer: Pick<DomainOfferConfig, "token" | "bond">): void;
 };
@@ -63,7 +63,8 @@ export function createLiabilities({
       return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice };
     },
     assertCovered({ free, gasBalance, gasPrice }, { token, bond }) {
-      if (isLeaving?.()) throw refusal("BOND_LIMIT", "The provider is leaving the market, and locks no more bonds.");
+      if (isLeaving?.())
+        throw refusal("PROVIDER_LEAVING", "The provider is leaving the market, and locks no more bonds.");
 
       const { promised, locked } = questions.sumBonds(token);
       if (bond > 0n && free < promised + bond)

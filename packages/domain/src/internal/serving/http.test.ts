@@ -37,6 +37,7 @@ async function serve(
     config,
     info: unused,
     key: unused,
+    expireKey: unused,
     question: unused,
     subject: unused,
     logger: silentLogger,
@@ -192,6 +193,25 @@ describe("a data provider's HTTP API", () => {
     const url = await serve({ key: () => Promise.reject(full) });
     const answer = await post(url + domainRoutes.postKey.path, keyRequest);
     assert.deepEqual([answer.status, getErrorCode(answer)], [503, "DOMAIN_BUSY"]);
+  });
+
+  it("frees a one-time key's place when its asker ends it, and never extends one", async () => {
+    using world = await World.start({ config: { limits: { openKeysPerSource: 1 } } });
+    const client = createDomainClient({
+      url: await serve({ expireKey: (request) => world.domain.expireKey(request) }),
+    });
+    const takeKey = async () =>
+      (await world.domain.key({ dataset: world.dataset, asker: asker.address }, "lender")).key;
+
+    const { encryptionKey } = await takeKey();
+    for (const expiresInS of [60, 600]) await client.expireKey?.({ encryptionKey, expiresInS });
+    await assertCode(takeKey(), "TOO_MANY_KEYS");
+    world.clock.advance(60_000);
+    await takeKey();
+
+    const { message } = await world.prepare();
+    await client.expireKey?.({ encryptionKey: message.encryptionKey, expiresInS: 0 });
+    await assertCode(world.domain.question(message), "CANNOT_ANSWER");
   });
 
   it("limits request rates, open keys and concurrency", async () => {

@@ -19,7 +19,9 @@ import {
   domainErrors,
   domainInfoSchema,
   domainRoutes,
+  type KeyExpiry,
   type KeyRequest,
+  keyExpirySchema,
   keyRequestSchema,
   MAX_DOMAIN_BODY_BYTES,
   type QuestionMessage,
@@ -49,6 +51,7 @@ export type HttpPorts = {
   readonly config: Pick<DomainConfig, "trustProxy" | "limits" | "refusalMs">;
   info(): DomainInfo;
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
+  expireKey(request: KeyExpiry): void;
   question(message: QuestionMessage): Promise<SignedQuote>;
   subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
   readonly logger: Logger;
@@ -131,6 +134,10 @@ export function createDomainApp(ports: HttpPorts): Express {
   post(domainRoutes.postKey.path, keyRequestSchema, async (request, req) =>
     z.encode(signedQuestionKeySchema, await ports.key(request, sourceOf(req))),
   );
+  post(domainRoutes.postKeyExpiry.path, keyExpirySchema, async (request) => {
+    ports.expireKey(request);
+    return {};
+  });
   post(domainRoutes.postQuestion.path, questionMessageSchema, async (message) =>
     z.encode(signedQuoteSchema, await ports.question(message)),
   );

@@ -1,4 +1,4 @@
-import { type Address, type Hex, isQuorateError, Mutex, sealedQuestionDigest } from "@quorate/core";
+import { type Address, type Hex, isQuorateError, Mutex, RetryableError, sealedQuestionDigest } from "@quorate/core";
 import {
   attributeOf,
   checkStatement,
@@ -13,6 +13,7 @@ import {
 import {
   consentHashOf,
   domainError,
+  type KeyExpiry,
   type KeyRequest,
   openConsent,
   openQuestion,
@@ -31,11 +32,15 @@ import { refusal } from "./refusal.ts";
 export type QuoteService = {
   /** @throws `UNKNOWN_DATASET`, `TOO_MANY_KEYS` */
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
+  expireKey(request: KeyExpiry): void;
   /** @throws `UNKNOWN_DATASET`, `DOMAIN_BUSY`, and `CANNOT_ANSWER` for everything else, whatever the reason is */
   question(message: QuestionMessage): Promise<SignedQuote>;
 };
 
 const DAY_S = 86_400;
+
+/** Reasons that pass. They're found before any person is looked up, so asking for a retry reveals nothing about one. */
+const SHORTAGES = ["ASKER_LIMIT", "BOND_LIMIT", "BOND_SHORT", "GAS_PRICE_HIGH", "GAS_SHORT"];
 
 /**
  * Creates a {@link QuoteService}. Whether it quotes depends on consent, policy and whether a proof exists, but never on
@@ -47,11 +52,12 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
 
   return {
     key: (request, source) => issueKey(context, request, source),
+    expireKey: ({ encryptionKey, expiresInS }) => ports.questions.expireKey(encryptionKey, ports.now() + expiresInS),
     question: (message) => quoteOrRefuse(context, message),
   };
 }
 
-/** Logs why a question is refused, and gives the asker the same error for every reason. */
+/** Logs why a question is refused, and gives the asker the same error for every reason but a shortage. */
 async function quoteOrRefuse(ports: QuoteContext, message: QuestionMessage): Promise<SignedQuote> {
   const { logger } = ports;
   const dataset = getDataset(ports, message.dataset);
@@ -74,6 +80,8 @@ async function quoteOrRefuse(ports: QuoteContext, message: QuestionMessage): Pro
       reason,
       ...(cause === undefined ? {} : { cause }),
     });
+    if (SHORTAGES.includes(code) || error instanceof RetryableError)
+      throw domainError("DOMAIN_BUSY", "The data provider can't take this query right now. Try again later.", error);
     throw domainError("CANNOT_ANSWER", "cannot answer", error);
   }
 }
@@ -161,7 +169,7 @@ async function judgeQuestion(
         quotedAt: now,
       });
       // A problem with a record must be indistinguishable from any other refusal.
-      throw isQuorateError(error)
+      throw isQuorateError(error) && !(error instanceof RetryableError)
         ? error
         : refusal("INTERNAL", "Something went wrong while checking the record.", error);
     }

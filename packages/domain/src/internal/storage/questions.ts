@@ -114,6 +114,8 @@ export type Questions = {
   /** Returns an unexpired private key for a dataset and asker. */
   findKey(publicKey: Hex, datasetId: number, asker: Address, now: number): Hex | undefined;
   dropKey(publicKey: Hex): void;
+  /** Brings a key's expiry forward, and never back. */
+  expireKey(publicKey: Hex, expiry: number): void;
   /** Counts the unexpired keys of askers or of subjects, in total and for one source. */
   openKeys(of: "askers" | "subjects", source: string, now: number): { readonly all: number; readonly ofSource: number };
   dropExpiredKeys(now: number): void;
@@ -166,6 +168,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     "SELECT private FROM one_time_key WHERE public = ? AND dataset_id = ? AND asker = ? AND expiry > ?",
   );
   const overwriteKey = db.prepare("UPDATE one_time_key SET private = zeroblob(length(private)) WHERE public = ?");
+  const shortenKey = db.prepare("UPDATE one_time_key SET expiry = ? WHERE public = ? AND expiry > ?");
   const deleteKey = db.prepare("DELETE FROM one_time_key WHERE public = ?");
   const countKeys = db.prepare(
     `SELECT count(*) AS n, coalesce(sum(source = ?), 0) AS own FROM one_time_key
@@ -259,6 +262,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
       return row === undefined ? undefined : vault.open<Hex>(keyContext(publicKey), row.private as Uint8Array);
     },
     dropKey,
+    expireKey: (publicKey, expiry) => void shortenKey.run(expiry, publicKey, expiry),
     openKeys(of, source, now) {
       const row = countKeys.get(source, now, of === "subjects" ? 1 : 0);
       return { all: row?.n as number, ofSource: row?.own as number };
