@@ -2,6 +2,7 @@ import { hash, randomUUID } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import express, { type ErrorRequestHandler, type Express } from "express";
 import { type Checks, isQuorateError } from "quorate/sdk/node";
+import { isApproved } from "./decisions.ts";
 
 export type Settings = {
   /** This site's public URL. */
@@ -50,8 +51,7 @@ export function createApp(quorate: Checks, { origin, providerUrl, rpc, testKeys 
 
     // Pays once, however often it's called, and verifies the proof.
     const result = await quorate.finishCheck(toCheckId(request.params.application, secret), { wait: false });
-    const isTrusted = result.keyRisk === undefined || (testKeys === true && result.keyRisk === "test-keys");
-    response.json({ ...result, approved: result.status === "yes" && isTrusted, rpc, testKeys });
+    response.json({ ...result, approved: isApproved(result, testKeys), rpc, testKeys });
   });
 
   return app.use(handleError);

@@ -5,6 +5,7 @@ import { type TestContext, test } from "node:test";
 import { checkReceipt } from "quorate/receipt-check";
 import { mockChecks, testPeople } from "quorate/sdk/testing";
 import { createApp } from "../src/app.ts";
+import { saveDecision } from "../src/decisions.ts";
 
 /** Starts the site on a mock, and submits its form. */
 async function apply(t: TestContext, form: Record<string, string>, mock = mockChecks(), testKeys = false) {
@@ -102,6 +103,16 @@ for (const [keyRisk, testKeys, expected] of [
     assert.equal((await getDecision()).approved, expected);
   });
 }
+
+test("decides for an applicant who agrees and never comes back", async (t) => {
+  const { mock, link } = await apply(t, testPeople.above);
+  mock.visit(link, "above");
+
+  const approvals: boolean[] = [];
+  const decisions = { put: async (_key: string, text: string) => void approvals.push(JSON.parse(text).approved) };
+  await mock.finishChecks({ wait: false, onResult: (result) => saveDecision(decisions, result) });
+  assert.deepEqual(approvals, [true]);
+});
 
 test("rejects an incomplete form", async (t) => {
   assert.equal((await apply(t, { name: "Alex Above" })).status, 400);

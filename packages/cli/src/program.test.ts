@@ -69,7 +69,9 @@ test("has these commands, and the reference lists them all", () => {
       "explain",
       "would-take",
     ].map((name) => `provider ${name}`),
-    ...["check", "ask", "status", "answer", "receipt", "verify"].map((name) => `query ${name}`),
+    ...["check", "checks", "finish", "cancel", "erase", "ask", "status", "answer", "receipt", "verify"].map(
+      (name) => `query ${name}`,
+    ),
     ...["key", "card", "enroll", "recover", "recovery-keys", "record", "consent", "audit"].map(
       (name) => `subject ${name}`,
     ),

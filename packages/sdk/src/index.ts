@@ -16,7 +16,16 @@ export type {
   WithTables,
   WithWarnings,
 } from "#connect";
-export type { CheckResult, Checks, FinishCheckOptions, StartCheckParameters, StartedCheck } from "./checks/types.ts";
+export type {
+  CheckLifecycle,
+  CheckResult,
+  CheckSummary,
+  Checks,
+  FinishCheckOptions,
+  FinishChecksOptions,
+  StartCheckParameters,
+  StartedCheck,
+} from "./checks/types.ts";
 export { connect } from "./connect/lazy-connect.ts";
 
 // The same workflows for a client of your own, as in a browser. `sdk/jobs` has their stores and prices.

@@ -8,7 +8,16 @@ export {
   RetryableError,
   type Store,
 } from "@quorate/core";
-export type { CheckResult, Checks, FinishCheckOptions, StartCheckParameters, StartedCheck } from "./checks/types.ts";
+export type {
+  CheckLifecycle,
+  CheckResult,
+  CheckSummary,
+  Checks,
+  FinishCheckOptions,
+  FinishChecksOptions,
+  StartCheckParameters,
+  StartedCheck,
+} from "./checks/types.ts";
 export type { Amount, Token } from "./connect/amounts.ts";
 export type { BatchResult, TaskOutput } from "./connect/batch.ts";
 export { type Connection, connect } from "./connect/connect.ts";

@@ -9,7 +9,17 @@ type Command = Awaited<ReturnType<typeof createProgram>>;
 type Suite = "tutorials" | "acceptance";
 
 /** What the tutorials' test runs besides the commands on their pages. */
-const TUTORIAL_EXTRAS = ["query status", "subject audit", "subject key", "subject recovery-keys", "subject recover"];
+const TUTORIAL_EXTRAS = [
+  "query checks",
+  "query finish",
+  "query cancel",
+  "query erase",
+  "query status",
+  "subject audit",
+  "subject key",
+  "subject recovery-keys",
+  "subject recover",
+];
 
 /** The commands that need no other Node, except those that install an operator's service. */
 function listRequesterCommands(command: Command, path: readonly string[] = []): readonly string[] {

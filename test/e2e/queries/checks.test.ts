@@ -2,11 +2,14 @@
 import assert from "node:assert/strict";
 import { after, before, describe, type TestContext, test } from "node:test";
 import { systemClock } from "@quorate/core";
+import { postgresStore } from "@quorate/postgres";
 import { consentRequestToJson, developmentVerifiers, personOf } from "@quorate/proofs";
 import { checkReceipt } from "@quorate/receipt-check";
 import {
   type CheckClient,
+  cancelCheck,
   completeRequest,
+  eraseCheck,
   fetchInvitation,
   finishCheck,
   getTestSecret,
@@ -15,10 +18,11 @@ import {
   startCheck,
   type TestPersonName,
 } from "@quorate/sdk/internal/checks";
+import { fileCheckStore } from "@quorate/sdk/internal/node";
 import { type ConnectOptions, connect, type StartCheckParameters } from "@quorate/sdk/node";
 import { createSubject, memorySubjectStore, toConsentFile } from "@quorate/sdk/queries";
 import { mockChecks, testPeople } from "@quorate/sdk/testing";
-import { assertCode } from "@quorate/testkit";
+import { assertCode, startPostgres } from "@quorate/testkit";
 import { handOver, handoverSecret, listHandovers } from "@quorate/wire";
 import { createTestClient, erc20Abi, http, numberToHex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
@@ -39,7 +43,8 @@ let market: WebMarket & Partial<AsyncDisposable>;
 async function createLender(t: TestContext, given?: ConnectOptions["wallet"]) {
   const wallet = given ?? privateKeyToAccount(generatePrivateKey());
   const home = await temporaryFolder(t);
-  const open = () => connect({ network: `${market.folder}/network.json`, wallet, home, onWarning: () => {} });
+  const open = (store?: ConnectOptions["store"]) =>
+    connect({ store, network: `${market.folder}/network.json`, wallet, home, onWarning: () => {} });
   const quorate = await open();
   await market.fund(quorate.address, 10);
 
@@ -57,13 +62,12 @@ async function createLender(t: TestContext, given?: ConnectOptions["wallet"]) {
 /** A lender whose store and clock the test controls. */
 async function createClient(t: TestContext) {
   const { quorate, getSpent } = await createLender(t);
-  const texts = new Map<string, string>();
   const client: CheckClient = {
     ...quorate.queries,
     network: quorate.network,
     relays: market.relays,
     sending: quorate.queries.sending ?? assert.fail(),
-    checkStore: { get: async (key) => texts.get(key), put: async (key, text) => void texts.set(key, text) },
+    checkStore: fileCheckStore({ directory: await temporaryFolder(t) }),
   };
   return { client, getSpent };
 }
@@ -164,21 +168,114 @@ describe("a check", { timeout: 900_000 }, () => {
   test("starts no payment after its deadline, but finishes one that has begun", async (t) => {
     const { client, getSpent } = await createClient(t);
     const late = { ...client, clock: { ...systemClock, now: () => Date.now() + 601_000 } };
-    const { id } = await startCheck(client, { ...question, answerAs: "above", expiresInS: 600 });
-    const stopAt = (step: string): Promise<void> => {
+    const startUntil = async (step?: string): Promise<string> => {
+      const { id } = await startCheck(client, { ...question, answerAs: "above", expiresInS: 600 });
       const onEvent = ({ type }: { type: string }): void => assert.notEqual(type, step, "stopped");
-      return assert.rejects(finishCheck(client, id, {}, { onEvent }), /stopped/);
+      if (step !== undefined) await assert.rejects(finishCheck(client, id, {}, { onEvent }), /stopped/);
+      return id;
     };
 
-    assert.equal((await finishCheck(late, id)).status, "expired");
-    await stopAt("quoted");
-    assert.equal((await finishCheck(late, id)).status, "expired");
+    for (const step of [undefined, "quoted"]) {
+      const id = await startUntil(step);
+      for (const each of [late, client]) assert.equal((await finishCheck(each, id)).status, "expired");
+    }
     assert.equal(await getSpent(), 0n);
 
-    await stopAt("asked");
-    assert.equal((await finishCheck(late, id)).status, "yes");
+    const paid = await startUntil("asked");
+    for (const end of [cancelCheck, eraseCheck]) await assertCode(end(client, paid), "CHECK_ALREADY_PAID");
+    assert.equal((await finishCheck(late, paid)).status, "yes");
     assert.equal(await getSpent(), PRICE);
   });
+
+  test("isn't paid if it's canceled at the last moment, and its ID details and one-time key end with it", async (t) => {
+    const { client, getSpent } = await createClient(t);
+    const lifetimes: number[] = [];
+    const spy: typeof fetch = async (url, init) => {
+      const response = await fetch(url, init);
+      if (`${url}`.endsWith("/keys/expiry") && response.ok) lifetimes.push(JSON.parse(`${init?.body}`).expiresInS);
+      return response;
+    };
+    const watched = { ...client, fetch: spy };
+    const readStored = async () => `${await Promise.all((await client.checkStore.ids()).map(client.checkStore.get))}`;
+
+    const { id } = await startCheck(watched, { ...question, answerAs: "above", expiresInS: 600 });
+    assert.match(await readStored(), /TEST1001/);
+    const confirm = () => cancelCheck(watched, id).then(() => true);
+    assert.partialDeepStrictEqual(await finishCheck(client, id, {}, { confirm }), {
+      status: "expired",
+      isCanceled: true,
+    });
+    assert.doesNotMatch(await readStored(), /TEST1001|Alex|1990-/);
+    assert.equal(await getSpent(), 0n);
+
+    const relays = { ...market.relays, publish: () => assert.fail("no relay") };
+    await assert.rejects(startCheck({ ...watched, relays }, question), /no relay/);
+    assert.deepEqual(
+      lifetimes.map((seconds) => Math.ceil(seconds / 600)),
+      [1, 0, 0],
+    );
+  });
+
+  test("outlasts a data provider's shortage, but not its deadline", async (t) => {
+    const { client } = await createClient(t);
+    const error = { code: "DOMAIN_BUSY", message: "Try again later.", docs: "guides/domain.md" };
+    let isBusy = true;
+    const refuse: typeof fetch = async (url, init) =>
+      isBusy ? Response.json({ error }, { status: 503 }) : fetch(url, init);
+    const short = { ...client, fetch: refuse };
+    const start = () => startCheck(client, { ...question, answerAs: "above" });
+
+    const lapsing = await start();
+    await assertCode(finishCheck(short, lapsing.id, { wait: false }), "DOMAIN_BUSY");
+    const clock = { ...systemClock, now: () => lapsing.deadline * 1_000 };
+    assert.equal((await finishCheck({ ...short, clock }, lapsing.id)).status, "expired");
+
+    const onEvent = ({ type }: { type: string }): void => {
+      if (type === "busy") isBusy = false;
+    };
+    assert.equal((await finishCheck(short, (await start()).id, {}, { onEvent })).status, "yes");
+  });
+
+  for (const place of ["the mock", "files", "PostgreSQL"]) {
+    test(`is reported, listed, canceled and erased in ${place}`, async (t) => {
+      await using postgres = place === "PostgreSQL" ? await startPostgres() : undefined;
+      const lender = place === "the mock" ? undefined : await createLender(t);
+      let checks = lender?.quorate ?? mockChecks();
+      const toLine = ({ id, status }: { id: string; status: string }): string => `${id}: ${status}`;
+      const report = async (): Promise<string[]> => {
+        const lines: string[] = [];
+        await checks.finishChecks({
+          wait: false,
+          onResult: (result) => lines.push(toLine(result)),
+          onError: (error) => lines.push(`${error}`),
+        });
+        return lines.sort();
+      };
+
+      await checks.startCheck({ ...question, id: "a", answerAs: "declines" });
+      const open = await checks.startCheck({ ...question, id: "b" });
+      assert.deepEqual(await report(), ["a: declined"]);
+
+      // A restart, which with a store also moves the folder in.
+      checks = (await lender?.open(postgres && postgresStore(postgres.url))) ?? checks;
+      await checks.startCheck({ ...question, id: "c", answerAs: "above" });
+      const waiting = checks.finishCheck("b");
+      assert.deepEqual(await report(), ["c: yes"]);
+
+      const canceled = { ...open, status: "expired", isCanceled: true };
+      assert.deepEqual([await checks.cancelCheck("b"), await waiting], [canceled, canceled]);
+      assert.deepEqual([await report(), await report()], [["b: expired"], []]);
+      assert.deepEqual(await checks.startCheck({ ...question, id: "b" }), open);
+      assert.deepEqual((await checks.listChecks()).map(toLine).sort(), ["a: declined", "b: expired", "c: yes"]);
+      assert.ok((await checks.finishCheck("c")).receipt);
+      await assertCode(checks.cancelCheck("c"), "CHECK_ALREADY_PAID");
+
+      for (const id of ["a", "b", "c"]) await checks.eraseCheck(id);
+      await assertCode(checks.finishCheck("c"), "CHECK_UNKNOWN");
+      assert.deepEqual(await checks.listChecks(), []);
+      if ("queries" in checks) assert.deepEqual(await checks.queries.queryStore.list(), []);
+    });
+  }
 
   test("links to the relay that serves the web app, if the network names none", async (t) => {
     const { client } = await createClient(t);

@@ -28,6 +28,12 @@ async function followJobGuides({ run, read }: Terminal): Promise<void> {
 async function followQueryGuides({ run }: Terminal): Promise<void> {
   assert.match(await run(readExample("question")), /^True: annual income is at least 100.*\nThe proof is verified/m);
 
+  const home = "--home .quorate/devnet/requester --passphrase-file .quorate/devnet/requester/passphrase";
+  const [{ id }] = JSON.parse(await run(`quorate query checks ${home} --json`)).checks;
+  assert.match(await run(`quorate query finish ${home} --yes`), new RegExp(`${id} +yes`));
+  assert.match(await run(`! quorate query cancel ${id} ${home} 2>&1`), /^CHECK_ALREADY_PAID/m);
+  assert.match(await run(`quorate query erase ${id} ${home} --yes`), /is erased/);
+
   const tutorial = readTutorial("first-query");
   const [enroll] = /^quorate subject enroll .*\n/m.exec(tutorial) ?? assert.fail(tutorial);
   const more = 'quorate query status\nquorate subject audit\nquorate subject key "$(visitor provider)"';
@@ -36,7 +42,6 @@ async function followQueryGuides({ run }: Terminal): Promise<void> {
   // The only code is used, so the data provider doesn't take a new key.
   const replace = `${tutorial.slice(0, tutorial.indexOf(enroll))}! ${enroll.trim()} --new-key 2>&1`;
   assert.match(await run(replace), /^CANNOT_ANSWER/m);
-  const home = "--home .quorate/devnet/requester --passphrase-file .quorate/devnet/requester/passphrase";
   const { pending } = JSON.parse(await run(`quorate subject recovery-keys ${home} --json`));
   assert.match(await run(`! quorate subject recover ${home} <<< ${pending} 2>&1`), /^CANNOT_ANSWER/m);
 }

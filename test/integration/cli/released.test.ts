@@ -33,7 +33,7 @@ import { run } from "../../../packages/cli/src/program.ts";
 import { policyFile, readProvider } from "../../../packages/cli/src/provider/settings.ts";
 import { getFileSecrets, queryFolder } from "../../../packages/cli/src/query/queries.ts";
 import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
-import { loadCheck, viewCheck } from "../../../packages/sdk/src/checks/record.ts";
+import { getStarted, requireCheck } from "../../../packages/sdk/src/checks/end-check.ts";
 import { STORED_RELEASES, unpackForTest } from "../../support/released.ts";
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
@@ -152,10 +152,7 @@ describe("what release 9c138307 stored", () => {
       const checkStore = fileCheckStore({ directory: join(directory, "checks"), ...secrets });
       const client: Pick<CheckClient, "network" | "checkStore"> = { network: context.network().network, checkStore };
       for (const check of checks)
-        assert.partialDeepStrictEqual(
-          viewCheck((await loadCheck(client as CheckClient, check.id)) ?? assert.fail()),
-          check,
-        );
+        assert.partialDeepStrictEqual(getStarted(await requireCheck(client as CheckClient, check)), check);
     });
 
   for (const name of ["launcher", "member", "data-provider"])

@@ -8,6 +8,7 @@ import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseDuration } from "../input/units.ts";
 import { check } from "../query/check.ts";
+import { cancel, erase, finishAll, showChecks } from "../query/check-lifecycle.ts";
 import { connectQueries } from "../query/connect-queries.ts";
 import { confirmQuote, requireConfirmable, withResumeHint } from "../query/paying.ts";
 import { loadDataset, loadQueries } from "../query/queries.ts";
@@ -63,6 +64,22 @@ export function queryCommand(command: Command): void {
     .option("--out <file>", "file for the receipt")
     .option("-y, --yes", "pay without asking first")
     .action(action(check));
+
+  command.command("checks").description("list your checks").action(action(showChecks));
+
+  command
+    .command("finish")
+    .description("finish every check that has a reply or is past its deadline, and print the new results")
+    .option("-y, --yes", "pay for those that have a consent")
+    .action(action(finishAll));
+
+  command.command("cancel <id>").description("end an unpaid check").action(action(cancel));
+
+  command
+    .command("erase <id>")
+    .description("delete a check with its answer and keys")
+    .option("-y, --yes", "confirm that it can't be undone")
+    .action(action(erase));
 
   withIdentityOptions(withStatementOptions(command.command("ask [query]")))
     .description(

@@ -9,7 +9,17 @@ import { getInstallation } from "../parts.ts";
 import { packInstallation } from "./pack-installation.ts";
 
 /** The project's .gitignore. Templates can't have one, because npm leaves it out of packages. */
-const IGNORED = ["node_modules", ".env", ".quorate", "artifacts", "broadcast", "cache", "certificates", "out"];
+const IGNORED = [
+  "node_modules",
+  ".env",
+  ".quorate",
+  "artifacts",
+  "broadcast",
+  "cache",
+  "certificates",
+  "decisions",
+  "out",
+];
 /** A new repository, or a folder where the local market runs, counts as empty. */
 const HARMLESS = [".git", ".quorate", ".DS_Store"];
 

@@ -33,6 +33,7 @@ type CheckOptions = QuestionOptions & { readonly out?: string; readonly yes?: bo
 
 const ENDINGS = {
   pending: "The person hasn't replied yet. You haven't paid.",
+  canceled: "The check was canceled. You haven't paid.",
   declined: "The person declined. You haven't paid.",
   expired: "The check expired. You haven't paid. Start a new one.",
   unanswered: "The data provider gave no answer, which isn't a no. Any payment is back in your balance for queries.",
@@ -58,6 +59,7 @@ export async function check(context: Context, given: string | undefined, options
     confirm: ({ quote }) => confirmQuote(context, quote, yes, context.next(`query ${resume()}`)),
     onEvent({ type }) {
       if (type === "quoting") output.step("the person consented");
+      if (type === "busy") output.step("the data provider is busy: trying again until the deadline");
       if (type === "paying") showSending(context, "asking: the contract will hold your payment");
       if (type === "asked") output.progress("waiting for the data provider's proof");
     },
@@ -118,8 +120,8 @@ async function showLink({ output }: Context, { id, url, deadline }: StartedCheck
 
 function showResult({ output }: Context, result: CheckResult, file: string | undefined): void {
   if (result.receipt === undefined) {
-    const { id, status } = result;
-    throw new FatalError("CHECK_NOT_ANSWERED", ENDINGS[status], { details: { id, status } });
+    const { id, status, isCanceled } = result;
+    throw new FatalError("CHECK_NOT_ANSWERED", ENDINGS[isCanceled ? "canceled" : status], { details: { id, status } });
   }
 
   if (result.keyWarning !== undefined) output.warn(result.keyWarning);

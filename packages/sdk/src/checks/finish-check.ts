@@ -1,12 +1,13 @@
-import { isQuorateError, systemClock, unixSeconds } from "@quorate/core";
+import { FatalError, getBackoffMs, type Hex, isQuorateError, pause } from "@quorate/core";
 import { type Receipt, receiptToJson } from "@quorate/proofs";
 import type { JsonObject } from "@quorate/wire";
-import { type RunQueryOptions, runQuery } from "../queries/asker/run-query.ts";
+import { type RunQueryOptions, type RunQueryParameters, runQuery } from "../queries/asker/run-query.ts";
 import { getAsker, getTrustedProofs } from "../queries/client.ts";
-import { checkUnknown, validateFinish } from "./parameters.ts";
+import { endCheck, getStarted, isAnswer, isLate, requireCheck } from "./end-check.ts";
+import type { CheckEnding } from "./ended-record.ts";
+import { validateFinish } from "./parameters.ts";
 import { receiveOutcome } from "./receive-outcome.ts";
-import { loadCheck, viewCheck } from "./record.ts";
-import type { CheckAccepts, CheckClient, CheckHooks, CheckResult, FinishCheckOptions } from "./types.ts";
+import type { CheckAccepts, CheckClient, CheckHooks, CheckResult, FinishCheckOptions, StartedCheck } from "./types.ts";
 
 /** The errors that end a query for good, with nothing paid or the payment refunded. */
 const ENDINGS: Readonly<Record<string, "expired" | "unanswered">> = {
@@ -14,6 +15,18 @@ const ENDINGS: Readonly<Record<string, "expired" | "unanswered">> = {
   QUERY_EXPIRED: "unanswered",
   QUESTION_KEY_EXPIRED: "expired",
   QUOTE_EXPIRED: "expired",
+};
+
+/** What a data provider says while it's short of gas, bond or capacity. */
+const SHORTAGES = ["DOMAIN_BUSY", "RATE_LIMITED"];
+const FIRST_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 30_000;
+
+type Call = {
+  readonly client: CheckClient;
+  readonly check: StartedCheck;
+  readonly options: FinishCheckOptions;
+  readonly hooks: CheckHooks;
 };
 
 /**
@@ -29,40 +42,113 @@ export async function finishCheck(
 ): Promise<CheckResult> {
   validateFinish(options);
   const { signal, wait = true } = options;
-  const record = await loadCheck(client, id);
-  if (record === undefined) throw checkUnknown();
-
-  const check = viewCheck(record);
+  const check = getStarted(await requireCheck(client, { id }));
   await hooks.onLoaded?.(check);
-  const isLate = (): boolean => unixSeconds(client.clock ?? systemClock) >= record.deadline;
-  const outcome = record.outcome ?? (await receiveOutcome(client, record, options));
-  if (outcome === undefined) return { ...check, status: wait || isLate() ? "expired" : "pending" };
-  if (outcome === "declined") return { ...check, status: "declined" };
 
-  const confirm: RunQueryOptions["confirm"] = async (proposal) =>
-    ((await hooks.confirm?.(proposal)) ?? true) && !isLate();
-  try {
-    const { answer, keyRisk, keyWarning } = await runQuery(client, outcome, {
-      onEvent: hooks.onEvent,
-      confirm,
-      ...(signal && { signal }),
-    });
-    const receipt = await getAsker(client).receipt(outcome.queryId);
-    return {
-      ...check,
-      status: answer ? "yes" : "no",
-      receipt: receiptToJson(receipt) as JsonObject,
-      accepts: toAccepts(client, receipt),
-      ...(keyRisk && { keyRisk, keyWarning }),
-    };
-  } catch (error) {
-    const isUnpaid = isQuorateError(error, "QUERY_DECLINED") || isQuorateError(error, "VERIFIER_UNKNOWN");
-    if (isUnpaid && isLate()) return { ...check, status: "expired" };
-
-    const status = isQuorateError(error) ? ENDINGS[error.code] : undefined;
-    if (status === undefined) throw error;
-    return { ...check, status };
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const result = await advance({ client, check, options, hooks });
+      if (result !== undefined) return result;
+      if (!wait) return { ...check, status: "pending" };
+    } catch (error) {
+      if (!wait || !SHORTAGES.some((code) => isQuorateError(error, code))) throw error;
+      hooks.onEvent?.({ type: "busy" });
+    }
+    await pause(getBackoffMs(attempt, FIRST_RETRY_MS, MAX_RETRY_MS), signal);
   }
+}
+
+/** Takes a check as far as it goes. Undefined if it's still open. */
+async function advance(call: Call): Promise<CheckResult | undefined> {
+  const { client, check, options } = call;
+  let record = await requireCheck(client, check);
+  if (!("ending" in record) && record.outcome === undefined) {
+    await receiveOutcome(client, record, options);
+    record = await requireCheck(client, check);
+  }
+
+  if ("ending" in record) {
+    const { status } = record.ending;
+    return isAnswer(status)
+      ? buyAnswer(call, { queryId: record.queryId as Hex })
+      : { ...check, ...record.ending, status };
+  }
+
+  const end = async (status: CheckEnding["status"]): Promise<CheckResult | undefined> =>
+    (await endCheck(client, check, { status }, options.signal)) && advance(call);
+
+  const { outcome } = record;
+  if (outcome === undefined) return isLate(client, check) ? end("expired") : undefined;
+  if (outcome === "declined") return end("declined");
+
+  try {
+    const result = await buyAnswer(call, outcome);
+    await endCheck(client, check, { status: result.status }, options.signal);
+    return result;
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    if ("ending" in (await requireCheck(client, check))) return advance(call);
+
+    const status = await findEnding(call, outcome.queryId, error);
+    const result = status && (await end(status));
+    if (result === undefined) throw error;
+    return result;
+  }
+}
+
+/** Pays unless that's done, and verifies the proof. */
+async function buyAnswer(
+  { client, check, options: { signal }, hooks }: Call,
+  query: RunQueryParameters,
+): Promise<CheckResult & { readonly status: "yes" | "no" }> {
+  const confirm: RunQueryOptions["confirm"] = async (proposal) =>
+    ((await hooks.confirm?.(proposal)) ?? true) && !isLate(client, check);
+
+  const { answer, keyRisk, keyWarning } = await runQuery(untilEnded(client, check), query, {
+    onEvent: hooks.onEvent,
+    confirm,
+    ...(signal && { signal }),
+  });
+  const receipt = await getAsker(client).receipt(query.queryId);
+  return {
+    ...check,
+    status: answer ? "yes" : "no",
+    receipt: receiptToJson(receipt) as JsonObject,
+    accepts: toAccepts(client, receipt),
+    ...(keyRisk && { keyRisk, keyWarning }),
+  };
+}
+
+/** A client that looks for a cancellation under the lock of each step, so that none comes just before a payment. */
+function untilEnded(client: CheckClient, check: StartedCheck): CheckClient {
+  const requireOpen = async (): Promise<void> => {
+    const record = await requireCheck(client, check);
+    if (!("ending" in record) || isAnswer(record.ending.status)) return;
+    throw new FatalError("QUERY_DECLINED", "The check has ended, and you haven't paid.");
+  };
+
+  return {
+    ...client,
+    // The market's verifiers may change during the call.
+    get network() {
+      return client.network;
+    },
+    sending: (send, queryId, signal) => client.sending(() => requireOpen().then(send), queryId, signal),
+  };
+}
+
+/** After the deadline, whatever kept a check from being paid ends it. */
+async function findEnding(
+  { client, check }: Call,
+  queryId: Hex,
+  error: unknown,
+): Promise<"expired" | "unanswered" | undefined> {
+  if (!isQuorateError(error)) return undefined;
+  if (!isLate(client, check)) return ENDINGS[error.code];
+
+  // From then on, the data provider refuses because the one-time key has ended.
+  const { refusedAt = 0 } = (await client.queryStore.get(queryId)) ?? {};
+  return refusedAt >= check.deadline * 1_000 ? "expired" : (ENDINGS[error.code] ?? "expired");
 }
 
 /** These members of the receipt come from the asker's own record. */

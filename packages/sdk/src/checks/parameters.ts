@@ -51,6 +51,28 @@ export function validateFinish(options: FinishCheckOptions): void {
   checkOptions("finishCheck", finishSchema, options);
 }
 
+/**
+ * Validates the arguments of `cancelCheck` or `eraseCheck`.
+ *
+ * @throws FatalError `INVALID_OPTIONS`
+ */
+export function validateEnd(call: string, id: string, options: object): void {
+  checkOptions(call, callSchema.extend({ id: z.string() }), { ...options, id });
+}
+
+/**
+ * Validates the options of `finishChecks`.
+ *
+ * @throws FatalError `INVALID_OPTIONS`
+ */
+export function validateFinishAll(options: object): void {
+  checkOptions(
+    "finishChecks",
+    finishSchema.extend({ onResult: z.function(), onError: z.function().optional() }),
+    options,
+  );
+}
+
 /** Hashes what must not change under one ID. The deadline is left out, because a retry may count it down. */
 export function hashParameters(parameters: StartCheckParameters): Hex {
   const { statement, identityDocument, providerUrl, dataset, token, maxPrice, returnUrl, askerName } = parameters;
@@ -80,5 +102,16 @@ export function checkChanged(id: string): FatalError {
 
 /** The error for an ID that no check has. */
 export function checkUnknown(): FatalError {
-  return new FatalError("CHECK_UNKNOWN", "No check has this ID. Use the account and the folder that started it.");
+  return new FatalError(
+    "CHECK_UNKNOWN",
+    "No check has this ID, or it was erased. Use the account and the folder or store that started it.",
+  );
+}
+
+/** The error for a check that can't be canceled. */
+export function checkAlreadyPaid(id: string): FatalError {
+  return new FatalError(
+    "CHECK_ALREADY_PAID",
+    `Check "${id}" is paid for, or its payment is under way. Finish it to get the answer or the refund. Then you can erase it.`,
+  );
 }

@@ -10,43 +10,51 @@ import type { CheckClient, FinishCheckOptions } from "./types.ts";
 
 type Decision = { readonly outcome: CheckOutcome; readonly query?: QueryRecord };
 
-/** The longest delay that a timer takes. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
+const POLL_MS = 1_000;
 
-/** Stores the first reply that fits a check. Undefined if there's none by the deadline, or now without `wait`. */
+/** Stores the first reply that fits a check. It returns without one at the check's end, or at once without `wait`. */
 export async function receiveOutcome(
   client: CheckClient,
   record: CheckRecord,
   options: FinishCheckOptions,
-): Promise<CheckOutcome | undefined> {
+): Promise<void> {
   const decision = await findDecision(client, record, options);
   options.signal?.throwIfAborted();
+  if (decision === undefined) return;
 
   // Concurrent calls may see different replies. Only one becomes the check's query, so only one is ever paid for.
-  const decideOnce = async (): Promise<CheckOutcome | undefined> => {
-    const earlier = (await loadCheck(client, record.id))?.outcome;
-    if (earlier !== undefined || decision === undefined) return earlier;
+  const decideOnce = async (): Promise<void> => {
+    if (!(await isUndecided(client, record))) return;
 
     const { outcome, query } = decision;
     const isNew = query !== undefined && (await client.queryStore.get(query.queryId)) === undefined;
     if (isNew) await client.queryStore.put(query);
     await saveCheck(client, { ...record, outcome });
-    return outcome;
   };
-  return await client.sending(decideOnce, toCheckKey(client, record.id), options.signal);
+  await client.sending(decideOnce, toCheckKey(client, record.id), options.signal);
+}
+
+/** False once another call has stored a reply, ended the check, or erased it and reused its ID. */
+async function isUndecided(client: CheckClient, { id, privateKey }: CheckRecord): Promise<boolean> {
+  const current = await loadCheck(client, id);
+  return current?.version === 1 && current.privateKey === privateKey && current.outcome === undefined;
 }
 
 async function findDecision(
-  { relays, clock = systemClock }: CheckClient,
+  client: CheckClient,
   record: CheckRecord,
   { wait = true, signal }: FinishCheckOptions,
 ): Promise<Decision | undefined> {
-  const remainingMs = record.deadline * 1_000 - clock.now();
-  if (remainingMs <= 0) return undefined;
+  const { relays, clock = systemClock } = client;
+  const isLate = (): boolean => clock.now() >= record.deadline * 1_000;
+  if (isLate()) return undefined;
 
-  const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(), Math.min(remainingMs, MAX_TIMER_MS));
-  const either = AbortSignal.any(signal === undefined ? [deadline.signal] : [deadline.signal, signal]);
+  const over = new AbortController();
+  const timer = setInterval(async () => {
+    // If the store fails, the caller's next read says so.
+    if (isLate() || !(await isUndecided(client, record).catch(() => false))) over.abort();
+  }, POLL_MS);
+  const either = AbortSignal.any(signal === undefined ? [over.signal] : [over.signal, signal]);
 
   const secret = toLinkSecret(record.invitation);
   const messages = wait ? handedOver(relays, secret, { signal: either }) : listHandovers(relays, secret, { signal });
@@ -58,7 +66,7 @@ async function findDecision(
     }
     return undefined;
   } finally {
-    clearTimeout(timer);
+    clearInterval(timer);
   }
 }
 

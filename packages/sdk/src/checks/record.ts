@@ -5,6 +5,7 @@ import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
 import { countSchema, hexSchema, jsonObjectSchema } from "../queries/schemas.ts";
 import { decodeWith, getDraftSchema, type QueryDraft } from "../queries/storage/record.ts";
+import { type EndedCheck, getEndedSchema } from "./ended-record.ts";
 import { toLinkSecret } from "./invitation.ts";
 import type { CheckClient, StartedCheck } from "./types.ts";
 
@@ -26,6 +27,8 @@ export type CheckRecord = {
   readonly privateKey: Hex;
   readonly outcome?: CheckOutcome | undefined;
 };
+
+export type StoredCheck = CheckRecord | EndedCheck;
 
 function getSchema(): z.ZodType<CheckRecord, unknown> {
   const consented = z.strictObject({ queryId: hexSchema(32), consent: z.string() });
@@ -53,14 +56,35 @@ export function toCheckKey({ network }: CheckClient, id: string): Hex {
  *
  * @throws FatalError `KEY_STORE_DAMAGED`
  */
-export async function loadCheck(client: CheckClient, id: string): Promise<CheckRecord | undefined> {
-  const text = await client.checkStore.get(toCheckKey(client, id));
-  return text === undefined ? undefined : decodeWith(getSchema(), text, "check");
+export function loadCheck(client: CheckClient, id: string): Promise<StoredCheck | undefined> {
+  return loadByKey(client, toCheckKey(client, id));
+}
+
+/** Like {@link loadCheck}. Undefined for another market's check too. */
+export async function loadByKey(client: CheckClient, key: Hex): Promise<StoredCheck | undefined> {
+  const text = await client.checkStore.get(key);
+  if (text === undefined) return undefined;
+
+  const record = decodeWith(getStoredSchema(), text, "check");
+  return toCheckKey(client, record.id) === key ? record : undefined;
+}
+
+let storedSchema: z.ZodType<StoredCheck, unknown> | undefined;
+
+function getStoredSchema(): z.ZodType<StoredCheck, unknown> {
+  storedSchema ??= z.union([getSchema(), getEndedSchema()]);
+  return storedSchema;
+}
+
+/** Undefined without a consent. */
+export function getQueryId(record: StoredCheck): Hex | undefined {
+  if ("ending" in record) return record.queryId;
+  return record.outcome === "declined" ? undefined : record.outcome?.queryId;
 }
 
 /** Stores a check. The caller holds its lock. */
-export function saveCheck(client: CheckClient, record: CheckRecord): Promise<void> {
-  return client.checkStore.put(toCheckKey(client, record.id), JSON.stringify(z.encode(getSchema(), record)));
+export function saveCheck(client: CheckClient, record: StoredCheck): Promise<void> {
+  return client.checkStore.put(toCheckKey(client, record.id), JSON.stringify(z.encode(getStoredSchema(), record)));
 }
 
 /** What the asker sees of a check. */

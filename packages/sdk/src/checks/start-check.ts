@@ -9,9 +9,10 @@ import { requireVerificationKey } from "../queries/asker/run-query.ts";
 import { toAskerOptions } from "../queries/client.ts";
 import { findApp, findLocalProvider } from "./discover.ts";
 import { toLinkSecret } from "./invitation.ts";
+import { expireKey } from "./one-time-key.ts";
 import { checkChanged, hashParameters, validateStart } from "./parameters.ts";
 import { playTestPerson } from "./play-test-person.ts";
-import { type CheckRecord, loadCheck, saveCheck, toCheckKey, viewCheck } from "./record.ts";
+import { type CheckRecord, loadCheck, type StoredCheck, saveCheck, toCheckKey, viewCheck } from "./record.ts";
 import type { CheckClient, StartCheckParameters, StartedCheck } from "./types.ts";
 
 /** See `Checks.startCheck`. */
@@ -27,14 +28,39 @@ export async function startCheck(
     throw new FatalError("INVALID_OPTIONS", "Test people only exist on the local market. Send a real person the link.");
   }
 
-  const loadOrCreate = async (): Promise<CheckRecord> =>
-    (await loadCheck(client, id)) ?? (await createCheck(client, id, parameters, signal));
+  const loadOrCreate = async (): Promise<StoredCheck> =>
+    (await loadCheck(client, id)) ?? (await createWithKey(client, id, parameters, signal));
   const record = await client.sending(loadOrCreate, toCheckKey(client, id), signal);
   if (record.parametersHash !== hashParameters(parameters)) throw checkChanged(id);
+  if ("ending" in record) return record.started;
 
   const isOpen = record.outcome === undefined && unixSeconds(client.clock ?? systemClock) < record.deadline;
   if (isOpen && answerAs !== undefined) await playTestPerson(client, record, answerAs, signal);
   return viewCheck(record);
+}
+
+/** Creates a check whose one-time key ends at its deadline, even if nobody finishes it, or at once if this fails. */
+async function createWithKey(
+  client: CheckClient,
+  id: string,
+  parameters: StartCheckParameters,
+  signal: AbortSignal | undefined,
+): Promise<CheckRecord> {
+  const drafts: CheckRecord["draft"][] = [];
+  const record = await createCheck(client, id, parameters, signal, (draft) => drafts.push(draft)).catch(
+    async (error: unknown) => {
+      for (const draft of drafts) await expireKey(client, draft);
+      throw error;
+    },
+  );
+
+  // A write that fails may still have been stored, so from here on the key stays.
+  await saveCheck(client, record);
+  const { draft, deadline } = record;
+  const expiresInS = Math.max(0, deadline - unixSeconds(client.clock ?? systemClock));
+  if (parameters.expiresInS !== undefined && deadline < draft.key.key.expiry)
+    await expireKey(client, draft, expiresInS);
+  return record;
 }
 
 async function createCheck(
@@ -42,6 +68,7 @@ async function createCheck(
   id: string,
   parameters: StartCheckParameters,
   signal: AbortSignal | undefined,
+  onDraft: (draft: CheckRecord["draft"]) => void,
 ): Promise<CheckRecord> {
   const { identityDocument, returnUrl, expiresInS = Number.POSITIVE_INFINITY } = parameters;
   await client.refresh?.(signal);
@@ -53,6 +80,7 @@ async function createCheck(
   const offered = await requireAnswerable(context, terms);
   requireVerificationKey(client, offered.offer);
   const draft = await draftQuery(context, offered, terms);
+  onDraft(draft);
 
   const staleAt = offered.listed.definition.history
     ? Number.POSITIVE_INFINITY
@@ -86,7 +114,6 @@ async function createCheck(
     invitation,
     privateKey,
   };
-  await saveCheck(client, record);
   return record;
 }
 

@@ -10,6 +10,7 @@ import type {
 import type { JsonObject, RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { QueryClient } from "../queries/types.ts";
+import type { CheckStore } from "./check-store.ts";
 import type { TestPersonName } from "./test-people.ts";
 
 /** Parameters of `startCheck`. */
@@ -76,11 +77,13 @@ export type CheckAccepts = {
  *
  * - `pending`: the person hasn't replied yet.
  * - `declined`: they said that they won't or can't agree.
- * - `expired`: the deadline passed.
+ * - `expired`: the deadline passed, or you canceled it.
  * - `unanswered`: the data provider refused, or was late and you were refunded.
  */
-export type CheckResult = StartedCheck &
-  (
+export type CheckResult = StartedCheck & {
+  /** Set if it's `expired` because you canceled it. */
+  readonly isCanceled?: true | undefined;
+} & (
     | {
         readonly status: "yes" | "no";
         readonly receipt: JsonObject;
@@ -117,6 +120,40 @@ export type Checks = {
   finishCheck(id: string, options?: FinishCheckOptions): Promise<CheckResult>;
 };
 
+/** A check's last known state, without its proof. It's `pending` until it has ended, even after a consent. */
+export type CheckSummary = StartedCheck & Pick<CheckResult, "status" | "isCanceled">;
+
+/** Options of `finishChecks`. */
+export type FinishChecksOptions = {
+  /** Gets each ended check, at least once. If it throws or the process dies, it gets that result again. */
+  readonly onResult: (result: CheckResult) => unknown;
+  /** Gets each failure, which is retried. There's no ID if the store failed. Default: a warning. */
+  readonly onError?: ((error: unknown, id: string | undefined) => void) | undefined;
+  /** False looks at each check once and returns, for a scheduler. Default true: it runs until the signal aborts. */
+  readonly wait?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** The calls that keep track of an account's checks. */
+export type CheckLifecycle = {
+  /** Finishes all checks as their replies arrive or their deadlines pass, including those that other processes start. */
+  finishChecks(options: FinishChecksOptions): Promise<void>;
+  /** Lists the stored checks, earliest deadline first. It asks no server, and pays nothing. */
+  listChecks(): Promise<readonly CheckSummary[]>;
+  /**
+   * Ends an unpaid check as `expired`. One that has already ended without an answer stays as it is.
+   *
+   * @throws FatalError `CHECK_UNKNOWN`, `CHECK_ALREADY_PAID`
+   */
+  cancelCheck(id: string, options?: Pick<FinishCheckOptions, "signal">): Promise<CheckSummary>;
+  /**
+   * Deletes a check with its answer and keys, for good. An open one is canceled first.
+   *
+   * @throws FatalError `CHECK_UNKNOWN`; `CHECK_ALREADY_PAID` until a paid one is finished.
+   */
+  eraseCheck(id: string, options?: Pick<FinishCheckOptions, "signal">): Promise<void>;
+};
+
 /** How the command line shows a check's progress, and asks before paying. */
 export type CheckHooks = {
   readonly onLoaded?: (check: StartedCheck) => Promise<void>;
@@ -128,7 +165,6 @@ export type CheckHooks = {
 export type CheckClient = QueryClient & {
   readonly network: { readonly app?: string | undefined };
   readonly relays: RelayClient;
-  /** Holds decryption keys and identity documents. A value is durable once `put` resolves. */
-  readonly checkStore: { get(key: Hex): Promise<string | undefined>; put(key: Hex, text: string): Promise<void> };
+  readonly checkStore: CheckStore;
   readonly sending: NonNullable<QueryClient["sending"]>;
 };

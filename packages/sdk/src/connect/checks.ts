@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { CheckClient, Checks } from "../checks/types.ts";
+import type { CheckClient, CheckLifecycle, Checks } from "../checks/types.ts";
 import type { QueryClient } from "../queries/types.ts";
 import type { ConnectionContext } from "./context.ts";
 
@@ -11,7 +11,7 @@ export function openQueryClient({ connection, market, stores }: ConnectionContex
 }
 
 /** Binds the checks to a connection. */
-export function createCheckCalls(context: ConnectionContext, queries: QueryClient): Checks {
+export function createCheckCalls(context: ConnectionContext, queries: QueryClient): Checks & CheckLifecycle {
   const { market, token, connection, stores } = context;
   const getClient = (): CheckClient => ({
     ...queries,
@@ -27,6 +27,10 @@ export function createCheckCalls(context: ConnectionContext, queries: QueryClien
   return {
     startCheck: async (parameters, options) => (await load()).startCheck(getClient(), parameters, options),
     finishCheck: async (id, options) => (await load()).finishCheck(getClient(), id, options, context.checks),
+    finishChecks: async (options) => (await load()).finishChecks(getClient(), options, context.warn),
+    listChecks: async () => (await load()).listChecks(getClient()),
+    cancelCheck: async (id, options) => (await load()).cancelCheck(getClient(), id, options),
+    eraseCheck: async (id, options) => (await load()).eraseCheck(getClient(), id, options),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import type { CertifyOptions } from "../certificates/certify-job.ts";
-import type { Checks } from "../checks/types.ts";
+import type { CheckLifecycle, Checks } from "../checks/types.ts";
 import { openJobClient } from "../connection/job-client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
@@ -16,7 +16,8 @@ import { abortOnLostLock } from "./shared/lost-locks.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = JobCalls &
-  Checks & {
+  Checks &
+  CheckLifecycle & {
     readonly network: Network;
     /** The account that pays. */
     readonly address: Address;

@@ -12,12 +12,22 @@ import {
   type Statement,
 } from "@quorate/receipt-check/questions";
 import { type MockQueryMarket, mockQueryMarket } from "@quorate/receipt-check/testing";
-import { checkChanged, checkUnknown, hashParameters, validateFinish, validateStart } from "../checks/parameters.ts";
+import {
+  checkAlreadyPaid,
+  checkChanged,
+  checkUnknown,
+  hashParameters,
+  validateEnd,
+  validateFinish,
+  validateStart,
+} from "../checks/parameters.ts";
+import { type CheckSource, reportResults } from "../checks/report-results.ts";
 import { getTestRecord, type TestPersonName, testCreditFile, testIncome, testPeople } from "../checks/test-people.ts";
-import type { CheckResult, Checks, StartCheckParameters } from "../checks/types.ts";
+import type { CheckLifecycle, CheckResult, CheckSummary, Checks, StartCheckParameters } from "../checks/types.ts";
 
 /** A stand-in for a connection's checks. `client` and `listen` are the chain that confirms its receipts. */
 export type MockChecks = Checks &
+  CheckLifecycle &
   Pick<MockQueryMarket, "client" | "listen"> & {
     /** Opens a check's link as a test person, who replies as on the local market. Returns the `returnUrl`. */
     visit(url: string, person: TestPersonName): string | undefined;
@@ -53,6 +63,7 @@ const LOCAL_DATASET: DatasetDefinition = {
 export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockChecks {
   const market = mockQueryMarket();
   const checks = new Map<string, MockCheck>();
+  const reported = new Set<string>();
 
   const create = (id: string, parameters: StartCheckParameters): MockCheck => {
     const now = unixSeconds(systemClock);
@@ -99,6 +110,24 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
 
   const visit: MockChecks["visit"] = (url, person) => end(url, getEnding(find(url), person));
 
+  const requireCheck = (id: string): MockCheck => {
+    const check = checks.get(id);
+    if (check === undefined) throw checkUnknown();
+    return check;
+  };
+
+  const finishCheck: Checks["finishCheck"] = async (id, options = {}) => {
+    validateFinish(options);
+    const { wait = true, signal } = options;
+    const isWaiting = (check: MockCheck): boolean => check.reply === undefined && summarize(check).status === "pending";
+    while (wait && isWaiting(requireCheck(id))) await pause(POLL_INTERVAL_MS, signal);
+
+    const check = requireCheck(id);
+    if (check.result.status === "pending")
+      check.result = isLate(check) ? { ...check.result, status: "expired" } : (check.reply ?? check.result);
+    return structuredClone(check.result);
+  };
+
   return {
     client: market.client,
     listen: market.listen,
@@ -117,18 +146,41 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
       return { id, url, statement, deadline };
     },
 
-    async finishCheck(id, options = {}) {
-      validateFinish(options);
-      const { wait = true, signal } = options;
-      const check = checks.get(id);
-      if (check === undefined) throw checkUnknown();
+    finishCheck,
 
-      while (wait && check.reply === undefined && !isLate(check)) await pause(POLL_INTERVAL_MS, signal);
-      if (check.result.status === "pending")
-        check.result = isLate(check) ? { ...check.result, status: "expired" } : (check.reply ?? check.result);
-      return structuredClone(check.result);
+    finishChecks(options) {
+      const source: CheckSource<MockCheck> = {
+        list: async () => [...checks.values()].filter(({ result }) => !reported.has(result.url)),
+        getId: async ({ result }) => result.id,
+        finish: (id) => finishCheck(id, { wait: false }),
+        markReported: async ({ url }) => void reported.add(url),
+        warn: (message) => console.warn(`quorate: ${message}`),
+        gapMs: 1,
+      };
+      return reportResults(source, options);
+    },
+
+    listChecks: async () => [...checks.values()].map(summarize).sort((a, b) => a.deadline - b.deadline),
+
+    async cancelCheck(id, options = {}) {
+      validateEnd("cancelCheck", id, options);
+      const check = requireCheck(id);
+      const { result } = check;
+      if (result.receipt !== undefined) throw checkAlreadyPaid(id);
+      if (summarize(check).status === "pending") check.result = { ...result, status: "expired", isCanceled: true };
+      return summarize(check);
+    },
+
+    async eraseCheck(id, options = {}) {
+      validateEnd("eraseCheck", id, options);
+      if (!checks.delete(id)) throw checkUnknown();
     },
   };
+}
+
+function summarize(check: MockCheck): CheckSummary {
+  const { receipt: _receipt, accepts: _accepts, ...summary } = check.result;
+  return summary.status === "pending" && isLate(check) ? { ...summary, status: "expired" } : summary;
 }
 
 function checkPrice(maxPrice: StartCheckParameters["maxPrice"]): void {

@@ -1,4 +1,5 @@
 import type { Store } from "@quorate/core";
+import { type CheckStore, toCheckStore } from "../../checks/check-store.ts";
 import { type SealedRecords, type SealOptions, sealRecords } from "../../internal/sealed-records.ts";
 import type { RunStore } from "../../jobs/storage/run-store.ts";
 import type { AccountFolder } from "../account-folders.ts";
@@ -10,7 +11,7 @@ export type AccountSections = {
   readonly storeId: string;
   readonly jobs: SealedRecords;
   readonly queries: SealedRecords;
-  readonly checks: SealedRecords;
+  readonly checks: CheckStore;
   readonly runs: RunStore;
   /** Pending transactions and draws. All markets share it, since they share the account's nonces. */
   readonly sending: RunStore;
@@ -35,7 +36,7 @@ export async function openAccountSections(
     storeId,
     jobs: openSealed("jobs", "job"),
     queries: openSealed("queries", "query"),
-    checks: openSealed("checks", "check"),
+    checks: toCheckStore(openSealed("checks", "check"), openSealed("reported-checks", "check")),
     runs: openSection(store, `${name}/runs`),
     sending: openSection(store, "sending"),
   };

@@ -30,6 +30,7 @@ const SEALED = [
   ["jobs", "job"],
   ["queries", "query"],
   ["checks", "check"],
+  ["checks/reported", "check"],
 ] as const;
 
 type Decrypted = { readonly kind: (typeof SEALED)[number][0]; readonly id: Hex; readonly text: string };
@@ -105,9 +106,17 @@ async function listRuns({ folder, sections }: Move): Promise<readonly Entry[]> {
 async function listSealed(move: Move): Promise<readonly Entry[]> {
   const { sections } = move;
   const locks = toSendingStore(sections.runs);
-  return (await readSealed(move)).map(({ kind, id, text }) => ({
-    name: `${kind}/${id}`,
-    copy: () => locks.alone(id, () => putIfAbsent(sections[kind], id, text)),
+  const copy = async ({ kind, id, text }: Decrypted): Promise<boolean> => {
+    if (kind !== "checks/reported") return await putIfAbsent(sections[kind], id, text);
+
+    const isCopied = await putIfAbsent(sections.checks, id, text);
+    if (isCopied) await sections.checks.markReported(id);
+    return isCopied;
+  };
+
+  return (await readSealed(move)).map((record) => ({
+    name: `${record.kind}/${record.id}`,
+    copy: () => locks.alone(record.id, () => copy(record)),
   }));
 }
 

@@ -1,0 +1,19 @@
+import { hash } from "node:crypto";
+import type { CheckResult, Store } from "quorate/sdk/node";
+
+/** A yes only counts if its proof can't be forged, or if you accept a testnet's keys. */
+export function isApproved(result: CheckResult, testKeys = false): boolean {
+  const isTrusted = result.keyRisk === undefined || (testKeys && result.keyRisk === "test-keys");
+  return result.status === "yes" && isTrusted;
+}
+
+/** Stands for your loan system. A result can arrive twice, so this must be safe to repeat. */
+export async function saveDecision(
+  decisions: Pick<Store, "put">,
+  result: CheckResult,
+  testKeys = false,
+): Promise<void> {
+  const { id, statement, status } = result;
+  const decision = { id, statement, status, approved: isApproved(result, testKeys) };
+  await decisions.put(`decision-${hash("sha256", id)}`, JSON.stringify(decision));
+}
