@@ -206,7 +206,8 @@ describe("a data provider's HTTP API", () => {
     const { encryptionKey } = await takeKey();
     for (const expiresInS of [60, 600]) await client.expireKey?.({ encryptionKey, expiresInS });
     await assertCode(takeKey(), "TOO_MANY_KEYS");
-    world.clock.advance(60_000);
+    world.market.mine([], 60);
+    world.follow();
     await takeKey();
 
     const { message } = await world.prepare();
