@@ -87,12 +87,12 @@ export async function launch(
 }
 
 /** Runs a member's command in this process. Returns its JSON, or throws an error with its code. */
-export async function runCommand<Result>(home: string, words: readonly string[]): Promise<Result> {
+export async function runCommand<Result>(home: string, words: readonly string[], log: string[] = []): Promise<Result> {
   const parts: Buffer[] = [];
   const stdout = { write: (part: string | Uint8Array) => parts.push(Buffer.from(part)) > 0 };
   const global = ["--home", home, "--passphrase-file", join(home, "passphrase"), "--json"];
   const exit = await run([...global, ...words], (json) =>
-    createOutput({ json, stdout, stderr: { write: () => true } }),
+    createOutput({ json, stdout, stderr: { write: (part) => log.push(String(part)) > 0 } }),
   );
 
   const result = JSON.parse(Buffer.concat(parts).toString());

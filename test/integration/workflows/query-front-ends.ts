@@ -14,6 +14,8 @@ type Asker = {
   readonly providerUrl: string;
   /** The test person `above`. */
   readonly subject: SubjectClient;
+  /** Gets what the command that pays writes to standard error. */
+  readonly log: string[];
   connect(): Promise<Connection>;
 };
 
@@ -56,7 +58,7 @@ export const QUERY_FRONT_ENDS: Readonly<Record<string, (asker: Asker) => Promise
     };
   },
 
-  async "query ask"({ home, providerUrl, subject }) {
+  async "query ask"({ home, providerUrl, subject, log }) {
     const prepare = lazy(async () => {
       const card = writeJson(home, "card.json", await subject.card());
       const words = ["query", "ask", "--url", providerUrl, "--subject", card, ...FLAGS];
@@ -65,7 +67,7 @@ export const QUERY_FRONT_ENDS: Readonly<Record<string, (asker: Asker) => Promise
     });
     return async () => {
       const { queryId, consent } = await prepare();
-      await runCommand(home, ["query", "ask", queryId, "--consent", consent, "--yes"]);
+      await runCommand(home, ["query", "ask", queryId, "--consent", consent, "--yes"], log);
       return runCommand(home, ["query", "answer", queryId]);
     };
   },

@@ -36,9 +36,12 @@ type AskOptions = StatementOptions &
     readonly label?: string;
     readonly out?: string;
     readonly consent?: string;
-    readonly withoutKey?: boolean;
     readonly yes?: boolean;
   };
+
+const NO_KEY_WARNING =
+  "Your network has no verification key for this verifier, so only the contract will check the proof. " +
+  "The data provider and an RPC endpoint together could change the answer.";
 
 /** `quorate query`: from a statement about a person to a receipt. */
 export function queryCommand(command: Command): void {
@@ -94,7 +97,6 @@ export function queryCommand(command: Command): void {
     .option("--label <text>", "private label for the query")
     .option("--out <file>", "file for the request (default: standard output)")
     .option("--consent <file>", "file with the person's consent")
-    .option("--without-key", "pay even if the network has no key to verify the answer's proof")
     .option("-y, --yes", "pay without asking first")
     .action(
       action(async (context, query: string | undefined, options: AskOptions) => {
@@ -271,8 +273,11 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       { queryId, consent },
       {
         signal,
-        withoutKey: options.withoutKey,
-        confirm: ({ quote }) => confirmQuote(context, quote, options.yes === true),
+        withoutKey: true,
+        confirm({ quote, lacksKey }) {
+          if (lacksKey) output.warn(NO_KEY_WARNING);
+          return confirmQuote(context, quote, options.yes === true);
+        },
         onEvent({ type }) {
           if (type === "quoting") output.progress("sending the query to the provider");
           if (type === "paying") showSending(context, "asking: the contract will hold your payment");
@@ -311,7 +316,6 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
       sdk.finishQuery(client, queryId, {
         signal: AbortSignal.any([context.signal, limit.signal]),
         withoutProof,
-        // It's paid for, so an unverified answer with a warning is better than none.
         withoutKey: true,
         onEvent(event) {
           if (event.type !== "status") return;

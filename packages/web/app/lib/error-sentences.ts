@@ -32,7 +32,7 @@ const sentences: readonly Sentence[] = [
     text: "The data provider isn't answering. Try again later.",
   },
   {
-    codes: /^(VERIFIER_UNKNOWN|VERIFICATION_KEY_MISSING)$/,
+    codes: /^VERIFIER_UNKNOWN$/,
     text: "The data provider's keys are unknown or out of date. Reload the page, and ask again. If that doesn't help, tell whoever runs this site.",
   },
   {

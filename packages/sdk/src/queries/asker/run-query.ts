@@ -23,7 +23,13 @@ export type RunQueryParameters = {
 /**
  * What the asker agrees to before paying. The quote's price is never above the offer that `requestConsent` returned.
  */
-export type QueryProposal = { readonly queryId: Hex; readonly statement: string; readonly quote: Quote };
+export type QueryProposal = {
+  readonly queryId: Hex;
+  readonly statement: string;
+  readonly quote: Quote;
+  /** Set if the answer's proof can't be verified here, which only `withoutKey` allows. */
+  readonly lacksKey?: true;
+};
 
 /** Progress of a query. A resumed call reports the finished steps again. */
 export type QueryEvent =
@@ -102,12 +108,13 @@ export async function getQueryQuote(
   const asker = getAsker(client);
   const file = typeof consent === "string" ? { version: 1, query: queryId, consent, notAfter: 0 } : consent;
   const sealed = file === undefined ? undefined : parseConsentFile(file, queryId).consent;
-  await requireKey(client, queryId, options);
+  const isVerifiable = await requireKey(client, queryId, options);
   options.signal?.throwIfAborted();
 
   options.onEvent?.({ type: "quoting", queryId });
   const { quote } = await sending(client, queryId, options, () => asker.quote(queryId, sealed, options));
-  const proposal = { queryId, statement: (await asker.resume(queryId)).statement, quote };
+  const { statement } = await asker.resume(queryId);
+  const proposal: QueryProposal = { queryId, statement, quote, ...(!isVerifiable && { lacksKey: true }) };
   options.onEvent?.({ type: "quoted", ...proposal });
   return proposal;
 }
@@ -187,14 +194,19 @@ function sending<T>(
   return client.sending === undefined ? send() : client.sending(send, queryId, signal);
 }
 
-/** Refuses a query whose proof couldn't be verified, before the consent is used up. */
-async function requireKey(client: QueryClient, queryId: Hex, { withoutKey, signal }: RunQueryOptions): Promise<void> {
+/** Refuses a query whose proof couldn't be verified, before the consent is used up. False if `withoutKey` excuses it. */
+async function requireKey(
+  client: QueryClient,
+  queryId: Hex,
+  { withoutKey, signal }: RunQueryOptions,
+): Promise<boolean> {
   const record = await client.queryStore.get(queryId);
-  if (record === undefined || hasKey(client, record.offer)) return;
+  if (record === undefined || hasKey(client, record.offer)) return true;
 
   // Another process may have begun the query under newer keys.
   await client.refresh?.(signal);
   if (withoutKey !== true) requireVerificationKey(client, record.offer, queryId);
+  return hasKey(client, record.offer);
 }
 
 function hasKey({ network }: QueryClient, { circuit, verifierCodeHash }: DomainOffer): boolean {

@@ -1,9 +1,11 @@
+import { type Circuit, verificationKeyFor } from "@quorate/proofs";
 import type { ConsentFile, QueryClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useRef, useState } from "react";
+import { type ReactNode, useMemo, useRef, useState } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";
-import { Amount, useBalances } from "../../../connection/index.ts";
+import { Amount, useBalances, useSession } from "../../../connection/index.ts";
 import { useQueryClient } from "../../../connection/query-client.ts";
+import { knownKeys } from "../../../connection/verifiers.ts";
 import { explain } from "../../../lib/explain.ts";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
 import { Button, Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
@@ -16,7 +18,12 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
   const { canSign, notice } = useIsAsker(record);
   const [nothingIsPending, setNothingIsPending] = useState(false);
   const { price, bond, window } = record.quote?.quote ?? record.offer;
-  const { token } = record.offer;
+  const { token, circuit, verifierCodeHash } = record.offer;
+  const { network } = useSession();
+  const key = useMemo(
+    () => verificationKeyFor(circuit as Circuit, verifierCodeHash, knownKeys(network)),
+    [circuit, verifierCodeHash, network],
+  );
   const { balances } = useBalances(record.asker, token);
   const free = balances?.questions?.free ?? 0n;
   const missing = price > free ? price - free : 0n;
@@ -32,7 +39,7 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
       await startQuery(
         client as QueryClient,
         { queryId: record.queryId, consent: consent?.consent },
-        { signal, raiseFee, nothingIsPending, withoutKey: view.stage === "asking" },
+        { signal, raiseFee, nothingIsPending, withoutKey: true },
       );
     },
   });
@@ -54,6 +61,14 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
           <Note tone="warn">
             <p>
               You need <Amount value={missing} token={token} /> in your wallet. Top it up, then pay here.
+            </p>
+          </Note>
+        ) : undefined}
+        {key === undefined ? (
+          <Note tone="warn">
+            <p>
+              This app doesn't have the key to check the proof, so the answer may be wrong. Reload the page. If that
+              doesn't help, tell whoever runs this site.
             </p>
           </Note>
         ) : undefined}
