@@ -333,6 +333,7 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
       const route = async () => {
         if (path === "/v1/info") return info;
         if (path === "/v1/keys") return postKey(body);
+        if (path === "/v1/keys/expiry") return {};
         return path === "/v1/questions" ? postQuestion(body, raw) : postSubject(body);
       };
       const value = await route();
