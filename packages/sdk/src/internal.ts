@@ -36,6 +36,7 @@ export { needsSecondPanel } from "./jobs/second-panel.ts";
 export { parseRun, RUN_PREFIX } from "./jobs/storage/run-record.ts";
 export { checkRunKey } from "./jobs/storage/run-store.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
+export { PLACEHOLDERS } from "./load/seed-placeholders.ts";
 export { requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";

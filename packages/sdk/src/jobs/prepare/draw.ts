@@ -50,18 +50,17 @@ export async function withSeed(client: JobClient, { draw, ...job }: JobDraft, ca
  * Locks a draw's list once its job has passed the preparation, and waits for the seed. A list that is locked already
  * just gets its seed.
  *
- * @param seedSettings The names of the settings that the seed will replace. Default: those with placeholders.
  * @throws FatalError `RUN_ID_REUSED`, `RUN_DECLINED`; what `prepareRun` and `drawSeed` throw.
  */
 export async function lockDraw(
   client: JobClient,
   job: Draw,
   call: DrawCall,
-  seedSettings: readonly string[] = getSeedSettings(toPackage(job.package)),
 ): Promise<DrawSeedReturnType & { readonly plan: RunPlan | undefined }> {
   const { agreement, confirm: _confirm, ...options } = job.draw;
   const drawer = { ...client.client, ...(agreement !== undefined && { agreement }) };
-  const parameters = { ...options, draw: toFixedDraw(toPackage(job.package), seedSettings), signal: call.signal };
+  const pkg = toPackage(job.package);
+  const parameters = { ...options, draw: toFixedDraw(pkg, getSeedSettings(pkg)), signal: call.signal };
 
   // A draw's run is saved after its lock. So one that was there before the lock is missing belongs to other work.
   const other = job.id === undefined ? undefined : await findJobOfId(client, job.id);

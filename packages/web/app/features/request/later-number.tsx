@@ -15,7 +15,7 @@ import { settingsOfDraw, settingsOfList } from "./fixed-list.ts";
 import type { Prepared } from "./table/prepare.ts";
 import type { Terms } from "./terms/use-terms.ts";
 import type { StoredDraft } from "./use-draft.ts";
-import { type Ready, STAND_INS } from "./use-ready.ts";
+import type { Ready } from "./use-ready.ts";
 
 /** The seed of a draw: from a beacon once the list is locked, or typed. */
 export function LaterNumber({
@@ -53,7 +53,7 @@ export function LaterNumber({
       // After a reload, only the same name finds this draw again.
       await stored.flush();
 
-      const { getDrawSettings, lockDraw } = await import("./workflow.ts");
+      const { getDrawSettings, lockDraw, PLACEHOLDERS } = await import("./workflow.ts");
       const draw = {
         ...getDrawSettings(network),
         name: drawName.trim() === "" ? undefined : drawName,
@@ -62,10 +62,10 @@ export function LaterNumber({
         onProgress: setProgress,
         ...options,
       };
-      const standIns = { [nameOf("number")]: STAND_INS.number, [nameOf("source")]: STAND_INS.source };
+      const standIns = { [nameOf("number")]: PLACEHOLDERS.number, [nameOf("source")]: PLACEHOLDERS.source };
       const job = { package: withSettings(parts, standIns), options: terms.options, draw };
       const call = { signal: stopper.current.signal, opensNow: false };
-      const { seed, source } = await lockDraw(client, job, call, Object.keys(standIns));
+      const { seed, source } = await lockDraw(client, job, call);
 
       const settings = { [nameOf("number")]: seed, [nameOf("source")]: source };
       stored.change({ later: settingsOfDraw(fixed.bytes, settings, parts.manifest.args) });

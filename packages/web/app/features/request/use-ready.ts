@@ -25,7 +25,7 @@ export type Ready = {
 };
 
 /** A trial can't be taken for a draw. */
-export const STAND_INS = { number: "0".repeat(64), source: "a trial, no draw" } as const;
+const STAND_INS = { number: "0".repeat(64), source: "a trial, no draw" } as const;
 
 /**
  * The ready program that a form has, with its settings. The programs come with the first of them.
