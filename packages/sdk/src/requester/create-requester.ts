@@ -4,7 +4,7 @@ import { type Clock, type Logger, type Package, silentLogger, systemClock } from
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
-import { type CertifyOptions, certifyJob } from "../certificates/certify-job.ts";
+import type { CertifyOptions } from "../certificates/certify-job.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { TrustedHistory } from "../trust/history.ts";
@@ -23,7 +23,7 @@ import type { PublishVia } from "./request/publish.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request/request-job.ts";
 import type { JobResult } from "./results/deliveries.ts";
 import { fetchPackage } from "./results/fetch-package.ts";
-import { type FetchResultOptions, fetchResult } from "./results/fetch-result.ts";
+import type { FetchResultOptions } from "./results/fetch-result.ts";
 import { type OpenedResult, openResult, type SealedResult } from "./results/open-result.ts";
 import type { RequesterKeyStore } from "./storage/key-store.ts";
 import type { JobRecord } from "./storage/record.ts";
@@ -204,9 +204,16 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
       return openSelectedJob(context, jobId, selection, call);
     },
     watchJob: (jobId, call) => watchJob(context, jobId, call),
-    fetchResult: (jobId, call) => fetchResult(context, jobId, call),
+    // So are those that come after the settlement.
+    async fetchResult(jobId, call) {
+      const { fetchResult } = await import("./results/fetch-result.ts");
+      return fetchResult(context, jobId, call);
+    },
     fetchPackage: (jobId, call) => fetchPackage(context, jobId, call),
-    certify: (jobId, call) => certifyJob(context, jobId, call),
+    async certify(jobId, call) {
+      const { certifyJob } = await import("../certificates/certify-job.ts");
+      return certifyJob(context, jobId, call);
+    },
     resume: (jobId, call) => resumeJob(context, jobId, call?.signal),
     listJobs: () => context.keyStore.list(),
     findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
