@@ -1,4 +1,5 @@
-import { type CheckHooks, createConnection, type JobSettings } from "@quorate/sdk/internal";
+import { type CheckHooks, createConnection, type JobSettings, type MarketConnection } from "@quorate/sdk/internal";
+import type { Market } from "@quorate/sdk/internal/directory";
 import { openConnection } from "@quorate/sdk/internal/node";
 import type { Token } from "@quorate/sdk/node";
 import { openMarket } from "../directory/market.ts";
@@ -24,8 +25,7 @@ export async function connect(
   const { home, sending, output } = context;
   const signing = await context.signingConnection();
   const market = await openMarket(context, jobs !== undefined);
-  const { network, getRelays } = createConnection(market.network, signing.jobs.public, context.logger);
-  const connection = { ...signing, network, getRelays };
+  const connection = withMarket(signing, market);
 
   const stores = {
     directory: home,
@@ -41,4 +41,10 @@ export async function connect(
     checks,
     warn: (message) => output.warn(message),
   });
+}
+
+/** The same connection, with the servers that a market has from moment to moment. */
+export function withMarket(connection: MarketConnection, market: Market): MarketConnection {
+  const { network, getRelays } = createConnection(market.network, connection.jobs.public, connection.logger);
+  return { ...connection, network, getRelays };
 }

@@ -47,8 +47,11 @@ export async function confirmFounders(context: Context, mayAsk = true): Promise<
 
   const question = "Trust them to vote honestly, and to read the programs and data of your jobs? [y/N] ";
   const answer = await askTerminal({ input: process.stdin, output: process.stderr }, question, signal);
-  if (isAffirmative(answer)) adoptFounders(context, proposed);
-  else updateMembership(context, { declined: sequence });
+  if (isAffirmative(answer)) return void adoptFounders(context, proposed);
+
+  updateMembership(context, { declined: sequence });
+  const deny = context.next("trust deny ADDRESS");
+  output.warn(`Your trust list stays as it was, including any founder who was removed. To drop one: ${deny}`);
 }
 
 function showFounders(context: Context, proposed: readonly FoundingProvider[]): void {

@@ -1,11 +1,13 @@
 import { type Hex, systemClock, unixSeconds } from "@quorate/core";
 import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk";
 import { openJobClient, readHistory } from "@quorate/sdk/internal";
+import type { Market } from "@quorate/sdk/internal/directory";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
 import { readExternalAccount } from "../account/external-accounts.ts";
-import { connect } from "../chain/connect.ts";
+import { connect, withMarket } from "../chain/connect.ts";
 import type { Token } from "../chain/token.ts";
+import { openMarket } from "../directory/market.ts";
 import type { Context } from "../framework/context.ts";
 import { requireRelays } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
@@ -60,9 +62,14 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   const { home } = context;
   const { signs, judges, watches } = options;
   const { network } = context.network();
-  const trustPolicy = readTrust(home);
-  const connection = signs ? await context.signingConnection() : await context.connection();
+  const saved = signs ? await context.signingConnection() : await context.connection();
   requireRelays(context);
+
+  // Whoever chooses providers has to know who has left the market.
+  const market: Market = judges ? await openMarket(context, true) : { network, trustPolicy: readTrust(home) };
+  await market.refresh?.(context.signal);
+  const { trustPolicy } = market;
+  const connection = withMarket(saved, market);
 
   const needsHistory = judges === true && trustPolicy.accept === "history";
   const history = needsHistory && (await readHistory(connection, trustPolicy, context.address(), context.signal));
