@@ -3,6 +3,8 @@ import { isAddressEqual } from "viem";
 import { resolveVia } from "../../requester/payment/resolve-via.ts";
 import { getMaxEscrow } from "../../requester/request/build-request.ts";
 import type { JobOptions } from "../../requester/request/job-options.ts";
+import { isPublicJob } from "../../requester/storage/derive-job-keys.ts";
+import type { JobRecord } from "../../requester/storage/record.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getContext, type JobClient } from "../client.ts";
 import { findChangedTerm } from "../engine/changed-terms.ts";
@@ -19,13 +21,14 @@ import {
   isSuspect,
   lowerLimits,
   type RunState,
+  type TaskSplit,
 } from "../engine/state.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
 import { getRuntime } from "../runtime.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
-type Identity = Pick<RunState, "key" | "fingerprint">;
+type Identity = Pick<RunState, "key" | "fingerprint"> & Pick<TaskSplit, "limits">;
 
 /** Continues, takes over or starts a batch. This is the only place where its total is set. */
 export async function agreeOnBatch(
@@ -67,16 +70,26 @@ function requireSameWork({ fingerprint, split }: RunState, identity: Identity, {
 /** No result may come from a job on weaker terms than this call asks for. */
 async function requireTermsMet({ keyStore }: JobClient, state: RunState, terms: BatchParameters): Promise<void> {
   const dishonest = getDishonest(state);
-  for (const attempt of listCurrent(state).filter((each) => !hasFailed(each, dishonest))) {
-    const record = await keyStore.get(attempt.jobId);
-    const unmet = record && (await findChangedTerm(record, terms, "sufficient"));
+  const attempts = listCurrent(state).filter((each) => !hasFailed(each, dishonest));
+  const records: JobRecord[] = [];
+  for (const { jobId } of attempts) {
+    const record = await keyStore.get(jobId);
+    if (record !== undefined) records.push(record);
+  }
+
+  // Earlier releases let a batch change this halfway. No value would fit all of its jobs.
+  const arePublic = await Promise.all(records.map((record) => isPublicJob(record.request, record)));
+  const isMixed = new Set(arePublic).size > 1;
+
+  for (const [index, record] of records.entries()) {
+    const unmet = await findChangedTerm(record, isMixed ? { ...terms, public: arePublic[index] } : terms, "sufficient");
     if (unmet === undefined) continue;
 
     throw new FatalError(
       "BATCH_CHANGED",
       `This batch has jobs that were paid for with ${unmet}. Nothing more was paid. ` +
         "Use the terms that it began with, or start a new batch with another id or output folder.",
-      { details: { jobId: attempt.jobId } },
+      { details: { jobId: record.jobId } },
     );
   }
 }
@@ -151,7 +164,7 @@ function listCurrent(state: RunState): Attempt[] {
 
 async function createBatch(
   client: JobClient,
-  identity: Identity,
+  { limits, ...identity }: Identity,
   parameters: BatchParameters,
   options: JobOptions,
 ): Promise<RunState> {
@@ -172,7 +185,6 @@ async function createBatch(
     }
   }
 
-  const { limits } = parameters.package.manifest;
   const leftOut = { ...earlier?.leftOut };
   return {
     version: 2,

@@ -12,7 +12,7 @@ import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { loadState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
-import { withLimits } from "../fit-limits.ts";
+import { isSameLimits, withLimits } from "../fit-limits.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
 import { priceRun } from "../prepare/price.ts";
@@ -57,8 +57,9 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   try {
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
     const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
+    const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
 
-    const state = await agreeOnBatch(client, { ...identity, saved }, parameters, options);
+    const state = await agreeOnBatch(client, { ...identity, limits, saved }, parameters, options);
     return await finishBatch(client, state, parameters, options);
   } finally {
     await unlock();

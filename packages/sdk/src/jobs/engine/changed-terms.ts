@@ -8,12 +8,13 @@ import type { RunParameters } from "../types.ts";
 
 /**
  * - `same`: it never changes.
+ * - `sameIfAsked`: a call may also leave it out.
  * - `atLeast`, `atMost`: a job may be safer than the call asks.
  * - `adjustable`: it may change for jobs that are still to be requested.
  * - `work`: the run's fingerprint covers it.
  * - `free`: it doesn't change what a job gives, so a call that differs in it must not pay again.
  */
-type Rule = "same" | "atLeast" | "atMost" | "adjustable" | "work" | "free";
+type Rule = "same" | "sameIfAsked" | "atLeast" | "atMost" | "adjustable" | "work" | "free";
 
 type Term = keyof JobOptions | Exclude<keyof RunParameters | keyof BatchParameters, "options">;
 
@@ -21,7 +22,7 @@ type Term = keyof JobOptions | Exclude<keyof RunParameters | keyof BatchParamete
 const RULES: Readonly<Record<Term, Rule>> = {
   token: "same",
   public: "same",
-  callback: "same",
+  callback: "sameIfAsked",
   quorum: "atLeast",
   acceptProbation: "atMost",
   priceCeiling: "adjustable",
@@ -85,7 +86,10 @@ export async function findChangedTerm(
 
 function isMet(rule: Rule, found: unknown, asked: unknown, mode: "exact" | "sufficient"): boolean {
   if (rule === "work" || rule === "free") return true;
-  if (rule === "same" || mode === "exact") return String(found).toLowerCase() === String(asked).toLowerCase();
+
+  const isSame = String(found).toLowerCase() === String(asked).toLowerCase();
+  if (rule === "same" || mode === "exact") return isSame;
+  if (rule === "sameIfAsked") return isSame || asked === undefined;
   if (rule === "adjustable") return true;
 
   const surplus = BigInt(found as bigint) - BigInt(asked as bigint);

@@ -36,7 +36,7 @@ export type TaskSplit = {
   readonly token: Address;
   readonly taskCount: number;
   readonly perJob: number;
-  /** Of each job, as the local run left them. Earlier releases saved none. */
+  /** Of each job, if the local run raised them. */
   readonly limits?: RunLimits | undefined;
   /** Tasks that would end their whole job, with the reason. */
   readonly leftOut: Record<number, string>;
