@@ -33,6 +33,7 @@ export type Call = {
   readonly draw?: Readonly<Record<string, string>>;
   readonly maxTotal?: string;
   readonly public?: boolean;
+  readonly localRun?: false;
   /** An idempotency key, for the front ends that take one. */
   readonly id?: string;
   readonly hasOlderEngine?: boolean;
@@ -152,6 +153,7 @@ const commandLine: FrontEnd = async (market, home) => {
       ...terms.split(" "),
       ...(maxTotal ? ["--max-total", maxTotal] : []),
     ];
+    if (call.localRun === false) args.push("--no-preview");
     return call.shouldKill === undefined ? runInProcess(args) : runUntilKilled(args, call);
   };
 };

@@ -55,6 +55,14 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "no funds": { funds: 1n, ends: "FUNDS_MISSING, retryable", paid: [] },
   "a split": { providers: 5, answers: [40, 41, 42], ends: "42", paid: [2, 2] },
   "a lying quorum, and nobody else": { answers: [41, 41, 41], ends: "RESULT_WRONG", paid: [2] },
+  "a lying quorum, paid for without a local run and resumed with one": {
+    answers: [41, 41, 41],
+    play: interrupted({ localRun: false }, {}),
+    ends: "RESULT_WRONG",
+    paid: [2],
+    // A period keeps the terms that it began with.
+    except: { series: { ends: "41", paid: [2] } },
+  },
   "a higher price after payment": { play: interrupted({}, { price: 2 }), ends: "42", paid: [2] },
   "a higher quorum after payment": {
     play: interrupted({}, { quorum: 3 }),

@@ -162,7 +162,8 @@ async function withJob<T>(
     if (saved !== undefined && !status?.isUnpaid) {
       await applyLaterCall(client, saved, draft, call);
       const local = { package: pkg, result: typeof draft.localRun === "object" ? draft.localRun : undefined };
-      return await use(await resumeSession(client, saved, local, call, hasIdentity(saved, own)));
+      const verify = call.verify ?? ((await needsLocalRun(client, saved, draft)) || undefined);
+      return await use(await resumeSession(client, saved, local, { ...call, verify }, hasIdentity(saved, own)));
     }
 
     // A cancellation also ends the calls that were waiting for the same run.
@@ -201,6 +202,14 @@ async function withJob<T>(
   } finally {
     await unlock();
   }
+}
+
+/** Whether this call asks for a local run that the call which paid went without. */
+async function needsLocalRun(client: JobClient, saved: RunState, { localRun }: JobDraft): Promise<boolean> {
+  if (localRun === false || saved.finishedAt !== undefined) return false;
+
+  const { localVote } = await requireRecord(getContext(client), (saved.parts.flat()[0] as Attempt).jobId);
+  return localVote === undefined;
 }
 
 /** A later call can lower a paid run's limits and exclude more providers. */
