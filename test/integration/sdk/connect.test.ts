@@ -54,7 +54,7 @@ describe("connect", () => {
     const stop = new AbortController();
     const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
     await assert.rejects(first.runJob(job, { signal: stop.signal, onEvent }));
-    const second = await open(t, { home, wallet: new Wallet(market.privateKey) });
+    const second = await open(t, { home, wallet: new Wallet(market.privateKey), trust: [] });
     const { text, cost, jobId } = await second.runJob(job, { confirm: () => assert.fail("it was agreed before") });
     assert.deepEqual([text, cost, money - (await getMoney(second))], ["42\n", 2_750_000n, 2_750_000n]);
     const [record] = await second.client.requester.listJobs();

@@ -27,11 +27,8 @@ export type Call = {
 
 type Job = WithFrontEnd<JobRequest>;
 
-/**
- * What a request is for. An `estimate` needs no price or seed, a `request` chooses its providers later, and a `period`
- * can't be a dry run.
- */
-type Purpose = "run" | "request" | "estimate" | "period";
+/** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
+type Purpose = "run" | "estimate" | "period";
 
 /** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
 export async function toJobDraft(
@@ -98,8 +95,10 @@ function parseTerms(
   context: ConnectionContext,
   request: Job,
   purpose: Purpose,
-): Pick<JobDraft, "options"> & { readonly maxTotal: bigint | undefined } {
-  if (purpose !== "request") requireTrust(context.market.trustPolicy);
+): Pick<JobDraft, "options" | "checkTrust"> & { readonly maxTotal: bigint | undefined } {
+  const checkTrust = (): void => requireTrust(context.market.trustPolicy);
+  if (purpose === "estimate") checkTrust();
+
   const token = requireToken(context.token);
   const parse = (name: "maxPrice" | "bond" | "settlementFee" | "carrierFee" | "maxTotal"): bigint | undefined =>
     request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
@@ -115,7 +114,7 @@ function parseTerms(
   const unchanged = Object.entries(request).filter(([name]) => TERM_NAMES.includes(name));
   const amounts = Object.entries({ priceCeiling, bond: parse("bond"), carrierFee: settlementFee });
   const options = Object.fromEntries([...unchanged, ...amounts].filter(([, value]) => value !== undefined));
-  return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal") };
+  return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal"), checkTrust };
 }
 
 function requireDrawOption({ program, draw }: Job, { isRehearsal }: LoadedProgram): void {

@@ -118,7 +118,7 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
 
     async startJob(request, options = {}) {
       const call = await begin(options);
-      const { draft } = await toJobDraft(call, request, "request");
+      const { draft } = await toJobDraft(call, request, "run");
       return startDraft(call.client, draft, { diagnose, ...options, opensNow: false });
     },
 

@@ -43,6 +43,7 @@ export async function prepareRun(
     return terms;
   };
 
+  if (opensNow) draft.checkTrust?.();
   await validate(client, draft, call);
 
   // Higher limits win no provider over, so a refusal needn't wait for the local run.

@@ -12,6 +12,8 @@ import type { RunParameters } from "../types.ts";
 /** Parameters before preparation. Without a price, the run gets the suggested one. */
 export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> & {
   readonly options: PlannedJob["wishes"];
+  /** Throws if no provider is trusted. A run that is paid for needs none. */
+  readonly checkTrust?: (() => void) | undefined;
   readonly hooks?: PrepareHooks | undefined;
 };
 
