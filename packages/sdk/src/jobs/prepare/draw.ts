@@ -42,8 +42,11 @@ export async function withSeed(client: JobClient, { draw, ...job }: JobDraft, ca
   job.hooks?.onSeed?.(source, pkg);
   if (plan === undefined) return { ...checked, package: pkg };
 
+  // Prices and gas may have risen during the wait, but what was confirmed holds.
   const { confirmPlan: _confirmed, ...hooks } = job.hooks ?? {};
-  return { ...checked, package: pkg, options: { ...job.options, priceCeiling: plan.options.priceCeiling }, hooks };
+  const { maxTotal } = resolveRunTerms({ ...job, options: plan.options });
+  const options = { ...job.options, priceCeiling: plan.options.priceCeiling };
+  return { ...checked, package: pkg, options, maxTotal, hooks };
 }
 
 /**
