@@ -123,12 +123,13 @@ export async function fetchResult(
   return { ...result, confirmed };
 }
 
-function matchKnown(bytes: Uint8Array | undefined, { panel, resultKey }: Expected): JobResult | undefined {
+function matchKnown(bytes: Uint8Array | undefined, { panel, resultKey, hashPrefix }: Expected): JobResult | undefined {
   const from = panel?.providers[panel.aligned.indexOf(true)];
   if (bytes === undefined || from === undefined) return undefined;
 
   const resultHash = hashResult(resultKey, bytes);
-  return resultHash === panel?.resultHash ? { outcome: "ok", bytes, resultHash, from } : undefined;
+  const isSettled = resultHash.startsWith(hashPrefix) && resultHash === panel?.resultHash;
+  return isSettled ? { outcome: "ok", bytes, resultHash, from } : undefined;
 }
 
 /** Polls the relays until a delivery matches the settled hash. It asks for redelivery once, if one is bad or overdue. */
