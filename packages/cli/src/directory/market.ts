@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { type Directory, followMarket, type Market, openDirectoryStore } from "@quorate/sdk/internal/directory";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { readTrust } from "../state/trust-file.ts";
@@ -32,7 +33,8 @@ export async function openMarket(typed: Context, showsFounders = false): Promise
       founders: "narrow",
       declined: readMembership(context).declined,
     }),
-    store: openDirectoryStore({ home }),
+    // The SDK's own folder may belong to another user's backend.
+    store: openDirectoryStore({ home, directory: join(home, "markets", name) }),
     warn: (message) => output.warn(message),
     onRefresh,
     signal,
