@@ -1,4 +1,4 @@
-import { type Hex, systemClock, unixSeconds } from "@quorate/core";
+import type { Hex } from "@quorate/core";
 import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk";
 import { openJobClient, readHistory } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
@@ -9,6 +9,7 @@ import { connect, withMarket } from "../chain/connect.ts";
 import type { Token } from "../chain/token.ts";
 import { openMarket } from "../directory/market.ts";
 import type { Context } from "../framework/context.ts";
+import { encryptLegacyJobs } from "../legacy/encrypt-jobs.ts";
 import { requireRelays } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
@@ -16,16 +17,6 @@ import { getRunStore } from "../state/run-store.ts";
 import { readTrust } from "../state/trust-file.ts";
 import { jobStore, openSdkJobStore, requireKeyName } from "./store/job-stores.ts";
 import { findSdkFolder, hasSavedJob, readSavedJob } from "./store/saved-jobs.ts";
-
-/** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
-async function encryptLegacyJobs(context: Context): Promise<void> {
-  try {
-    await jobStore(context).seal(context.address(), unixSeconds(systemClock));
-  } catch (error) {
-    // They stay readable as they are, and the next command tries again.
-    context.logger.warn("jobs_not_sealed", { error });
-  }
-}
 
 /** What a command needs from its client. */
 export type ClientNeeds = {

@@ -19,3 +19,13 @@ export function toLegacyPackage({ manifest, files }: Package): Package {
   const args = [...first.args, ...manifest.args.slice(runtime.args.length)];
   return { manifest: { ...manifest, engine, args, shared }, files: new Map([...files].filter(isOwn)) };
 }
+
+/** A package without the fields that upgrades have changed, so that a run can resume after an upgrade. */
+export function toLegacyHashInput({ manifest, files }: Package): Package {
+  if (manifest.engine.name === "quickjs")
+    return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
+  const { "python-start": start, ...shared } = manifest.shared ?? {};
+  if (start === undefined) return { manifest, files };
+  const others = [...files].filter(([name]) => name !== "python-start");
+  return { manifest: { ...manifest, shared, args: manifest.args.slice(1) }, files: new Map(others) };
+}

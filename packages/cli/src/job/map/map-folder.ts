@@ -16,7 +16,7 @@ import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { parseFile } from "../../input/json-file.ts";
-import { toLegacyPackage } from "../../legacy/legacy-package.ts";
+import { toLegacyHashInput, toLegacyPackage } from "../../legacy/legacy-package.ts";
 import { safeWriteFile } from "../../state/atomic-write.ts";
 
 /**
@@ -147,16 +147,6 @@ export function readMap(
 export function writeMap(folder: string, { jobs, ...state }: MapState): void {
   const json = { type: "quorate-map", version: 1, ...state, jobs: Object.fromEntries(jobs) };
   safeWriteFile(getFilePath(folder), `${JSON.stringify(json, null, 2)}\n`);
-}
-
-/** A package without the fields that upgrades have changed, so that a run can resume after an upgrade. */
-function toLegacyHashInput({ manifest, files }: Package): Package {
-  if (manifest.engine.name === "quickjs")
-    return { manifest: { ...manifest, engine: { name: "quickjs", version: "0.32.0+4" } }, files };
-  const { "python-start": start, ...shared } = manifest.shared ?? {};
-  if (start === undefined) return { manifest, files };
-  const others = [...files].filter(([name]) => name !== "python-start");
-  return { manifest: { ...manifest, shared, args: manifest.args.slice(1) }, files: new Map(others) };
 }
 
 /** Hashes the program, data and tasks, to recognize the same run later. */

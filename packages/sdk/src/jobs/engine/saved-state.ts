@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
+import { migrateRun } from "../../legacy/migrate-run.ts";
 import { addressSchema, hexSchema } from "../../queries/schemas.ts";
 import type { RunStore } from "../storage/run-store.ts";
 import type { Run } from "../types.ts";
@@ -88,31 +89,12 @@ export async function loadState(store: RunStore, key: string): Promise<RunState 
 /** Reads any version of a saved run. Undefined if it isn't a run with that key. */
 export function parseState(text: string, key: string): RunState | undefined {
   try {
-    const state = stateSchema.parse(migrate(JSON.parse(text)));
+    const state = stateSchema.parse(migrateRun(JSON.parse(text)));
     const isWhole = state.split !== undefined || state.parts[0]?.[0] !== undefined;
     return state.key === key && isWhole ? state : undefined;
   } catch {
     return undefined;
   }
-}
-
-/** Version 1 had one format for jobs and another for batches. The result is validated afterward. */
-function migrate(saved: Record<string, unknown>): unknown {
-  if (saved.version !== 1) return saved;
-  const { attempts, token, taskCount, perJob, leftOut, lostEarlier, isFinished, ...common } = saved;
-
-  if (Array.isArray(attempts)) {
-    const part = attempts.map((attempt, index) => ({
-      ...attempt,
-      panel: index === 0 ? "first" : "second",
-      maxCost: saved.maxTotal,
-    }));
-    return { ...common, version: 2, parts: [part] };
-  }
-
-  const split = { token, taskCount, perJob, leftOut, lostEarlier };
-  const finishedAt = isFinished === true ? 0 : undefined;
-  return { ...common, version: 2, createdAt: 0, via: "relays", public: false, preferred: [], split, finishedAt };
 }
 
 /** The public form of a job's run. */

@@ -1,0 +1,13 @@
+import { systemClock, unixSeconds } from "@quorate/core";
+import type { Context } from "../framework/context.ts";
+import { jobStore } from "../job/store/job-stores.ts";
+
+/** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
+export async function encryptLegacyJobs(context: Context): Promise<void> {
+  try {
+    await jobStore(context).seal(context.address(), unixSeconds(systemClock));
+  } catch (error) {
+    // They stay readable as they are, and the next command tries again.
+    context.logger.warn("jobs_not_sealed", { error });
+  }
+}
