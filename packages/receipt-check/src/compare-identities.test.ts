@@ -15,6 +15,8 @@ test("matches a name in any order, script and official spelling", () => {
   for (const [one, ...others] of [
     ["Jürgen Müller", "Müller, Jürgen", "JUERGEN MUELLER", "Jurgen Muller", "Dr. Jürgen Müller", "Mu\u0308ller Jürgen"],
     ["Ada Sample", "Ada Maria Sample", "SAMPLE ADA MARIA", "Mrs Ada Sample"],
+    ["Ada Maria Sample", "Ms. Ada M. Sample"],
+    ["John Quincy Sample", "John Q. Sample", "SAMPLE, JOHN Q", "John Sample", "John Quincy Sample Jr."],
     ["Sinéad O'Brien", "SINEAD OBRIEN", "Sinéad O’Brien", "O`Brien Sinead"],
     ["Jean-Luc Saint-Exupéry", "JEAN LUC SAINT EXUPERY", "Jeanluc Saint Exupery"],
     ["İbrahim Yıldız", "IBRAHIM YILDIZ", "ibrahim yildiz", "İBRAHİM YILDIZ"],
@@ -39,6 +41,8 @@ test("reports the fields in which different people differ", () => {
   for (const [one, other] of [
     ["Anna Schmidt", "Maria Schmidt"],
     ["Ada Sample", "Ada"],
+    ["John Quincy Sample", "John R. Sample"],
+    ["John Quincy Sample", "J. Q. S."],
     ["Ada Maria Sample", "Ada Luise Sample"],
     ["Jürgen Müller", "Jürgen Möller"],
     ["محمد رضایی", "ALI REZAEI"],

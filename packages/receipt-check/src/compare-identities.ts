@@ -11,7 +11,7 @@ export type CompareIdentitiesOptions = {
 
 /**
  * Compares two identity documents, ignoring differences in spelling. Names may differ in order, extra given names,
- * titles, hyphens and apostrophes, and may be transliterated by ICAO Doc 9303.
+ * initials, titles, hyphens and apostrophes, and may be transliterated by ICAO Doc 9303.
  *
  * A match needs the same birth date, the same document number, and one name that contains the other, with at least two
  * words unless it has only one. A twin has a different number, and someone who borrows a number has a different name.
@@ -52,7 +52,18 @@ function isSameName(one: string, other: string, romanize: CompareIdentitiesOptio
   };
   const [a, b] = [wordsOf(one), wordsOf(other)];
   const [isInB, isInA] = [containsName(a, b), containsName(b, a)];
-  return (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1);
+  return (
+    (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1) || abbreviates(a, b) || abbreviates(b, a)
+  );
+}
+
+/** Whether two or more words of a name appear in the other, and the rest are initials of its remaining words. */
+function abbreviates(words: readonly string[], others: readonly string[]): boolean {
+  const full = words.filter((word) => word.length > 1);
+  const remaining = others.filter((word) => !full.includes(word));
+  const initials = words.filter((word) => word.length === 1);
+  const isExplained = initials.every((initial) => remaining.some((word) => word.startsWith(initial)));
+  return full.length > 1 && isExplained && containsName(full, others);
 }
 
 /** Whether each word of a name appears in the other, possibly joined with its neighbors: Xiao-Ming, Xiaoming. */
@@ -82,7 +93,7 @@ function listWordRuns(
 const ARABIC = /\p{Script=Arabic}/u;
 const HAN = /\p{Script=Han}/u;
 const HAN_RUN = /\p{Script=Han}+/gu;
-const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
+const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "MS", "HERR", "FRAU"]);
 
 /** Transliterates a name into words of A to Z. Letters without a mapping are kept. */
 function transliterate(name: string): readonly string[] {
