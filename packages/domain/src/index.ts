@@ -6,6 +6,7 @@ export {
   type DomainOfferConfig,
   defaultDomainLimits,
   domainConfigSchema,
+  type LoginConfig,
   parseDomainConfig,
 } from "./internal/config.ts";
 export type { Dataset, Identity } from "./internal/context.ts";
@@ -30,6 +31,7 @@ export type { ImportDoubt } from "./internal/import/timestamp-check.ts";
 export { isTimeZone } from "./internal/import/timestamps.ts";
 export {
   auditLog,
+  createEnrollmentCodes,
   domainStatus,
   type ImportRecordsOptions,
   type InitDomainOptions,
@@ -45,7 +47,7 @@ export {
   renameSubject,
   type StateAccess,
 } from "./internal/offline.ts";
-export type { AuditLogEntry, RegisteredSubject, StateSummary } from "./internal/operations.ts";
+export type { AuditLogEntry, IssuedCode, RegisteredSubject, StateSummary } from "./internal/operations.ts";
 export { type RunDomainPorts, runDomain } from "./internal/run-domain.ts";
 export type { AnswerStep, ProverPort } from "./internal/serving/answer-context.ts";
 export { signDomainProfile } from "./internal/serving/profile.ts";

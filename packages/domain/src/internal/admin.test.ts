@@ -13,7 +13,14 @@ import { type AdminHandlers, serveAdmin } from "./admin.ts";
 import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { ImportError } from "./import/run.ts";
 import { auditLog, domainStatus, importRecords, registerSubject } from "./offline.ts";
-import { applyImport, applyRegistration, applyRename, readAuditEntries, summarizeState } from "./operations.ts";
+import {
+  applyImport,
+  applyRegistration,
+  applyRename,
+  createCodePage,
+  readAuditEntries,
+  summarizeState,
+} from "./operations.ts";
 
 /** A world whose agent serves the admin socket. */
 async function served(work: (world: World) => Promise<void>, options: { dataDir?: string } = {}): Promise<void> {
@@ -22,6 +29,7 @@ async function served(work: (world: World) => Promise<void>, options: { dataDir?
   const handlers: AdminHandlers = {
     import: (order: Parameters<typeof applyImport>[1], signal: AbortSignal) => applyImport(state, order, signal),
     register: (order: Parameters<typeof applyRegistration>[1]) => applyRegistration(state, order),
+    codes: (order: Parameters<typeof createCodePage>[1]) => createCodePage(state, order),
     rename: (order: Parameters<typeof applyRename>[1]) => applyRename(state, order),
     audit: (order: Parameters<typeof readAuditEntries>[1]) => readAuditEntries(state, order),
     status: () => summarizeState(state),

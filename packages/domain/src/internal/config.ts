@@ -4,6 +4,7 @@ import {
   type Address,
   addressSetting,
   FatalError,
+  isLoopbackUrl,
   type NodeLimits,
   nodeLimitsSetting,
   urlSetting,
@@ -52,6 +53,22 @@ export type DomainLimits = {
   readonly connectionsPerSource: number;
 };
 
+/** A data provider's OpenID Connect client. */
+export type LoginConfig = {
+  /** The OpenID provider's issuer URL. */
+  readonly issuer: string;
+  /** The ID of the client that you registered there. */
+  readonly clientId: string;
+  /** Its secret. Omit it for a public client. */
+  readonly clientSecret?: string | undefined;
+  /** This server's public URL, followed by `/consent/callback`. */
+  readonly redirectUri: string;
+  /** The claim that holds a person's reference. People must not be able to change it. */
+  readonly claim: string;
+  /** The scopes that release that claim, separated by spaces. */
+  readonly scope: string;
+};
+
 /** Where a domain provider's agent lives and what it does. */
 export type DomainConfig = {
   /** EIP-155 chain ID. */
@@ -79,6 +96,19 @@ export type DomainConfig = {
   readonly name: string;
   /** A profile that the provider's key signed for this market. Clients show its name as self-declared. */
   readonly profile?: Profile | undefined;
+  /** The kind of number in people's ID details, such as `tax number`. Askers can read it. */
+  readonly identifier?: string | undefined;
+  /** Where the consent page finds askers' invitations. Without it, there's no consent page. */
+  readonly relays?:
+    | {
+        /** The network's relays. */
+        readonly urls: readonly string[];
+        /** Address of the `JobMarket` contract that they serve. */
+        readonly market: Address;
+      }
+    | undefined;
+  /** The consent page's login. Without it, people need enrollment codes. */
+  readonly login?: LoginConfig | undefined;
   /** Where askers and subjects reach the agent. Put a TLS proxy in front. */
   readonly listen: {
     /** Address to listen on. */
@@ -190,6 +220,23 @@ const limitsSchema = z
   .strictObject(Object.fromEntries(Object.keys(defaultDomainLimits).map((name) => [name, count.optional()])))
   .transform((given): DomainLimits => ({ ...defaultDomainLimits, ...(given as Partial<DomainLimits>) }));
 
+const secureUrl = urlSetting.refine(
+  (url) => url.startsWith("https:") || (URL.canParse(url) && isLoopbackUrl(url)),
+  "expected https://, or http:// on loopback",
+);
+
+const loginSchema = z.strictObject({
+  issuer: secureUrl,
+  clientId: z.string().min(1),
+  clientSecret: z.string().min(1).optional(),
+  redirectUri: secureUrl.refine((url) => /^[^?#]+\/consent\/callback$/.test(url), "must end in /consent/callback"),
+  claim: z.string().min(1).default("sub"),
+  scope: z
+    .string()
+    .regex(/(^| )openid( |$)/, "must include openid")
+    .default("openid"),
+});
+
 /** Schema of the agent's configuration. Unknown members are refused. */
 export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObject({
   chainId: z.int().positive(),
@@ -206,6 +253,9 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
   keystore: z.strictObject({ file: z.string().min(1), passphrase: z.string() }).optional(),
   name: line(80).default("quorate-domain"),
   profile: profileSchema.optional(),
+  identifier: line(80).optional(),
+  relays: z.strictObject({ urls: z.array(urlSetting).min(1).max(16), market: address }).optional(),
+  login: loginSchema.optional(),
   listen: z.strictObject({ host, port: port.default(7_500) }).default({ host: "127.0.0.1", port: 7_500 }),
   trustProxy: z.int().min(0).max(8).default(0),
   health: z.strictObject({ host, port }).optional(),

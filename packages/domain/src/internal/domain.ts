@@ -30,15 +30,20 @@ import { type ChainState, createChainState } from "./chain/chain-state.ts";
 import { createLiabilities } from "./chain/liabilities.ts";
 import { createPollingPolicy, type PollingPolicy } from "./chain/polling-policy.ts";
 import type { DomainConfig } from "./config.ts";
+import type { ConsentContext } from "./consent/context.ts";
+import { sendAgreements } from "./consent/decide.ts";
+import type { Mailbox } from "./consent/mailbox.ts";
 import { bindIdentity, type Dataset, findDataset, type Identity, readDatasets } from "./context.ts";
 import type { AnswerStep, ProverPort } from "./serving/answer-context.ts";
 import { type Answerer, createAnswerer } from "./serving/answerer.ts";
 import type { QuoteSigner } from "./serving/quote-context.ts";
 import { createQuoteService, type QuoteService } from "./serving/quote-service.ts";
 import { createSubjectService, type SubjectService } from "./serving/subject-service.ts";
+import { createHostedKeys } from "./storage/hosted-keys.ts";
 import { createPublications, type Publication, type Publications, type SendRoot } from "./storage/publications.ts";
 import { createQuestions, type QuestionPhase, type Questions } from "./storage/questions.ts";
 import { createRecords, type Records } from "./storage/records.ts";
+import { createReplies } from "./storage/replies.ts";
 import type { State } from "./storage/state.ts";
 import { createSubjects, type Subjects } from "./storage/subjects.ts";
 import { createUses } from "./storage/uses.ts";
@@ -47,6 +52,8 @@ import { createUses } from "./storage/uses.ts";
 const VERSION = "0.3.0";
 /** How often open questions are checked while nothing happens. */
 const STEP_INTERVAL_MS = 500;
+/** How often roots and consents are checked for being due. */
+const TICK_MS = 1_000;
 /** How often the datasets' on-chain state is refreshed. */
 const DATASETS_MS = { local: 30_000, real: 120_000 } as const;
 /** Poll interval while idle. It's longer for endpoints with a small log range. */
@@ -71,6 +78,8 @@ export type DomainPorts = {
     DomainConfig,
     | "name"
     | "profile"
+    | "identifier"
+    | "login"
     | "offers"
     | "quoteLifeS"
     | "keyLifeS"
@@ -94,6 +103,8 @@ export type DomainPorts = {
   readonly reader: ChainReader;
   readonly outbox: Outbox;
   readonly prover: ProverPort;
+  /** Without it, there's no consent page. */
+  readonly mailbox?: Mailbox | undefined;
   /** One per RPC endpoint, preferred first. */
   readonly sources: readonly BlockSource[];
   readonly clock: Clock;
@@ -169,12 +180,13 @@ export type Domain = {
  *
  * @throws FatalError `DOMAIN_MISMATCH`, `DATASET_UNKNOWN`, `STATE_CORRUPT`.
  */
-export function createDomain(ports: DomainPorts): Domain {
+export function createDomain(ports: DomainPorts): Domain & { readonly consent: ConsentContext | undefined } {
   return new DomainAgent(ports);
 }
 
 class DomainAgent implements Domain {
   readonly datasets: readonly Dataset[];
+  readonly consent: ConsentContext | undefined;
   readonly #ports: DomainPorts;
   readonly #subjects: Subjects;
   readonly #records: Records;
@@ -194,6 +206,10 @@ class DomainAgent implements Domain {
   #isCaughtUp = false;
   #ended = 0;
   #resentAt = 0;
+  #isRootRequested = false;
+  /** When changes were last looked for, and when a root was last made, in monotonic milliseconds. */
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  #publishedAtMs = Number.NEGATIVE_INFINITY;
   #slowestProofMs = 0;
 
   constructor(ports: DomainPorts) {
@@ -225,6 +241,7 @@ class DomainAgent implements Domain {
       state,
       datasets: this.datasets,
       subjects: this.#subjects,
+      hostedKeys: createHostedKeys(state, this.#subjects, identity.provider),
       records: this.#records,
       publications: this.#publications,
       questions: this.#questions,
@@ -251,6 +268,16 @@ class DomainAgent implements Domain {
       onStep,
     });
     this.#subjectService = createSubjectService(desks);
+    this.consent = ports.mailbox && {
+      ...desks,
+      config,
+      clock,
+      mailbox: ports.mailbox,
+      replies: createReplies(state),
+      requestRoot: () => {
+        this.#isRootRequested = true;
+      },
+    };
     this.#answerer = createAnswerer({
       ...shared,
       policy: config.answer,
@@ -280,13 +307,17 @@ class DomainAgent implements Domain {
   }
 
   info(): DomainInfo {
-    const { config, identity, signer } = this.#ports;
+    const { config, identity, signer, mailbox } = this.#ports;
+    // A sign-in only works at the address that the login returns to.
+    const url = config.login === undefined ? "consent/" : new URL(".", config.login.redirectUri).href;
     return {
       ...identity,
       name: config.name,
       version: VERSION,
       agent: signer.address,
       ...(config.profile === undefined ? {} : { profile: config.profile }),
+      ...(config.identifier === undefined ? {} : { identifier: config.identifier }),
+      ...(mailbox === undefined ? {} : { consentPage: { url, relays: mailbox.listRelays() } }),
       datasets: this.datasets.map((dataset) => {
         const root = this.#publications.current(dataset.id)?.root;
         return {
@@ -328,6 +359,7 @@ class DomainAgent implements Domain {
     const { clock, logger, onStep } = this.#ports;
     const publication = this.#publications.publish(dataset.id, unixSeconds(clock), this.#sendRoot(dataset));
     if (publication === undefined) return undefined;
+    this.#publishedAtMs = performance.now();
     onStep?.("root-queued");
     logger.info("root_made", { dataset: dataset.definition.name, changes: publication.changes });
     return publication;
@@ -436,7 +468,8 @@ class DomainAgent implements Domain {
       outbox.run(signal),
       this.#every(config.chain === undefined ? DATASETS_MS.local : DATASETS_MS.real, () => this.refresh(), signal),
       this.#every(CLEANUP_MS, () => this.collect(), signal),
-      this.#every(Math.max(1_000, config.publish.everyS * 1_000), () => this.publishDue(), signal),
+      this.#every(TICK_MS, () => this.#publishOnSchedule(), signal),
+      this.#every(TICK_MS, () => this.consent && sendAgreements(this.consent), signal),
       this.#work(signal),
     ];
 
@@ -529,6 +562,16 @@ class DomainAgent implements Domain {
     const { outbox, identity } = this.#ports;
     return (key, root) =>
       void outbox.enqueue({ key, ...encodePublishRoot({ market: identity.market, dataset, root }), simulate: true });
+  }
+
+  /** Publishes periodically. If a person is waiting, only the time since the last root counts. */
+  #publishOnSchedule(): void {
+    const sinceMs = this.#isRootRequested ? this.#publishedAtMs : this.#checkedAtMs;
+    if (performance.now() - sinceMs < this.#ports.config.publish.everyS * 1_000) return;
+
+    this.publishDue();
+    this.#isRootRequested = false;
+    this.#checkedAtMs = performance.now();
   }
 
   publishDue(): void {

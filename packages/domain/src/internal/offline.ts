@@ -26,7 +26,10 @@ import {
   applyImport,
   applyRegistration,
   applyRename,
+  type CodesCommand,
+  createCodePage,
   type ImportCommand,
+  type IssuedCode,
   type RegisteredSubject,
   type RenameCommand,
   readAuditEntries,
@@ -175,6 +178,24 @@ export async function registerSubject(options: RegisterSubjectOptions): Promise<
   const { reference, papers, correct, isNew, codeLifeS = WEEK_S } = options;
   const order = { reference, papers, correct, isNew, codeLifeS };
   return withState(options, "register", order, (state) => applyRegistration(state, order));
+}
+
+/**
+ * Creates enrollment codes for everyone who hasn't used the consent page and has no unused, valid code.
+ *
+ * @param options `all` replaces everyone's code, which signs out the browsers that used one.
+ */
+export async function* createEnrollmentCodes(
+  options: StateAccess & Pick<RegisterSubjectOptions, "codeLifeS"> & { readonly all?: boolean | undefined },
+): AsyncIterable<IssuedCode> {
+  const { all = false, codeLifeS = WEEK_S } = options;
+  let afterId: number | undefined = 0;
+  while (afterId !== undefined) {
+    const order: CodesCommand = { afterId, all, codeLifeS };
+    const page = await withState(options, "codes", order, (state) => createCodePage(state, order));
+    for (const { reference, code, expiry } of page) yield { reference, code, expiry };
+    afterId = page.at(-1)?.id;
+  }
 }
 
 /**

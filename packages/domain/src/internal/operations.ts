@@ -92,6 +92,26 @@ export function applyRegistration(state: State, command: RegisterCommand): Regis
   });
 }
 
+/** Whose codes to create next. */
+export type CodesCommand = { readonly afterId: number; readonly all: boolean; readonly codeLifeS: number };
+
+/** A person's enrollment code. */
+export type IssuedCode = Pick<RegisteredSubject, "code" | "expiry"> & { readonly reference: string };
+
+/** A running agent answers queries between pages. */
+const CODES_PER_PAGE = 2_000;
+
+/** Creates codes for the next people in an open state. Empty after the last one. */
+export function createCodePage(state: State, command: CodesCommand): readonly (IssuedCode & { readonly id: number })[] {
+  const subjects = createSubjects(state);
+  const now = unixSeconds(systemClock);
+  return inTransaction(state.db, () =>
+    subjects
+      .listForCodes({ ...command, now, limit: CODES_PER_PAGE })
+      .map(({ id, reference }) => ({ id, reference, ...subjects.createCode(id, now, command.codeLifeS) })),
+  );
+}
+
 /** The reference to correct. */
 export type RenameCommand = { readonly reference: string; readonly to: string };
 

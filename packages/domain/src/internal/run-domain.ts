@@ -20,6 +20,8 @@ import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { type ChainReader, createChainReader } from "./chain/chain-reader.ts";
 import { getRequiredGasBalance } from "./chain/liabilities.ts";
 import { type DomainConfig, domainConfigError, parseDomainConfig } from "./config.ts";
+import { createMailbox } from "./consent/mailbox.ts";
+import { createConsentPage } from "./consent/page.ts";
 import { openStateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createMaintenanceWindow } from "./import/maintenance-window.ts";
@@ -29,6 +31,8 @@ import {
   applyImport,
   applyRegistration,
   applyRename,
+  type CodesCommand,
+  createCodePage,
   type ImportCommand,
   type RegisterCommand,
   type RenameCommand,
@@ -49,7 +53,7 @@ export type RunDomainPorts = {
   readonly prover?: ProverPort | undefined;
   readonly logger?: Logger | undefined;
   readonly clock?: Clock | undefined;
-  /** Reads the latest configuration. The agent follows its prices, and nothing else. */
+  /** Reads the latest configuration. The agent follows its prices and relays, and nothing else. */
   readonly readConfig?: (() => unknown) | undefined;
   /** Called when another agent is the leader and this one is on standby. */
   readonly onStandby?: (() => void) | undefined;
@@ -124,8 +128,9 @@ async function lead(
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, settings.pollIntervalMs, inner);
 
     const { readConfig } = ports;
+    const readLatest = (): DomainConfig => (readConfig === undefined ? settings : parseDomainConfig(readConfig()));
     const offers = new LiveOffers(settings.offers, logger);
-    if (readConfig !== undefined) void offers.follow(() => parseDomainConfig(readConfig()).offers, inner);
+    if (readConfig !== undefined) void offers.follow(() => readLatest().offers, inner);
     const config = {
       ...settings,
       chain,
@@ -148,6 +153,7 @@ async function lead(
       reader,
       outbox: createDomainOutbox(config, state.db, clients, account, { clock, logger }),
       prover,
+      mailbox: createMailbox(settings, readLatest, inner),
       sources,
       clock,
       logger,
@@ -165,6 +171,7 @@ async function lead(
       handlers: {
         import: (order: ImportCommand, ended) => imports.run(() => applyImport(state, order, ended, maintenance)),
         register: (order: RegisterCommand) => applyRegistration(state, order),
+        codes: (order: CodesCommand) => createCodePage(state, order),
         rename: (order: RenameCommand) => applyRename(state, order),
         audit: (order: AuditCommand) => readAuditEntries(state, order),
         status: () => summarizeState(state),
@@ -190,6 +197,7 @@ async function lead(
         expireKey: (request) => domain.expireKey(request),
         question: maintenance.question,
         subject: (action, message) => domain.subject(action, message),
+        consentPage: domain.consent && createConsentPage(domain.consent),
         logger,
         onRequest: (route, status, seconds) => meters.request(route, status, seconds),
       }),

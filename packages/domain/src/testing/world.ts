@@ -49,6 +49,7 @@ import {
 import { keccak256, recoverAddress, zeroAddress } from "viem";
 import { type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
 import { type DomainConfig, parseDomainConfig } from "../internal/config.ts";
+import type { Mailbox } from "../internal/consent/mailbox.ts";
 import { type Identity, openState } from "../internal/context.ts";
 import { createDomain, type Domain, type DomainStep } from "../internal/domain.ts";
 import type { ImportMapping } from "../internal/import/mapping.ts";
@@ -88,7 +89,7 @@ export const papers: IdentityDocument = { name: "Ada Lovelace", birthDate: "1985
 /** When tests start, in Unix seconds. */
 export const startS = 1_790_000_000;
 /** Verifier of the offers. */
-const verifier: Address = testAddress(77);
+export const verifier: Address = testAddress(77);
 const token: Address = testAddress(88);
 const account: KeyAccount = keyAccountFrom(testHash(0xd0));
 export const asker: PrivateKeyAccount = privateKeyToAccount(testHash(0xa5));
@@ -117,6 +118,7 @@ export const mapping: ImportMapping = {
 /** Settings of {@link World.start}. */
 export type WorldOptions = {
   readonly config?: Record<string, unknown>;
+  readonly mailbox?: Mailbox;
   readonly prover?: ProverPort;
   readonly confirmations?: number;
   readonly onStep?: (step: DomainStep) => void;
@@ -138,7 +140,7 @@ export class World implements Disposable {
   readonly subject: Subject = subjectFromSecret(new Uint8Array(32).fill(7), identity.provider);
   confirmations: number;
   state!: State;
-  domain!: Domain;
+  domain!: ReturnType<typeof createDomain>;
   outbox!: FakeOutbox;
   /** Number of the newest block that the agent has seen. */
   cursor = -1;
@@ -247,6 +249,7 @@ export class World implements Disposable {
       isLeaving: this.#options.isLeaving,
       outbox: this.outbox as never,
       prover: this.#options.prover ?? stubProver,
+      mailbox: this.#options.mailbox,
       sources: [],
       clock: this.clock,
       logger: this.#options.logger ?? silentLogger,

@@ -1,8 +1,9 @@
-// For `connect`, the command line, the local market and the web app. Any release may change these.
+// For `connect`, the command line, data providers, the local market and the web app. Any release may change these.
 export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";
 export { cancelCheck, eraseCheck, finishChecks, listChecks } from "./lifecycle.ts";
-export { sendReply } from "./reply.ts";
+export { openNamedIdentity, sealNamedIdentity } from "./named-identity.ts";
+export { type Reply, sendReply } from "./reply.ts";
 export { completeRequest, sendAgreement } from "./respond.ts";
 export { signBlindly } from "./sign-blindly.ts";
 export { startCheck } from "./start-check.ts";

@@ -12,10 +12,12 @@ import { countSchema, hexSchema } from "../queries/schemas.ts";
 export type Invitation = {
   /** The link's last segment. */
   readonly secret: string;
-  /** Its `subjectKey` and `root` are zero, and its `person` is in the asker's spelling. */
+  /** Its `subjectKey` and `root` are zero. Its `person` is random if there's an `identity`. */
   readonly request: ConsentRequest;
-  /** That spelling, from `sealIdentity`. */
+  /** The asker's spelling of the ID details, from `sealIdentity`. */
   readonly papers: string;
+  /** The same for the data provider's consent page, from `sealNamedIdentity`. */
+  readonly identity?: string | undefined;
   /** The public key that replies are encrypted to. */
   readonly replyKey: Hex;
   readonly deadline: number;
@@ -49,6 +51,7 @@ function parseInvitation(json: unknown, secret: string): Invitation {
     version: z.literal(1),
     request: z.unknown(),
     papers: z.string().max(4_096),
+    identity: z.string().max(4_096).optional(),
     replyKey: hexSchema(32),
     deadline: countSchema,
     returnUrl: z.string().optional(),

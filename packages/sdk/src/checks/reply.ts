@@ -48,7 +48,7 @@ function getSchema(): z.ZodType<Reply, unknown> {
  */
 export async function sendReply(
   relays: RelayClient,
-  invitation: Invitation,
+  invitation: Pick<Invitation, "secret" | "replyKey" | "deadline">,
   reply: Reply,
   options?: CallOptions,
 ): Promise<void> {

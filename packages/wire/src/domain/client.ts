@@ -44,7 +44,7 @@ export type DomainClient = {
   readonly url: string;
   /** The data provider's clock at its last response, in Unix seconds, if it sent one. */
   time(): number | undefined;
-  /** What the provider says about itself. */
+  /** What the provider says about itself. The URL of its consent page is absolute. */
   info(): Promise<DomainInfo>;
   /** A fresh one-time key for one question, or for one subject's message when `asker` is zero. */
   questionKey(request: KeyRequest): Promise<SignedQuestionKey>;
@@ -114,7 +114,7 @@ export function createDomainClient(options: DomainClientOptions): DomainClient {
   return {
     url: options.url,
     time: () => time,
-    info: () => call(domainRoutes.getInfo, domainInfoSchema),
+    info: async () => resolveConsentPage(await call(domainRoutes.getInfo, domainInfoSchema), options.url),
     questionKey: async (request) => {
       const url = routeUrl(options.url, domainRoutes.postKey);
       const answer = await call(domainRoutes.postKey, signedQuestionKeySchema, z.encode(keyRequestSchema, request));
@@ -129,4 +129,15 @@ export function createDomainClient(options: DomainClientOptions): DomainClient {
     subject: (action, message) =>
       call(subjectRoutes[action], sealedReplySchema, z.encode(subjectMessageSchema, message)),
   };
+}
+
+/** Askers send people to this URL, so it must be a web address. */
+function resolveConsentPage(info: DomainInfo, providerUrl: string): DomainInfo {
+  const { consentPage: page } = info;
+  if (page === undefined) return info;
+
+  const base = providerUrl.replace(/\/*$/, "/");
+  const url = URL.canParse(page.url, base) ? new URL(page.url, base).href : "";
+  if (!/^https?:/.test(url)) throw badResponse(providerUrl, "its consent page has no HTTP URL", undefined, "domain");
+  return { ...info, consentPage: { ...page, url } };
 }

@@ -70,6 +70,17 @@ export type DomainInfo = MarketDomain & {
   readonly agent: Address;
   /** Its self-declared name, signed for this market. `verifyProfile` checks the signature. */
   readonly profile?: Profile | undefined;
+  /** The kind of number that it has as people's `documentNumber`, such as `tax number`. */
+  readonly identifier?: string | undefined;
+  /** Where people answer checks. Absent if it hosts no such page. */
+  readonly consentPage?:
+    | {
+        /** A check's link appends its secret to this URL, which may be relative to the server's. */
+        readonly url: string;
+        /** The origins of the relays where the page looks for invitations. */
+        readonly relays: readonly string[];
+      }
+    | undefined;
   readonly datasets: readonly DomainDataset[];
 };
 
@@ -82,6 +93,8 @@ export const domainInfoSchema: z.ZodType<DomainInfo, unknown> = z.object({
   provider: address,
   agent: address,
   profile: profileSchema.optional(),
+  identifier: line(80).optional(),
+  consentPage: z.object({ url: line(512), relays: z.array(line(512)).max(16) }).optional(),
   datasets: z
     .array(
       z.object({

@@ -92,6 +92,18 @@ export const presets: Readonly<Record<Preset, Names>> = {
   },
 };
 
+/** Numbers that payroll has instead of an identity document's. */
+const TAX_NUMBERS = [
+  "tax number",
+  "tax ID",
+  "TIN",
+  "SSN",
+  "Social Security Number",
+  "National Insurance Number",
+  "Steuer-ID",
+  "Steueridentifikationsnummer",
+];
+
 /** Generic names for employment start and end dates. */
 const JOINED = ["Hire Date", "Date of Hire", "Date Hired", "Eintrittsdatum", "Eintritt"];
 const LEFT = [
@@ -205,7 +217,8 @@ export function proposeMapping(
         "--mapping.",
       { docsPath: "operate/data-provider.md#mappings" },
     );
-  const [first, last, born, document] = [names.first, names.last, anyOf("born"), anyOf("document")].map(findLike);
+  const [first, last, born] = [names.first, names.last, anyOf("born")].map(findLike);
+  const document = findLike(anyOf("document")) ?? findLike(TAX_NUMBERS);
   const name: FromColumn | FromColumns | undefined =
     first !== undefined && last !== undefined ? { columns: [first.column, last.column] } : (find(names.name) ?? last);
   const identity =

@@ -9,6 +9,7 @@ import {
 } from "@quorate/wire";
 import type { DomainOfferConfig } from "../config.ts";
 import type { Dataset } from "../context.ts";
+import { isPlaced } from "../storage/publications.ts";
 import { toRecordData } from "../storage/records.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
 import type { Budget, Use } from "../storage/uses.ts";
@@ -47,9 +48,8 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
   if (askable === undefined)
     throw refusal("ROOT_NOT_ASKABLE", "This version of the data (its root) can't be asked about.");
 
-  const record = records
-    .of(subject.id, dataset.id)
-    .find(({ slot }) => slot !== undefined && isPlaced(askable.tree, slot, consent.leaf));
+  const candidates = [...records.of(subject.id, dataset.id), ...records.copies(subject.id, dataset.id)];
+  const record = candidates.find(({ slot }) => isPlaced(askable.tree, slot, consent.leaf));
   if (record?.slot === undefined)
     throw refusal("RECORD_UNKNOWN", "The consent doesn't match any of this person's published records.");
   if (record.leaf !== consent.leaf)
@@ -152,8 +152,4 @@ async function findUnusedUse(ports: QuoteContext, budget: Budget): Promise<Use> 
     if (looked === MAX_NULLIFIER_LOOKUPS) break;
   }
   throw refusal("BUDGET_SPENT", "All of this record's answers are used or promised.");
-}
-
-function isPlaced(tree: { readonly size: number; get(index: number): bigint }, slot: number, leaf: bigint): boolean {
-  return slot < tree.size && tree.get(slot) === leaf;
 }

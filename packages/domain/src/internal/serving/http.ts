@@ -54,6 +54,7 @@ export type HttpPorts = {
   expireKey(request: KeyExpiry): void;
   question(message: QuestionMessage): Promise<SignedQuote>;
   subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
+  readonly consentPage?: RequestHandler | undefined;
   readonly logger: Logger;
   /** Receives each request's route pattern and duration, for metrics. */
   readonly onRequest?: ((route: string, status: number, seconds: number) => void) | undefined;
@@ -85,8 +86,10 @@ export function createDomainApp(ports: HttpPorts): Express {
   app.set("trust proxy", config.trustProxy);
   // HSTS applies to a whole host, so it's the operator's decision.
   app.use(helmet({ crossOriginResourcePolicy: { policy: "cross-origin" }, strictTransportSecurity: false }));
-  app.use(crossOrigin);
   app.use(measure((route, status, seconds) => ports.onRequest?.(route, status, seconds)));
+  // The page relies on cookies, so it comes before other origins are allowed.
+  if (ports.consentPage !== undefined) app.use(ports.consentPage);
+  app.use(crossOrigin);
   app.use(limitRates(config.limits, sourceOf));
 
   const { connections, concurrentRequests } = config.limits;

@@ -5,6 +5,7 @@ import type { ChainReader } from "../chain/chain-reader.ts";
 import type { Liabilities } from "../chain/liabilities.ts";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";
+import type { HostedKeys } from "../storage/hosted-keys.ts";
 import type { Publications } from "../storage/publications.ts";
 import type { Questions } from "../storage/questions.ts";
 import type { Records } from "../storage/records.ts";
@@ -28,6 +29,7 @@ export type QuoteServicePorts = {
   readonly signer: QuoteSigner;
   readonly datasets: readonly Dataset[];
   readonly subjects: Subjects;
+  readonly hostedKeys: HostedKeys;
   readonly records: Records;
   readonly publications: Publications;
   readonly questions: Questions;

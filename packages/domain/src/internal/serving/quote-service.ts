@@ -141,7 +141,7 @@ async function judgeQuestion(
     checkAsker(ports, asker, now);
     liabilities.assertCovered(balances, offer);
 
-    const subject = subjects.byKey(content.subjectKey);
+    const subject = subjects.byKey(content.subjectKey) ?? ports.hostedKeys.findSubject(content.subjectKey);
     if (subject === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
     try {
       return await createQuote(ports, {

@@ -68,6 +68,11 @@ export type QueryableTree = {
   readonly until?: number | undefined;
 };
 
+/** Whether a tree has a leaf in a slot. */
+export function isPlaced(tree: RecordTree, slot: number | undefined, leaf: bigint): boolean {
+  return slot !== undefined && slot < tree.size && tree.get(slot) === leaf;
+}
+
 /**
  * Builds a state's Merkle trees. Nodes are hashed once, and earlier trees are copies with the changes undone.
  *

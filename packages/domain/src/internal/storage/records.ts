@@ -45,6 +45,10 @@ export type LeafChange = { readonly slot: number; readonly before: bigint; reado
 export type Records = {
   /** A subject's records in a dataset, ordered by ID. */
   of(subjectId: number, datasetId: number): readonly StoredRecord[];
+  /** The copies of those records for the subject's hosted key. A copy's leaf is removed when its record changes. */
+  copies(subjectId: number, datasetId: number): readonly StoredRecord[];
+  /** Makes or updates a record's copy, and returns its leaf. */
+  copy(dataset: Dataset, record: StoredRecord, hostedKey: SubjectKeys): bigint;
   /** Adds a record and returns its ID. Its leaf is derived from the subject's keys. */
   add(dataset: Dataset, subject: StoredSubject, body: RecordBody, leaf?: bigint): number;
   /** Ends a record before another begins, or removes it if no validity remains. */
@@ -94,13 +98,29 @@ export function computeLeaf(
 /** The leaf of an empty slot. */
 const EMPTY = 0n;
 
+/** Whether a record has the value of an attribute or scorecard at a time in Unix seconds. */
+export function isCurrent({ body, leaf }: StoredRecord, topic: bigint, time: number): boolean {
+  return leaf !== EMPTY && body.topic === topic && body.validFrom <= time && time <= body.validUntil;
+}
+
 const CAPACITY = TREE_ARITY ** TREE_DEPTH;
 /** Even a small dataset gets this many slots, so that records are rarely adjacent. */
 const MIN_SLOTS = 4_096;
 
 /** Opens a state's records. */
 export function createRecords({ db, vault }: State): Records {
-  const select = db.prepare("SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? ORDER BY id");
+  const select = db.prepare(
+    "SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? AND copy_of IS NULL ORDER BY id",
+  );
+  const selectCopies = db.prepare(
+    "SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? AND copy_of IS NOT NULL",
+  );
+  const selectCopy = db.prepare("SELECT id, leaf FROM record WHERE copy_of = ?");
+  const upsertCopy = db.prepare(
+    `INSERT INTO record (id, dataset_id, subject_id, body, leaf, copy_of) VALUES (?, ?, ?, ?, ?, ?)
+     ON CONFLICT (id) DO UPDATE SET body = excluded.body, leaf = excluded.leaf`,
+  );
+  const removeCopy = db.prepare("UPDATE record SET leaf = '0' WHERE copy_of = ?");
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM record");
   const insert = db.prepare("INSERT INTO record (id, dataset_id, subject_id, body, leaf) VALUES (?, ?, ?, ?, ?)");
   const setBody = db.prepare("UPDATE record SET body = ?, leaf = ? WHERE id = ?");
@@ -119,7 +139,7 @@ export function createRecords({ db, vault }: State): Records {
   const selectLeaves = db.prepare(
     "SELECT slot, placed FROM record WHERE dataset_id = ? AND slot IS NOT NULL ORDER BY slot",
   );
-  const count = db.prepare("SELECT count(*) AS n FROM record WHERE dataset_id = ?");
+  const count = db.prepare("SELECT count(*) AS n FROM record WHERE dataset_id = ? AND copy_of IS NULL");
 
   const context = (id: number): string => `record/${id}`;
   const number = (value: unknown): bigint | undefined => (value === null ? undefined : BigInt(value as string));
@@ -160,6 +180,16 @@ export function createRecords({ db, vault }: State): Records {
 
   return {
     of,
+    copies: (subjectId, datasetId) => selectCopies.all(subjectId, datasetId).map(read),
+    copy(dataset, { id: original, subjectId, body }, hostedKey) {
+      const leaf = leafOf(toRecordData(dataset.definition, body), hostedKey);
+      const known = selectCopy.get(original);
+      if (known?.leaf === text(leaf)) return leaf;
+
+      const id = (known ?? nextId.get())?.id as number;
+      upsertCopy.run(id, dataset.id, subjectId, vault.seal(context(id), body), text(leaf), original);
+      return leaf;
+    },
     add(dataset, subject, body, leaf = computeLeaf(dataset.definition, body, subject.keys)) {
       const id = nextId.get()?.id as number;
       insert.run(id, dataset.id, subject.id, vault.seal(context(id), body), text(leaf));
@@ -167,6 +197,7 @@ export function createRecords({ db, vault }: State): Records {
     },
     end(dataset, subject, record, validUntil) {
       const { id, body } = record;
+      removeCopy.run(id);
       if (validUntil < body.validFrom) {
         setLeaf.run(EMPTY.toString(), id);
         return;
@@ -177,6 +208,7 @@ export function createRecords({ db, vault }: State): Records {
     rekey(datasets, subject) {
       for (const dataset of datasets) {
         for (const { id, body, leaf } of of(subject.id, dataset.id)) {
+          removeCopy.run(id);
           if (leaf !== EMPTY) setLeaf.run(text(computeLeaf(dataset.definition, body, subject.keys)), id);
         }
       }

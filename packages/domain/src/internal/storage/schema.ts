@@ -107,4 +107,20 @@ CREATE INDEX audit_by_query ON audit (query);
 ALTER TABLE subject ADD COLUMN near_tag BLOB;
 CREATE INDEX subject_by_near_tag ON subject (near_tag);
 `,
+  `
+-- tag of the hosted key, once the subject has used the consent page
+ALTER TABLE subject ADD COLUMN hosted_tag BLOB;
+CREATE UNIQUE INDEX subject_by_hosted_tag ON subject (hosted_tag) WHERE hosted_tag IS NOT NULL;
+
+-- a copy holds a record's leaf for the hosted key
+ALTER TABLE record ADD COLUMN copy_of INTEGER;
+CREATE UNIQUE INDEX record_by_original ON record (copy_of) WHERE copy_of IS NOT NULL;
+
+-- decisions on the consent page; body is null for a decline
+CREATE TABLE reply (
+  tag TEXT PRIMARY KEY, deadline INTEGER NOT NULL, sent INTEGER NOT NULL, body BLOB
+) STRICT, WITHOUT ROWID;
+CREATE INDEX reply_by_deadline ON reply (deadline);
+CREATE INDEX reply_unsent ON reply (sent) WHERE sent = 0;
+`,
 ];

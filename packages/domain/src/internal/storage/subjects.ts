@@ -97,12 +97,16 @@ export type Subjects = {
    * @returns The remaining attempts.
    */
   failCode(code: string): number;
+  /** Marks a subject's code as used. */
+  useCode(subjectId: number): void;
   /** Invalidates a code. */
   dropCode(code: string): void;
   /** Determines who owns the keys presented with a subject's valid code. */
   checkKeyClaim(subjectId: number, publicKey: PublicKey, nk: bigint): KeyClaim;
   /** Assigns unused keys to a subject, consumes their codes, and returns the updated subject. */
   enroll(subjectId: number, publicKey: PublicKey, nk: bigint, papers?: IdentityDocument): StoredSubject;
+  /** The next subjects after an ID who need a code: `all`, or those who have no way to use the consent page yet. */
+  listForCodes(filter: { afterId: number; now: number; limit: number; all: boolean }): readonly StoredSubject[];
   /** Enrolled subjects whose identity document is now a different person's. Each needs a new code. */
   cutOff(): readonly StoredSubject[];
   /** Groups of subjects who share a nullifier key, which earlier versions allowed. */
@@ -137,7 +141,9 @@ export function createSubjects({ db, vault }: State): Subjects {
   const dropCode = db.prepare("DELETE FROM enrolment_code WHERE tag = ?");
   const byNear = db.prepare("SELECT id, body FROM subject WHERE near_tag = ? AND reference_tag <> ? LIMIT 1");
   const openCode = db.prepare("SELECT 1 FROM enrolment_code WHERE subject_id = ? AND used = 0");
-  const count = db.prepare("SELECT count(*) AS subjects, count(key_tag) AS enrolled FROM subject");
+  const count = db.prepare(
+    "SELECT count(*) AS subjects, count(coalesce(key_tag, hosted_tag)) AS enrolled FROM subject",
+  );
   const othersWith = db.prepare("SELECT subject_id FROM held_key WHERE tag = ? AND subject_id <> ?");
   const holders = db.prepare("SELECT subject_id FROM held_key WHERE tag = ?");
   const holds = db.prepare("SELECT 1 FROM held_key WHERE tag = ? AND subject_id = ?");
@@ -151,6 +157,10 @@ export function createSubjects({ db, vault }: State): Subjects {
      ORDER BY tag, subject_id`,
   );
 
+  const selectForCodes = db.prepare(
+    `SELECT id, body FROM subject WHERE id > ? AND (? OR hosted_tag IS NULL AND NOT EXISTS
+     (SELECT 1 FROM enrolment_code WHERE subject_id = subject.id AND used = 0 AND expiry > ?)) ORDER BY id LIMIT ?`,
+  );
   const selectCutOff = db.prepare(
     "SELECT id FROM subject WHERE key_tag IS NULL AND id IN (SELECT subject_id FROM held_key) ORDER BY id",
   );
@@ -285,6 +295,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       voidCode.run(codeTag(code), MAX_FAILURES);
       return MAX_FAILURES - failures;
     },
+    useCode: (subjectId) => void useCodes.run(subjectId),
     dropCode: (code) => void dropCode.run(codeTag(code)),
     checkKeyClaim(subjectId, publicKey, nk) {
       if (isRetired(publicKey)) return "retired";
@@ -303,6 +314,8 @@ export function createSubjects({ db, vault }: State): Subjects {
       useCodes.run(id);
       return subject;
     },
+    listForCodes: ({ afterId, all, now, limit }) =>
+      selectForCodes.all(afterId, Number(all), now, limit).map((row) => read(row) as StoredSubject),
     cutOff: () => selectCutOff.all().map(({ id }) => demand(id as number)),
     sharing() {
       const groups = Map.groupBy(selectShared.all(), ({ tag }) => Buffer.from(tag as Uint8Array).toString("hex"));

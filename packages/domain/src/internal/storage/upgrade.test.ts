@@ -15,6 +15,9 @@ const downgrade = `
   DROP INDEX use_by_nullifier; ALTER TABLE use DROP COLUMN nullifier;
   DROP INDEX question_bonds; ALTER TABLE question DROP COLUMN token; ALTER TABLE question DROP COLUMN bond;
   DROP INDEX question_expiries; ALTER TABLE question DROP COLUMN expiry;
+  DROP INDEX subject_by_hosted_tag; ALTER TABLE subject DROP COLUMN hosted_tag;
+  DROP INDEX record_by_original; ALTER TABLE record DROP COLUMN copy_of;
+  DROP TABLE reply;
   PRAGMA user_version = 1;
 `;
 

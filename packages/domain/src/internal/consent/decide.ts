@@ -1,0 +1,64 @@
+import { unixSeconds } from "@quorate/core";
+import { consentMessage, queryOfQuestion, sealIdentity } from "@quorate/proofs";
+import { toConsentFile } from "@quorate/sdk/queries";
+import { sealConsent } from "@quorate/wire";
+import { isPlaced } from "../storage/publications.ts";
+import type { Agreement } from "../storage/replies.ts";
+import type { ConsentContext } from "./context.ts";
+import type { Link } from "./links.ts";
+import type { Review } from "./review.ts";
+
+/** Signs and stores a consent. {@link sendAgreements} delivers it, even if the person closes the page. */
+export async function agree(context: ConsentContext, link: Link, review: Review): Promise<void> {
+  const { identity, replies, logger } = context;
+  const { request, dataset, secret, replyKey, deadline } = link;
+  const { subject, key, leaf } = review;
+  const { asker } = request;
+  const { encryptionKey, expiry: notAfter } = request.questionKey.key;
+
+  const query = queryOfQuestion({ ...request, subjectKey: key.publicKey, person: subject.person });
+  const consent = { query, leaf, notAfter, signature: key.sign(consentMessage(query, leaf)) };
+  const sealed = await sealConsent(consent, encryptionKey, { ...identity, dataset: dataset.dataset, asker });
+  const papers = review.isRespelled && subject.papers !== undefined ? await sealIdentity(subject.papers) : undefined;
+
+  replies.addAgreement({
+    invitation: { secret, replyKey, deadline },
+    datasetId: dataset.id,
+    subjectId: subject.id,
+    leaf,
+    agreedAt: unixSeconds(context.clock),
+    reply: { subjectKey: key.publicKey, papers, consent: toConsentFile({ query, sealed, notAfter }) },
+  });
+  logger.info("consent_given", { subject: subject.id, asker });
+}
+
+/** Tells the asker that there will be no consent. */
+export async function decline({ mailbox, replies }: ConsentContext, link: Link): Promise<void> {
+  await mailbox.send(link, "declined");
+  replies.addDecline(link);
+}
+
+/** Sends the consents whose leaves are published. The others wait for the next call, until their deadlines. */
+export async function sendAgreements(context: ConsentContext): Promise<void> {
+  const { replies, clock, logger } = context;
+  replies.dropExpired(unixSeconds(clock));
+
+  const onError = (error: unknown): void => logger.info("consent_not_sent", { error });
+  await Promise.all(replies.listUnsent().map((agreement) => sendIfPublished(context, agreement).catch(onError)));
+}
+
+async function sendIfPublished(context: ConsentContext, agreement: Agreement): Promise<void> {
+  const { records, publications, replies, mailbox, now } = context;
+  const { invitation, datasetId, subjectId, leaf, reply } = agreement;
+
+  // An import changed the record, so the person has to see it again.
+  const copy = records.copies(subjectId, datasetId).find((each) => each.leaf === leaf);
+  if (copy === undefined) return replies.drop(invitation.secret);
+
+  const root = publications.current(datasetId)?.root ?? 0n;
+  const tree = publications.findQueryable(datasetId, root, now(), 0)?.tree;
+  if (tree === undefined || !isPlaced(tree, copy.slot, leaf)) return context.requestRoot();
+
+  await mailbox.send(invitation, { ...reply, root });
+  replies.markSent(invitation.secret);
+}

@@ -1,0 +1,91 @@
+import type { Words } from "./words.ts";
+
+/** The consent page in English. */
+export const english: Words = {
+  locale: "en",
+  labels: {
+    startTitle: "Someone's asking about you",
+    codeTitle: "Enter your code",
+    shareYes: "May we tell them yes?",
+    shareNo: "May we tell them no?",
+    question: "They ask whether your",
+    asker: "Asked by (we haven't checked this)",
+    unnamed: "Someone who gave no name",
+    record: "Your record, which they don't see",
+    code: "Your code",
+    identifier: "The number that we have on file",
+    signIn: "Sign in",
+    useCode: "I have a code",
+    next: "Continue",
+    agree: "I agree",
+    decline: "Decline",
+    switchAccount: "Use another account",
+    signOut: "Sign out",
+    retry: "Try again",
+    backTo: "Go back to",
+  },
+  sentences: {
+    seeFirst: "You see the answer first. They get a yes or no, and only if you agree.",
+    checkAddress: "Before you type a password, check that your browser shows our usual address.",
+    getCode: "No code? Ask us for one. Never give it to the asker. This browser stays signed in.",
+    ownKey:
+      "If you enrolled with your own key, you can instead paste this page's address into the Quorate app that you trust. Never type that key here.",
+    loginFailed: "The sign-in didn't work. Try again, or contact us.",
+    recordChanged: "Your record has just changed, so nothing was sent. Please look again.",
+    forever: "Agree only if your record is right. They can prove the answer to anyone, and you can't take it back.",
+    noReason: "If you decline, they stop waiting. They don't learn why.",
+  },
+  codeProblems: {
+    codeMalformed: "A code has 16 letters and digits. Compare it with the one that we gave you.",
+    codeUnknown: "This code has a typo, or it was used or has expired. Check it, or ask us for a new one.",
+    codeNoIdentity: "We don't have your ID details. Ask us to add them.",
+    codeOtherPerson:
+      "The asker's ID details don't match this code's owner. Ask them to check your name, birth date and number.",
+  },
+  obstacles: {
+    unknownLogin: ["We have no records for this account", "Use another account, or contact us."],
+    noIdentity: [
+      "We don't have your ID details",
+      "We can't tell whether this question is about you. Ask us to add them.",
+    ],
+    otherPerson: [
+      "This question doesn't match your account",
+      "The asker gave another name, birth date or number than we have for you. Check that you're signed in as yourself. If you are, their details or ours need a correction.",
+    ],
+    noRecord: ["We have no record that answers this", "Yours may have ended. If that's wrong, contact us."],
+    budgetSpent: [
+      "Your record has reached its answer limit",
+      "The limit makes it harder to guess your numbers. Contact us if you need more answers.",
+    ],
+  },
+  endings: {
+    sending: ["Sending your consent", "This can take a few minutes. We'll send it even if you close this page."],
+    delayed: ["Your consent isn't sent yet", "We keep trying until the asker's deadline. You can close this page."],
+    sent: ["Your consent was sent", "You can close this page."],
+    declined: ["You declined", "They learn that you declined, but not why."],
+    ended: [
+      "This link doesn't work anymore",
+      "It was used, has expired or isn't complete. If you still need one, ask its sender.",
+    ],
+    lost: [
+      "We couldn't finish your sign-in",
+      "Allow cookies for this site, and open the asker's link again in this browser.",
+    ],
+    failed: ["That didn't work", "We can't handle this right now. Try again in a minute."],
+  },
+  names: new Map(),
+  relations: (first, second) => ({
+    "at-least": `is at least ${first}`,
+    "at-most": `is at most ${first}`,
+    "less-than": `is less than ${first}`,
+    "greater-than": `is greater than ${first}`,
+    equal: `is exactly ${first}`,
+    "not-equal": `is not exactly ${first}`,
+    between: `is at least ${first} and at most ${second}`,
+    outside: `is less than ${first} or greater than ${second}`,
+  }),
+  asOf: (claim, day) => `${claim} as of ${day}`,
+  percentOf: (percent, base) => `${percent}% of ${base}`,
+  pointsFor: (points, condition) => `${points} if (${condition})`,
+  score: (cutoff, points) => `points add up to at least ${cutoff}, with ${points}`,
+};

@@ -1,0 +1,112 @@
+import type { Words } from "./words.ts";
+
+/** The consent page in German. */
+export const german: Words = {
+  locale: "de",
+  labels: {
+    startTitle: "Jemand hat eine Frage zu Ihnen",
+    codeTitle: "Geben Sie Ihren Code ein",
+    shareYes: "Dürfen wir mit Ja antworten?",
+    shareNo: "Dürfen wir mit Nein antworten?",
+    question: "Trifft das auf Sie zu?",
+    asker: "Gefragt von (nicht von uns geprüft)",
+    unnamed: "Kein Name angegeben",
+    record: "Ihr Eintrag, den wir nicht weitergeben",
+    code: "Ihr Code",
+    identifier: "Diese Nummer ist bei uns hinterlegt",
+    signIn: "Anmelden",
+    useCode: "Ich habe einen Code",
+    next: "Weiter",
+    agree: "Ich willige ein",
+    decline: "Ablehnen",
+    switchAccount: "Konto wechseln",
+    signOut: "Abmelden",
+    retry: "Erneut versuchen",
+    backTo: "Zurück zu",
+  },
+  sentences: {
+    seeFirst: "Sie sehen die Antwort zuerst. Wir geben ein Ja oder Nein weiter, und nur mit Ihrer Einwilligung.",
+    checkAddress: "Geben Sie Ihr Passwort nur ein, wenn Ihr Browser unsere gewohnte Adresse zeigt.",
+    getCode: "Einen Code bekommen Sie bei uns. Geben Sie ihn nie weiter. Dieser Browser bleibt angemeldet.",
+    ownKey:
+      "Mit einem eigenen Schlüssel können Sie stattdessen die Adresse dieser Seite in der Quorate-App Ihres Vertrauens einfügen. Geben Sie den Schlüssel nie hier ein.",
+    loginFailed: "Die Anmeldung hat nicht geklappt. Versuchen Sie es erneut, oder wenden Sie sich an uns.",
+    recordChanged: "Ihr Eintrag hat sich gerade geändert, daher wurde nichts gesendet. Bitte prüfen Sie ihn erneut.",
+    forever:
+      "Willigen Sie nur ein, wenn Ihr Eintrag stimmt. Die Antwort lässt sich jedem beweisen und nicht zurücknehmen.",
+    noReason: "Wenn Sie ablehnen, endet die Anfrage. Den Grund geben wir nicht weiter.",
+  },
+  codeProblems: {
+    codeMalformed: "Ein Code hat 16 Buchstaben und Ziffern. Vergleichen Sie ihn mit dem, den Sie von uns haben.",
+    codeUnknown:
+      "Dieser Code ist falsch, verbraucht oder abgelaufen. Prüfen Sie ihn, oder bitten Sie uns um einen neuen.",
+    codeNoIdentity: "Uns fehlen Ihre Ausweisdaten. Bitten Sie uns, sie zu ergänzen.",
+    codeOtherPerson:
+      "Die Angaben in der Anfrage passen nicht zu diesem Code. Lassen Sie dort Name, Geburtsdatum und Nummer prüfen.",
+  },
+  obstacles: {
+    unknownLogin: ["Zu diesem Konto haben wir keine Einträge", "Wechseln Sie das Konto, oder wenden Sie sich an uns."],
+    noIdentity: [
+      "Uns fehlen Ihre Ausweisdaten",
+      "Wir können nicht prüfen, ob Sie gemeint sind. Bitten Sie uns, die Daten zu ergänzen.",
+    ],
+    otherPerson: [
+      "Diese Frage passt nicht zu Ihrem Konto",
+      "Name, Geburtsdatum oder Nummer in der Anfrage weichen von unseren Daten ab. Prüfen Sie, ob Sie mit Ihrem eigenen Konto angemeldet sind. Falls ja, müssen die Angaben dort oder bei uns korrigiert werden.",
+    ],
+    noRecord: [
+      "Dazu haben wir keinen gültigen Eintrag",
+      "Vielleicht ist Ihrer abgelaufen. Falls das nicht stimmt, wenden Sie sich an uns.",
+    ],
+    budgetSpent: [
+      "Ihr Eintrag hat sein Antwortlimit erreicht",
+      "Das Limit erschwert es, Ihre Werte zu erraten. Wenden Sie sich an uns, wenn Sie mehr Antworten brauchen.",
+    ],
+  },
+  endings: {
+    sending: [
+      "Ihre Einwilligung wird gesendet",
+      "Das kann einige Minuten dauern. Wir senden sie auch, wenn Sie diese Seite schließen.",
+    ],
+    delayed: [
+      "Ihre Einwilligung ist noch nicht gesendet",
+      "Wir versuchen es weiter, bis die Anfrage abläuft. Sie können diese Seite schließen.",
+    ],
+    sent: ["Ihre Einwilligung wurde gesendet", "Sie können diese Seite schließen."],
+    declined: ["Sie haben abgelehnt", "Wir haben das weitergegeben, ohne einen Grund zu nennen."],
+    ended: [
+      "Dieser Link gilt nicht mehr",
+      "Er ist verbraucht, abgelaufen oder unvollständig. Bitten Sie den Absender bei Bedarf um einen neuen.",
+    ],
+    lost: [
+      "Wir konnten Ihre Anmeldung nicht abschließen",
+      "Erlauben Sie Cookies für diese Seite, und öffnen Sie den Link in diesem Browser erneut.",
+    ],
+    failed: [
+      "Das hat nicht geklappt",
+      "Wir können das gerade nicht bearbeiten. Versuchen Sie es in einer Minute erneut.",
+    ],
+  },
+  names: new Map([
+    ["income", "Einkommen"],
+    ["annual income", "Jahreseinkommen"],
+    ["credit score", "Bonitätswert"],
+    ["debt service", "Schuldendienst"],
+    ["tax number", "Steuernummer"],
+    ["passport number", "Passnummer"],
+  ]),
+  relations: (first, second) => ({
+    "at-least": `beträgt mindestens ${first}`,
+    "at-most": `beträgt höchstens ${first}`,
+    "less-than": `beträgt weniger als ${first}`,
+    "greater-than": `beträgt mehr als ${first}`,
+    equal: `beträgt genau ${first}`,
+    "not-equal": `beträgt nicht genau ${first}`,
+    between: `beträgt mindestens ${first} und höchstens ${second}`,
+    outside: `beträgt weniger als ${first} oder mehr als ${second}`,
+  }),
+  asOf: (claim, day) => `${claim}, Stand ${day}`,
+  percentOf: (percent, base) => `${percent} % von ${base}`,
+  pointsFor: (points, condition) => `${points} für (${condition})`,
+  score: (cutoff, points) => `Punktzahl beträgt mindestens ${cutoff}, mit ${points}`,
+};

@@ -1,0 +1,64 @@
+import { hash } from "node:crypto";
+
+/** Markup that is safe to send. */
+export type Html = { readonly markup: string };
+
+type Part = Html | string | false | undefined | readonly Part[];
+
+/** Builds markup, and escapes every string in it. */
+export function html(texts: TemplateStringsArray, ...parts: readonly Part[]): Html {
+  return { markup: String.raw({ raw: texts }, ...parts.map(toMarkup)) };
+}
+
+function toMarkup(part: Part): string {
+  if (!part) return "";
+  if (typeof part === "string") return part.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+  return "markup" in part ? part.markup : part.map(toMarkup).join("");
+}
+
+const STYLE = `
+:root { color-scheme: light dark; --ground: #fff; --card: #f2f3f4; --line: #8b9199; --ink: #16191c; --soft: #565e66;
+  --accent: #0f5f65; --warn: #fbeed3 }
+@media (prefers-color-scheme: dark) {
+  :root { --ground: #0e1113; --card: #1e2327; --ink: #e9edee; --soft: #a3adb5; --accent: #6cc6cb; --warn: #382a10 }
+}
+* { box-sizing: border-box; margin: 0 }
+body { display: flex; flex-direction: column; max-width: 28rem; min-height: min(100dvh, 46rem); margin: auto;
+  padding: 0 20px; background: var(--ground); color: var(--ink); font: 1rem/1.4 system-ui, sans-serif;
+  overflow-wrap: anywhere }
+header { padding: 16px 0; color: var(--accent); font-weight: 600 }
+main { flex: 1; display: grid; gap: 12px; align-content: start }
+h1 { font-size: 1.375rem; line-height: 1.25 }
+dl, .alert { padding: 12px 14px; border-radius: 10px; background: var(--card) }
+dd + dt { margin-top: 10px }
+dt, small { color: var(--soft); font-size: .875rem }
+.alert { background: var(--warn); font-size: .875rem }
+footer { position: sticky; bottom: 0; padding: 12px 0; background: var(--ground) }
+form { display: flex; flex-wrap: wrap; gap: 4px 8px }
+input, button, a { min-height: 48px; padding: 12px 8px; border: 0; border-radius: 10px; font: inherit }
+input { width: 100%; margin-top: 4px; border: 1px solid var(--line) }
+button, a { flex: auto; background: none; color: var(--accent); text-align: center; text-decoration: none; cursor: pointer }
+form > :first-child { width: 100%; background: var(--accent); color: var(--ground); font-weight: 600 }
+progress { width: 100%; accent-color: var(--accent) }
+`;
+
+/** Allows the style sheet in the Content Security Policy. */
+export const STYLE_HASH: string = `sha256-${hash("sha256", STYLE, "base64")}`;
+
+/** A screen's parts. The first action is the main one, and all of them stay in view. */
+export type Content = { readonly title: string; readonly body: Html; readonly actions: readonly Part[] };
+
+/** Writes a whole page. Its window title is the same on every screen, since browsers keep it in their history. */
+export function renderPage(provider: string, language: string, { title, body, actions }: Content): string {
+  return html`<!doctype html>
+<html lang="${language}">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${provider}</title>
+<link rel="icon" href="data:,">
+<style>${{ markup: STYLE }}</style>
+<header>${provider}</header>
+<main><h1>${title}</h1>${body}</main>
+<footer><form id="form" method="post">${actions}</form></footer>
+</html>`.markup;
+}

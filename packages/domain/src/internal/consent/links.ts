@@ -1,0 +1,93 @@
+import { type Hex, isQuorateError, RetryableError, unixSeconds } from "@quorate/core";
+import {
+  attributeOf,
+  checkStatement,
+  encodeStatement,
+  NOBODY,
+  openIdentity,
+  personOf,
+  schemaOf,
+} from "@quorate/proofs";
+import { type Invitation, openNamedIdentity } from "@quorate/sdk/internal/checks";
+import { createRateLimiter } from "@quorate/service";
+import { domainError, isHandoverSecret } from "@quorate/wire";
+import { isAddressEqual } from "viem";
+import type { Dataset } from "../context.ts";
+import { differingParts, type StoredSubject } from "../storage/subjects.ts";
+import type { ConsentContext } from "./context.ts";
+
+/** An invitation to a question that this data provider offers. */
+export type Link = Invitation & { readonly dataset: Dataset };
+
+const MAX_CACHED_LINKS = 1_000;
+
+/** Creates the lookup of links. It returns undefined for one that is unknown, invalid or past its deadline. */
+export function createLinks(context: ConsentContext): (secret: string, source: string) => Promise<Link | undefined> {
+  const cache = new Map<string, Link>();
+  // Each lookup uses this server's quota at the relays.
+  const lookups = createRateLimiter(context.config.limits.writesPerMinute);
+
+  return async (secret, source) => {
+    if (!isHandoverSecret(secret)) return undefined;
+    if (!cache.has(secret) && !lookups.spend(source)) throw domainError("RATE_LIMITED", "Too many links.");
+
+    const link = cache.get(secret) ?? (await fetchLink(context, secret));
+    if (link === undefined || link.deadline <= unixSeconds(context.clock)) return undefined;
+
+    cache.set(secret, link);
+    if (cache.size > MAX_CACHED_LINKS) cache.delete(cache.keys().next().value as string);
+    return link;
+  };
+}
+
+async function fetchLink(context: ConsentContext, secret: string): Promise<Link | undefined> {
+  try {
+    return toLink(context, await context.mailbox.fetch(secret));
+  } catch (error) {
+    if (!isQuorateError(error) || error instanceof RetryableError) throw error;
+    context.logger.info("link_refused", { code: error.code });
+    return undefined;
+  }
+}
+
+/** Anyone can write an invitation, so the page only words attributes that the dataset defines. */
+function toLink({ identity, datasets, config, now }: ConsentContext, invitation: Invitation): Link | undefined {
+  const { request } = invitation;
+  const dataset = datasets.find((each) => each.dataset === request.dataset);
+  const isOurs =
+    request.chainId === identity.chainId &&
+    isAddressEqual(request.market, identity.market) &&
+    isAddressEqual(request.provider, identity.provider);
+  if (dataset === undefined || !isOurs) return undefined;
+
+  const { attributes, scorecards, history } = dataset.definition;
+  checkStatement(request.statement, { now: now(), history });
+  const topics = [...attributes.map(attributeOf), ...scorecards.map(schemaOf)];
+  if (!topics.includes(encodeStatement(request.statement).nullifierTopic)) return undefined;
+
+  return { ...invitation, dataset, deadline: Math.min(invitation.deadline, now() + config.keyLifeS) };
+}
+
+/** A link's one-time private key. Once that's gone, no consent can be used. */
+export function findLinkKey({ questions, now }: ConsentContext, { request, dataset }: Link): Hex | undefined {
+  return questions.findKey(request.questionKey.key.encryptionKey, dataset.id, request.asker, now());
+}
+
+/** Compares the person that the asker named with a subject. */
+export async function matchPerson(
+  context: ConsentContext,
+  link: Link,
+  { person, papers }: StoredSubject,
+): Promise<"exact" | "respelled" | "other"> {
+  const privateKey = findLinkKey(context, link);
+  if (person === NOBODY || privateKey === undefined) return "other";
+  if (person === link.request.person) return "exact";
+
+  const named =
+    link.identity === undefined
+      ? papers && (await openIdentity(link.papers, papers))
+      : await openNamedIdentity(link, privateKey);
+  if (named === undefined) return "other";
+  if (personOf(named) === person) return "exact";
+  return papers !== undefined && differingParts(papers, named).length === 0 ? "respelled" : "other";
+}

@@ -1,0 +1,48 @@
+import { fetchInvitation, type Invitation, type Reply, sendReply } from "@quorate/sdk/internal/checks";
+import { createRelayClient, type RelayClient } from "@quorate/wire";
+import type { DomainConfig } from "../config.ts";
+import type { Agreement } from "../storage/replies.ts";
+
+/** Exchanges a check's messages with its asker. */
+export type Mailbox = {
+  /** The relays' origins. */
+  listRelays(): readonly string[];
+  /** @throws The errors of `fetchInvitation`. */
+  fetch(secret: string): Promise<Invitation>;
+  send(invitation: Agreement["invitation"], reply: Reply): Promise<void>;
+};
+
+/** A person is waiting, so a silent relay gets little time. */
+const TIMEOUT_MS = 5_000;
+
+/**
+ * Creates the mailbox on the configured relays. A link never names a server to contact.
+ *
+ * @param readLatest Reads the configuration again, since a market's relays change.
+ */
+export function createMailbox(
+  { chainId, relays }: DomainConfig,
+  readLatest: () => DomainConfig,
+  signal: AbortSignal,
+): Mailbox | undefined {
+  if (relays === undefined) return undefined;
+
+  let { urls } = relays;
+  const domain = { chainId, market: relays.market };
+  const readUrls = (): readonly string[] => {
+    try {
+      urls = readLatest().relays?.urls ?? urls;
+    } catch {
+      // The last list stays. Following the prices logs a broken configuration.
+    }
+    return urls;
+  };
+  const connect = (): RelayClient =>
+    createRelayClient({ urls: readUrls(), domain, signal, timeoutMs: TIMEOUT_MS, attempts: 1 });
+
+  return {
+    listRelays: () => readUrls().map((url) => new URL(url).origin),
+    fetch: (secret) => fetchInvitation(connect(), secret),
+    send: (invitation, reply) => sendReply(connect(), invitation, reply),
+  };
+}

@@ -1,0 +1,82 @@
+import { randomBytes } from "node:crypto";
+import { isQuorateError } from "@quorate/core";
+import { createRateLimiter, createSourceResolver, readBody } from "@quorate/service";
+import { type DomainErrorCode, domainError, domainErrors } from "@quorate/wire";
+import { type Request, type Response, Router } from "express";
+import type { ConsentContext } from "./context.ts";
+import { openCookies } from "./cookies.ts";
+import { english } from "./english.ts";
+import { german } from "./german.ts";
+import { STYLE_HASH } from "./layout.ts";
+import { createLinks } from "./links.ts";
+import { createLogin } from "./login.ts";
+import { renderScreen, type Screen } from "./screens.ts";
+import { finishLogin, type Step, showLink, submitForm } from "./steps.ts";
+
+const HEADERS = {
+  // There's no form-action, because browsers apply it to the redirects of the login and the asker's site too.
+  "Content-Security-Policy": `default-src 'none'; style-src '${STYLE_HASH}'; img-src data:; base-uri 'none'; frame-ancestors 'none'`,
+  "X-Frame-Options": "DENY",
+  "Cross-Origin-Opener-Policy": "same-origin",
+  "Cross-Origin-Resource-Policy": "same-origin",
+  "Referrer-Policy": "same-origin",
+  "Cache-Control": "no-store",
+  "X-Robots-Tag": "noindex",
+};
+
+const FORM = { most: 1_024, types: ["application/x-www-form-urlencoded"] };
+const REFRESH_S = 2;
+
+/** Creates the routes of the consent page. */
+export function createConsentPage(context: ConsentContext): Router {
+  const { config, logger } = context;
+  const login = config.login && createLogin(config.login);
+  const findLink = createLinks(context);
+  const getSource = createSourceResolver(randomBytes(32));
+  const reads = createRateLimiter(config.limits.readsPerMinute);
+  const writes = createRateLimiter(config.limits.writesPerMinute);
+
+  const takeStep = async (req: Request, res: Response): Promise<Step> => {
+    const isPost = req.method === "POST";
+    const source = getSource(req);
+    if (!(isPost ? writes : reads).spend(source)) throw domainError("RATE_LIMITED", "Too many requests.");
+    if (!isOwnNavigation(req)) throw domainError("CANNOT_ANSWER", "Another page made this request.");
+
+    const visit = { ...context, login, cookies: openCookies(context, req, res) };
+    const query = new URL(req.url, "http://localhost").searchParams;
+    if (req.params.secret === "callback") return await finishLogin(visit, query);
+
+    const form = isPost ? new URLSearchParams(`${await readBody(req, res, FORM)}`) : undefined;
+    const link = await findLink(`${req.params.secret}`, source);
+    if (link === undefined) return { kind: "ended" };
+    return await (form === undefined ? showLink(visit, link, query) : submitForm(visit, link, form));
+  };
+
+  const toFailure = (error: unknown, res: Response): Screen => {
+    const known = isQuorateError(error) ? domainErrors[error.code as DomainErrorCode] : undefined;
+    if (known === undefined) logger.warn("consent_page_failed", { error });
+    res.status(known?.status ?? 503);
+    return { kind: "failed" };
+  };
+
+  const handle = async (req: Request, res: Response): Promise<void> => {
+    res.set(HEADERS);
+    const step = await takeStep(req, res).catch((error: unknown) => toFailure(error, res));
+    if (step.kind === "redirect") return res.redirect(303, step.url);
+
+    if (step.kind === "ended" && step.link === undefined) res.status(404);
+    if (step.kind === "sending") res.set("Refresh", `${REFRESH_S}`);
+    const words = req.acceptsLanguages("en", "de") === "de" ? german : english;
+    res.type("html").send(renderScreen(step, { ...config, words }));
+  };
+
+  const router = Router({ strict: true, caseSensitive: true });
+  router.route("/consent/:secret").get(handle).post(handle);
+  return router;
+}
+
+/** Refuses frames, a script's requests, and other origins' forms. Old browsers rely on SameSite and the review's token. */
+function isOwnNavigation(req: Request): boolean {
+  const { "sec-fetch-dest": destination = "document", "sec-fetch-site": site = "same-origin" } = req.headers;
+  return destination === "document" && (req.method !== "POST" || site === "same-origin");
+}

@@ -1,0 +1,119 @@
+// Decides what each request to the consent page leads to.
+import { unixSeconds } from "@quorate/core";
+import type { ConsentContext } from "./context.ts";
+import type { Cookies } from "./cookies.ts";
+import { agree, decline } from "./decide.ts";
+import { findLinkKey, type Link } from "./links.ts";
+import type { Login } from "./login.ts";
+import { reviewLink } from "./review.ts";
+import type { Screen } from "./screens.ts";
+import { findSession, redeemCode } from "./sign-in.ts";
+
+/** One request. */
+export type Visit = ConsentContext & { readonly login: Login | undefined; readonly cookies: Cookies };
+
+/** A screen, or a redirect. The page's own URLs are relative, so that it works behind a path prefix. */
+export type Step = Screen | { readonly kind: "redirect"; readonly url: string };
+
+/** How long the page keeps reloading while a consent is on its way. */
+const MAX_WAIT_S = 600;
+
+/** Opens a link. */
+export async function showLink(visit: Visit, link: Link, query: URLSearchParams): Promise<Step> {
+  const session = findSession(visit, link, visit.cookies);
+  const reply = visit.replies.find(link.secret);
+
+  if (reply?.agreement !== undefined && reply.agreement.subjectId === session?.subject?.id) {
+    const isLate = unixSeconds(visit.clock) > reply.agreement.agreedAt + MAX_WAIT_S;
+    if (!reply.isSent) return { kind: isLate ? "delayed" : "sending", link };
+    return query.has("agreed") ? leave(link, "sent") : { kind: "sent", link };
+  }
+  // Others who have the link don't learn which decision ended it.
+  if (!isOpen(visit, link)) return { kind: "ended", link };
+
+  if (session === undefined) {
+    if (visit.login === undefined || query.has("code")) return { kind: "code", link };
+    return { kind: "start", link, hasFailed: query.has("failed") };
+  }
+
+  const review = await reviewLink(visit, link, session.subject);
+  if (typeof review === "string") return { kind: "obstacle", link, obstacle: review };
+  return { kind: "review", link, review, hasChanged: query.has("agreed") };
+}
+
+/** Handles a button. */
+export async function submitForm(visit: Visit, link: Link, form: URLSearchParams): Promise<Step> {
+  const { cookies } = visit;
+  const action = form.get("action");
+  // A double tap submits twice.
+  if (!isOpen(visit, link)) return reload(link, "?agreed");
+
+  switch (action) {
+    case "login":
+    case "switch":
+      cookies.clear("login");
+      cookies.clear("code");
+      return await startLogin(visit, link, action === "switch");
+    case "code": {
+      const problem = await redeemCode(visit, link, cookies, form.get("code") ?? "");
+      return problem === undefined ? reload(link) : { kind: "code", link, problem };
+    }
+    case "agree": {
+      const review = await reviewLink(visit, link, findSession(visit, link, cookies)?.subject);
+      const isAsShown = typeof review !== "string" && review.token === form.get("token");
+      if (isAsShown) await agree(visit, link, review);
+      return reload(link, "?agreed");
+    }
+    case "decline":
+      await decline(visit, link);
+      return leave(link, "declined");
+    default:
+      return reload(link);
+  }
+}
+
+/** Handles the login's callback, which only works in the browser that began the sign-in. */
+export async function finishLogin(visit: Visit, query: URLSearchParams): Promise<Step> {
+  const { login, cookies } = visit;
+  const attempt = cookies.get("attempt");
+  if (login === undefined || attempt === undefined) return { kind: "lost" };
+
+  cookies.clear("attempt");
+  try {
+    cookies.set("login", { secret: attempt.secret, reference: await login.finish(`?${query}`, attempt.checks) });
+    return reload(attempt);
+  } catch (error) {
+    return failLogin(visit, attempt, error);
+  }
+}
+
+async function startLogin(visit: Visit, link: Link, isSwitching: boolean): Promise<Step> {
+  if (visit.login === undefined) return reload(link);
+
+  try {
+    const { url, checks } = await visit.login.start(isSwitching);
+    visit.cookies.set("attempt", { secret: link.secret, checks });
+    return { kind: "redirect", url };
+  } catch (error) {
+    return failLogin(visit, link, error);
+  }
+}
+
+/** The error's cause may hold tokens, so it isn't logged. */
+function failLogin({ logger }: Visit, link: Pick<Link, "secret">, error: unknown): Step {
+  const { message, error: code } = error as Error & { readonly error?: string };
+  logger.info("login_failed", { reason: message, code: code?.slice(0, 64) });
+  return reload(link, "?failed");
+}
+
+function isOpen(visit: Visit, link: Link): boolean {
+  return visit.replies.find(link.secret) === undefined && findLinkKey(visit, link) !== undefined;
+}
+
+function reload({ secret }: Pick<Link, "secret">, search = ""): Step {
+  return { kind: "redirect", url: `./${secret}${search}` };
+}
+
+function leave(link: Link, kind: "sent" | "declined"): Step {
+  return link.returnUrl === undefined ? { kind, link } : { kind: "redirect", url: link.returnUrl };
+}

@@ -1,0 +1,37 @@
+import type { RangeRelation, Relation } from "@quorate/proofs";
+import type { Obstacle } from "./review.ts";
+import type { CodeProblem } from "./sign-in.ts";
+
+/** The screens that only have a message. */
+export type Ending = "sending" | "delayed" | "sent" | "declined" | "ended" | "lost" | "failed";
+
+type Title = "startTitle" | "codeTitle" | "shareYes" | "shareNo";
+type Field = "question" | "asker" | "unnamed" | "record" | "code" | "identifier";
+type Action = "signIn" | "useCode" | "next" | "agree" | "decline" | "switchAccount" | "signOut" | "retry" | "backTo";
+type Sentence =
+  | "seeFirst"
+  | "checkAddress"
+  | "getCode"
+  | "ownKey"
+  | "loginFailed"
+  | "recordChanged"
+  | "forever"
+  | "noReason";
+type Message = readonly [title: string, advice: string];
+
+/** Everything that the consent page says, in one language. "We" is the data provider. */
+export type Words = {
+  readonly locale: string;
+  readonly labels: Readonly<Record<Title | Field | Action, string>>;
+  readonly sentences: Readonly<Record<Sentence, string>>;
+  readonly codeProblems: Readonly<Record<CodeProblem, string>>;
+  readonly obstacles: Readonly<Record<Obstacle, Message>>;
+  readonly endings: Readonly<Record<Ending, Message>>;
+  /** Translations of common attributes and identifiers. */
+  readonly names: ReadonlyMap<string, string>;
+  relations(first: string, second: string): Readonly<Record<Relation | RangeRelation, string>>;
+  asOf(claim: string, day: string): string;
+  percentOf(percent: string, base: string): string;
+  pointsFor(points: number, condition: string): string;
+  score(cutoff: number, points: string): string;
+};

@@ -1,0 +1,44 @@
+/** A browser for pages without scripts: it keeps cookies by path, follows redirects and submits forms. */
+export class FormBrowser {
+  url = "";
+  html = "";
+  response: Response = new Response();
+  /** The bodies that it has received, in bytes. */
+  downloaded = 0;
+  readonly #cookies = new Map<string, { readonly pair: string; readonly path: string }>();
+
+  /** The page's heading. */
+  get title(): string {
+    return /<h1>(.*?)<\/h1>/.exec(this.html)?.[1]?.replaceAll("&#39;", "'") ?? "";
+  }
+
+  async open(url: string = this.url, headers: Record<string, string> = {}, body?: URLSearchParams): Promise<void> {
+    const { pathname } = new URL(url);
+    const sent = [...this.#cookies.values()].filter(({ path }) => pathname.startsWith(path));
+    const cookie = sent.map(({ pair }) => pair).join("; ");
+
+    this.url = url;
+    this.response = await fetch(url, {
+      redirect: "manual",
+      headers: { ...headers, cookie },
+      ...(body && { method: "POST", body }),
+    });
+    this.html = await this.response.text();
+    this.downloaded += Buffer.byteLength(this.html);
+
+    for (const line of this.response.headers.getSetCookie()) {
+      const [pair = ""] = line.split(";");
+      const path = /; path=([^;]+)/i.exec(line)?.[1] ?? pathname.slice(0, pathname.lastIndexOf("/"));
+      this.#cookies.set(`${path} ${pair.split("=")[0]}`, { pair, path });
+    }
+
+    const location = this.response.headers.get("location");
+    if (location !== null) await this.open(new URL(location, url).href);
+  }
+
+  /** Submits fields, with the page's hidden token. */
+  async submit(fields: Record<string, string>, headers?: Record<string, string>): Promise<void> {
+    const token = /name="token" value="(.*?)"/.exec(this.html)?.[1] ?? "";
+    await this.open(this.url, headers, new URLSearchParams({ token, ...fields }));
+  }
+}
