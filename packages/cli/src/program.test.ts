@@ -80,6 +80,8 @@ test("has these commands, and the reference lists them all", () => {
       "init",
       "mapping",
       "import",
+      "login",
+      "codes",
       "register",
       "rename",
       "publish",

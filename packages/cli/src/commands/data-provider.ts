@@ -2,9 +2,11 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { numberToHex } from "viem";
 import { getDataAccess, loadDataProvider } from "../data-provider/access.ts";
+import { codesCommand } from "../data-provider/codes.ts";
 import { earnings } from "../data-provider/earnings.ts";
 import { importCommand } from "../data-provider/import.ts";
 import { leaveQueryMarket } from "../data-provider/leave.ts";
+import { loginCommand } from "../data-provider/login.ts";
 import { mappingCommand } from "../data-provider/mapping.ts";
 import { start } from "../data-provider/run.ts";
 import { buildDataProviderConfig, dataProviderFolder, readDataProviderSettings } from "../data-provider/settings.ts";
@@ -28,6 +30,8 @@ export function dataProviderCommand(command: Command): void {
   setupCommands(command);
   mappingCommand(command);
   importCommand(command);
+  loginCommand(command);
+  codesCommand(command);
 
   withIdentityOptions(command.command("register <reference>"))
     .description("register a person whose ID you checked, and create their enrollment code")
@@ -60,7 +64,7 @@ export function dataProviderCommand(command: Command): void {
             : []),
           ...(isNew ? [`No record names "${reference}" yet. Check it if there should be some.`] : []),
           `Code ${code}, good until ${new Date(expiry * 1_000).toISOString()}.`,
-          "Give it to this person only. They enter it behind an asker's link, or run:",
+          "Give it to this person only. They enter it on your consent page, or run:",
           `quorate subject enroll ${code} --provider ${provider} --url ${url ?? "URL"}`,
           ...(url === undefined ? [`URL is where they reach your server.${local}`] : []),
         ]);

@@ -140,6 +140,7 @@ export async function createDataProvider(
     provider,
     agentKey,
     name: options.name,
+    identifier: options.identifier ?? known?.identifier,
     profile: profile && encodeProfile(profile),
     offers,
     ...(coinRate !== undefined && {

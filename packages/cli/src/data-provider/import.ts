@@ -228,7 +228,7 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     ...((report.leftOut?.length ?? 0) > 10 ? ["More lines were left out. --json lists all of them."] : []),
     ...(report.subjects === 0
       ? []
-      : ["Next: give each new person a code with quorate data-provider register REFERENCE."]),
+      : ["Next: unless they can sign in, give each new person a code with quorate data-provider codes FILE."]),
     "Your server publishes changes by itself. If it isn't running, start it with quorate data-provider start.",
   ]);
 

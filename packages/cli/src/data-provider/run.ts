@@ -1,5 +1,7 @@
 import { createLogger } from "@quorate/service";
-import type { Context } from "../framework/context.ts";
+import { findDirectory } from "../directory/store.ts";
+import { followDirectory } from "../directory/sync.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
 import { warnUnlessReady } from "../server/read-health.ts";
 import { clearProcess, findProcess, recordProcess } from "../server/running.ts";
 import { loadDataProvider } from "./access.ts";
@@ -17,9 +19,15 @@ export async function start(context: Context): Promise<void> {
   const folder = dataProviderFolder(context.home);
   if (findProcess(folder) === undefined) recordProcess(folder);
 
+  // The consent page needs the market's current relays. The default network may change while the agent runs.
+  const { name: network } = context.network();
+  const reload = (): Context => reloadContext(context, { network });
+  const stopped = new AbortController();
+  const following = findDirectory(context) && followDirectory({ ...reload(), signal: stopped.signal }, async () => {});
+
   await runDomain(config, signal, {
     account,
-    readConfig: () => buildDataProviderConfig(context),
+    readConfig: () => buildDataProviderConfig(reload()),
     logger: createLogger({ level: "info", stream: process.stderr }),
     onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
     onReady: ({ url, healthUrl }) => {
@@ -29,6 +37,10 @@ export async function start(context: Context): Promise<void> {
       ]);
       if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "queries");
     },
-  }).finally(() => clearProcess(folder));
+  }).finally(async () => {
+    stopped.abort();
+    await following;
+    clearProcess(folder);
+  });
   output.step("stopped. Open queries are waiting: start it again before their deadlines");
 }

@@ -27,7 +27,7 @@ export type OfferSettings = {
 
 /**
  * A data provider's settings. `data-provider init` writes them, and the operator may add any agent setting, which the
- * agent validates. Chain, market, RPC endpoints and confirmations default to the network's.
+ * agent validates. Chain, market, RPC endpoints, relays and confirmations default to the network's.
  */
 export type DataProviderSettings = Readonly<Record<string, unknown>> & {
   readonly version: 1;
@@ -121,6 +121,7 @@ export function buildDataProviderConfig(context: Context): Readonly<Record<strin
       maxFeePerGasWei: String(Math.floor((network.maxFeeGwei ?? chainOf(network.chainId)?.maxFeeGwei ?? 200) * 1e9)),
     },
     finality: { confirmations: network.confirmations },
+    relays: network.relays.length === 0 ? undefined : { urls: network.relays, market: network.market },
     workers: readWorkers(context.home),
     ...settings,
     prover: locateProvingKeys(dataProviderFolder(context.home), settings.prover),

@@ -4,6 +4,7 @@ import { parsePort } from "../input/ports.ts";
 
 export type InitOptions = {
   readonly name: string;
+  readonly identifier?: string;
   readonly verifier?: readonly string[];
   readonly price?: string;
   readonly coinRate?: string;
@@ -31,6 +32,7 @@ export const defaults = {
 
 export function withDataProviderOptions(command: Command): Command {
   return command
+    .option("--identifier <text>", 'the kind of ID number in your records, such as "tax number" (default: no change)')
     .option("--verifier <circuit=address...>", "verifier contracts, by circuit (default: the network's)")
     .option(
       "--ceremony <folder>",

@@ -157,8 +157,8 @@ export async function setup(typed: Context, named: string | undefined, options: 
 
   const isRunning = (await findAgent(dataProviderFolder(home))) !== undefined;
   const next =
-    `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} ` +
-    `for each person, then ${typed.next("data-provider start")}`;
+    `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider login ISSUER")} ` +
+    `or ${typed.next("data-provider codes FILE")}, then ${typed.next("data-provider start")}`;
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer queries about dataset ${dataset}${isRunning ? "" : ", once it has records"}.`,
     `Prices apply now, and its other settings from its next start: ${files.settings}`,

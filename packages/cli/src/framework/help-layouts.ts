@@ -100,12 +100,12 @@ export const helpLayouts: Readonly<Record<string, HelpLayout>> = {
   },
   "data-provider setup": {
     example: 'payroll.json --name "Harbor Works"',
-    usual: "name price yes",
+    usual: "name identifier price yes",
     groups: dataProviderGroups,
   },
   "data-provider init": {
     example: 'payroll.json --name "Harbor Works" --verifier sealed-answer=0x…',
-    usual: "name price verifier",
+    usual: "name identifier price verifier",
     groups: dataProviderGroups,
   },
   "data-provider mapping": {

@@ -1,0 +1,49 @@
+import { FatalError } from "@quorate/core";
+import type { Command } from "commander";
+import { hasJoined, readMembership } from "../directory/store.ts";
+import { action } from "../framework/action.ts";
+import type { Context } from "../framework/context.ts";
+import { readTextFile } from "../input/json-file.ts";
+import { loadDataProvider } from "./access.ts";
+import { buildDataProviderConfig, readDataProviderSettings, writeDataProviderSettings } from "./settings.ts";
+
+type LoginOptions = {
+  readonly clientId: string;
+  readonly clientSecretFile?: string;
+  readonly claim: string;
+  readonly scope: string;
+  readonly url?: string;
+};
+
+/** Registers `data-provider login`. */
+export function loginCommand(command: Command): void {
+  command
+    .command("login <issuer>")
+    .description("let people sign in to your consent page with your OpenID Connect login")
+    .requiredOption("--client-id <id>", "the client that you registered at the issuer")
+    .option("--client-secret-file <file>", "file with its secret, unless it's a public client")
+    .option("--claim <name>", "the claim that holds a person's reference", "sub")
+    .option("--scope <scopes>", "the scopes that release that claim", "openid")
+    .option("--url <url>", "your server's public URL (default: the one you joined with)")
+    .action(action(connectLogin));
+}
+
+async function connectLogin(context: Context, issuer: string, options: LoginOptions): Promise<void> {
+  const { home, output } = context;
+  const { clientId, clientSecretFile, claim, scope } = options;
+  const settings = readDataProviderSettings(home);
+
+  const url = options.url ?? (hasJoined(home) ? readMembership(context).dataProviderUrl : undefined);
+  if (url === undefined) throw new FatalError("USAGE_COMMAND_LINE", "Name your server's public URL with --url.");
+
+  const redirectUri = `${url.replace(/\/$/, "")}/consent/callback`;
+  const clientSecret = clientSecretFile && readTextFile(clientSecretFile, "client secret").trim();
+  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope };
+  (await loadDataProvider()).parseDomainConfig({ ...buildDataProviderConfig(context), login });
+
+  const file = writeDataProviderSettings(home, { ...settings, login });
+  output.result({ redirectUri, settings: file }, [
+    `Saved in ${file}. At the issuer, allow this redirect URI: ${redirectUri}`,
+    "Then restart your server, and try a check about yourself.",
+  ]);
+}
