@@ -14,7 +14,7 @@ import { commandLine, pointAtScripts, startsPreviewThread } from "./programs.ts"
 import { readManifest, root } from "./workspace.ts";
 
 /** Dependencies of the local market that load their own files or are platform-specific, plus optional imports. */
-const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
+const EXTERNAL = /^(hardhat|@nomicfoundation|oidc-provider|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
 
 /** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
 const EXCLUDED = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;

@@ -51,7 +51,7 @@ const programs = {
   "domain/kill-child": "packages/domain/src/testing/kill-child.ts",
 };
 /** Found in node_modules at run time: they load their own files, or are a compiler. */
-const external = /^(hardhat|@nomicfoundation|graphile-worker|snarkjs|vite)(\/|$)/;
+const external = /^(hardhat|@nomicfoundation|graphile-worker|oidc-provider|snarkjs|vite)(\/|$)/;
 /**
  * Local market modules resolve paths next to the bundle, the sandbox next to its child, and others next to their
  * source.

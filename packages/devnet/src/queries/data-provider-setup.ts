@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Address } from "@quorate/core";
-import { importRecords, initDomain, registerSubject, signDomainProfile } from "@quorate/domain";
+import { type DomainConfig, importRecords, initDomain, registerSubject, signDomainProfile } from "@quorate/domain";
 import type { KeyAccount } from "@quorate/service";
 import { encodeProfile } from "@quorate/wire";
 import { dollars } from "../organizations.ts";
@@ -23,6 +23,8 @@ export type DataProviderSetupOptions = {
   /** Seconds allowed for an answer. */
   readonly window: number;
   readonly port: number;
+  /** The settings of its consent page. */
+  readonly consent: Pick<DomainConfig, "relays" | "login">;
   readonly people: readonly Person[];
   /** The people who get an enrollment code. */
   readonly enrolling: readonly Person[];
@@ -111,6 +113,8 @@ export async function setUpDataProvider(
     },
     name: options.name,
     profile: encodeProfile(profile),
+    identifier: "tax number",
+    ...options.consent,
     listen: { host: "127.0.0.1", port: options.port },
     finality: { confirmations: 1 },
     offers: [

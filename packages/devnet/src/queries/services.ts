@@ -34,6 +34,7 @@ import {
   STALE_APPLICANT,
   VISITOR,
 } from "./scenarios.ts";
+import { startTestLogin } from "./test-login.ts";
 import { enrollTestPeople } from "./test-people.ts";
 
 /** A running data provider. */
@@ -110,8 +111,10 @@ export async function startQueryServices(
     actors.push(actor);
     return actor;
   };
+  const getUrl = (number: number): string => `http://127.0.0.1:${port + number}`;
+  const login = await startTestLogin([getUrl(0), getUrl(1)]);
   const stop = async (): Promise<void> => {
-    await Promise.all(actors.map((actor) => actor.stop()));
+    await Promise.all([login, ...actors].map((each) => each.stop()));
   };
 
   try {
@@ -172,6 +175,10 @@ export async function startQueryServices(
         circuit: circuits[slug],
         window: windows[slug],
         port: port + number,
+        consent: {
+          relays: { urls: market.relays.map(({ url }) => url), market: deployment.market },
+          login: login.getConfig(getUrl(number)),
+        },
         people:
           slug === "payroll"
             ? people
