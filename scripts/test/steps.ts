@@ -58,6 +58,7 @@ const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", 
 /** The browser tests of money and secrets. */
 const CORE_SPECS = [
   "cheap-payment",
+  "check-privacy",
   "consent-refused",
   "overdue-question",
   "phone-wallet",

@@ -26,6 +26,8 @@ export const routes = {
   /** The URL carries the consent request. */
   consent: (request: string): string => `#/consent/${request}`,
   consentEmpty: "#/consent",
+  /** The URL carries a check's secret. */
+  answer: (secret: string): string => `#/answer/${secret}`,
   records: "#/records",
   check: "#/check",
   receipt: (receipt: string): string => `#/check/${receipt}`,

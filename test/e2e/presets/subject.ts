@@ -19,10 +19,10 @@ export async function replaceAndRecoverKey({
     return runJson(laptop, `subject enroll ${code} ${ID_DOCUMENT} ${options}`);
   };
 
-  // The link exists before anyone has enrolled, so the dataset has no root yet. Nobody opens its web app.
-  const question = `--url ${url} --attribute income --at-least 900 ${ID_DOCUMENT} --app http://localhost`;
+  // The link exists before anyone has enrolled, so the dataset has no root yet.
+  const question = `--url ${url} --attribute income --at-least 900 ${ID_DOCUMENT}`;
   const waiting = lender.start(`query check loan ${question} --yes`);
-  const [link] = await waiting.waitFor(/http:\S+#\/answer\/\S{22}/);
+  const [link] = await waiting.waitFor(/http:\S+\/consent\/\S{22}/);
   await waiting.kill();
 
   await enroll(provider);

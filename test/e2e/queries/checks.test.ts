@@ -26,6 +26,7 @@ import { assertCode, startPostgres } from "@quorate/testkit";
 import { handOver, handoverSecret, listHandovers } from "@quorate/wire";
 import { createTestClient, erc20Abi, http, numberToHex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { FormBrowser } from "../../../packages/domain/src/testing/form-browser.ts";
 import { type Chain, temporaryFolder } from "../../integration/sdk/fixture.ts";
 import { createSafe } from "../../integration/sdk/smart-wallets.ts";
 import { connectToMarket, startWebMarket, type WebMarket } from "../web/support/local-market.ts";
@@ -277,14 +278,64 @@ describe("a check", { timeout: 900_000 }, () => {
     });
   }
 
-  test("links to the relay that serves the web app, if the network names none", async (t) => {
+  test("links to the data provider's page, if they have a relay in common under any name", async (t) => {
     const { client } = await createClient(t);
-    const unnamed = { ...client, network: { ...client.network, app: undefined } };
-    await assertCode(startCheck(unnamed, question), "APP_NOT_FOUND");
+    const providerUrl = market.network.domains[0];
+    const renamed = { ...market.relays, urls: ["http://relay.invalid"] };
+    const { url, warning } = await startCheck({ ...client, relays: renamed }, { ...question, app: market.url });
+    assert.deepEqual([url.slice(0, -22), warning], [`${providerUrl}/consent/`, undefined]);
+
+    const separate = { ...renamed, publish: async () => ({ accepted: renamed.urls, failed: [] }) };
+    await assertCode(startCheck({ ...client, relays: separate }, question), "NO_COMMON_RELAY");
+  });
+
+  test("links to a relay's web app with a warning, if the data provider has no page", async (t) => {
+    const { client } = await createClient(t);
+    const withoutPage: typeof fetch = async (input, init) => {
+      const response = await fetch(input, init);
+      if (!`${input}`.endsWith("/v1/info")) return response;
+      return Response.json({ ...((await response.json()) as object), consentPage: undefined });
+    };
+    const unnamed = { ...client, fetch: withoutPage, network: { ...client.network, app: undefined } };
+    const named = { ...question, providerUrl: market.network.domains[0] };
+    const app = "https://lender.invalid/";
+    await assertCode(startCheck(unnamed, named), "APP_NOT_FOUND");
+    assert.ok((await startCheck(unnamed, { ...named, app })).url.startsWith(app));
 
     const relays = { ...market.relays, urls: [...market.relays.urls, market.url] };
-    const { url } = await startCheck({ ...unnamed, relays }, question);
-    assert.equal(new URL(url).origin, new URL(market.url).origin);
+    const { url, warning = "" } = await startCheck({ ...unnamed, relays }, { ...named, app });
+    assert.equal(url.slice(0, -22), `${market.url}#/answer/`);
+    assert.match(warning, /could read the person's record/);
+    assert.equal((await openLink(url)).request.person, personOf(testPeople.above));
+  });
+
+  test("has a sign-in that counts for one link, in the browser that began it", async (t) => {
+    const { quorate } = await createLender(t);
+    const [first, second] = [await quorate.startCheck(question), await quorate.startCheck(question)];
+    const browser = new FormBrowser();
+    await browser.open(new URL("callback?code=1&state=2", first.url).href);
+    assert.equal(browser.title, "We couldn't finish your sign-in");
+
+    for (const [employee, title] of [
+      ["nobody", "We have no records for this account"],
+      ["T-above", "May we tell them yes?"],
+    ] as const) {
+      await browser.open(first.url);
+      await browser.submit({ action: "login" });
+      await browser.submit({ employee });
+      assert.equal(browser.title, title);
+    }
+    await browser.open(second.url);
+    assert.equal(browser.title, "Someone's asking about you");
+
+    // The issuer's answer to an earlier attempt doesn't fit the latest one.
+    await browser.submit({ action: "login" });
+    const earlier = browser.url;
+    await browser.open(second.url);
+    await browser.submit({ action: "login" });
+    await browser.open(earlier);
+    await browser.submit({ employee: "T-above" });
+    assert.equal(browser.url, `${second.url}?failed`);
   });
 
   for (const isNew of [true, false]) {

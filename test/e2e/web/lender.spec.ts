@@ -1,85 +1,101 @@
 import type { Page } from "@playwright/test";
+import { registerSubject } from "@quorate/domain";
 import type { IdentityDocument } from "@quorate/proofs";
 import { testPeople } from "@quorate/sdk/testing";
-import { expect, test } from "./support/fixtures.ts";
+import { expect, test, type Visit } from "./support/fixtures.ts";
 import { type Lender, startLender } from "./support/lender.ts";
 import { assertAccessible, assertFits, savePicture } from "./support/looks.ts";
-import { seedEmployee } from "./support/seed.ts";
+import { createJob, importJobs, openPayroll } from "./support/payroll.ts";
 
-// The page asks the data provider whether it knows a key, and a no is HTTP 403.
-const PHONE = { size: "phone", hasTouch: true, expectsConsole: /status of 403/ } as const;
+/** What a phone's browser leaves for the page. */
+const VIEWPORT = { width: 390, height: 664 };
 
-const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).tap();
+const expectHeading = (page: Page, text: string) => expect(page.getByRole("heading", { level: 1 })).toHaveText(text);
 
-async function fillId(page: Page, { name, birthDate, documentNumber }: IdentityDocument): Promise<void> {
-  await page.getByLabel(/^Name/).fill(name);
-  await page.getByLabel(/birth/i).fill(birthDate);
-  await page.getByLabel(/number/i).fill(documentNumber);
-}
-
-async function apply(page: Page, lender: Lender, papers: IdentityDocument): Promise<void> {
+/** Fills in the lender's form, on a phone with empty storage. */
+async function apply(visit: Visit, lender: Lender, papers: IdentityDocument, language = "en"): Promise<Page> {
+  const { page } = await visit({ hasTouch: true, isIdle: true, language });
+  await page.setViewportSize(VIEWPORT);
   await page.goto(lender.url);
-  await fillId(page, papers);
+  await page.getByLabel(/^Name/).fill(papers.name);
+  await page.getByLabel(/birth/i).fill(papers.birthDate);
+  await page.getByLabel(/number/i).fill(papers.documentNumber);
   await savePicture(page, "lender-form");
   await press(page, "Verify my income");
-  await expect(page.getByText(/annual income is at least 100,000 USD/).first()).toBeVisible();
+  return page;
 }
 
-async function expectScreen(page: Page, name: string, text: string | RegExp): Promise<void> {
-  await expect(page.getByText(text).first()).toBeVisible();
+async function signIn(page: Page, reference: string, button = "Sign in"): Promise<void> {
+  await press(page, button);
+  await page.getByLabel("employee number").fill(reference);
+  await savePicture(page, "lender-login");
+  await press(page, "Log in");
+}
+
+/** Checks a screen of the consent page. */
+async function expectScreen(page: Page, name: string, heading: string): Promise<void> {
+  await expectHeading(page, heading);
   await savePicture(page, `lender-${name}`);
+  for (const button of await page.getByRole("button").all()) await expect(button).toBeInViewport({ ratio: 1 });
+  await expect(page.getByRole("main")).not.toContainText(/0x|wallet|block|[A-Z]_[A-Z]/);
   await assertFits(page, name);
   await assertAccessible(page, name);
 }
 
-test("an applicant with a phone and no wallet enrolls, agrees and is approved", async ({ visit, market }) => {
+test("applicants get from the lender's form to a decision on a phone", async ({ visit, market }) => {
   await using lender = await startLender(market);
-  const { papers, code } = await seedEmployee(market);
-  const { page } = await visit(PHONE);
+  const payroll = await openPayroll(market);
+  const job = createJob(131_313, "Robin Quincy Example");
+  await importJobs(payroll, [job]);
 
-  // The lender spells the name differently from the data provider.
-  await apply(page, lender, { ...papers, name: "EXAMPLE, Robin" });
-  await expectScreen(page, "key", "New here");
-  await press(page, "Make a recovery key");
-  await page.getByText("I've saved it outside this device.").click();
-  await press(page, "Use this key");
+  await test.step("a first-time applicant signs in and agrees", async () => {
+    const page = await apply(visit, lender, { ...job.papers, name: "EXAMPLE, Robin Q." });
+    await expectScreen(page, "start", "Someone's asking about you");
+    await signIn(page, job.reference);
+    await expectScreen(page, "review", "May we tell them yes?");
+    await expect(page.getByText("131,313 USD")).toBeInViewport();
 
-  await expectScreen(page, "code", "Enter your code");
-  await page.getByLabel("Your code", { exact: true }).fill(code);
-  await fillId(page, papers);
-  await press(page, "Link my records");
-
-  await lender.killAndRestart();
-  await expectScreen(page, "review", /^Yes: annual income/);
-  await press(page, "I agree");
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Approved");
-  await expectScreen(page, "approved", /^Yes: annual income/);
-
-  await test.step("their record can't answer a friend's link", async () => {
-    await apply(page, lender, { name: "Sam Friend", birthDate: "1991-02-03", documentNumber: "F7654321" });
-    await press(page, "Show me");
-    await expectScreen(page, "friend", "ID details that don't match your record");
-    await expect(page.getByRole("button", { name: "I agree" })).toBeHidden();
+    await lender.killAndRestart();
+    await press(page, "I agree");
+    await expectHeading(page, "Approved");
+    await expect(page.getByText(/^Yes: annual income/)).toBeVisible();
+    await savePicture(page, "lender-approved");
+    await assertFits(page, "approved");
+    await assertAccessible(page, "approved");
   });
-});
 
-test("one applicant gets a no, and another declines", async ({ visit, market }) => {
-  await using lender = await startLender(market);
-  const { page } = await visit(PHONE);
+  await test.step("after payday, the same taps work with empty storage", async () => {
+    await importJobs(payroll, [{ ...job, income: 131_650 }]);
+    const page = await apply(visit, lender, job.papers);
+    await signIn(page, job.reference);
+    await expectScreen(page, "payday", "May we tell them yes?");
+    await expect(page.getByText("131,650 USD")).toBeInViewport();
+    await press(page, "I agree");
+    await expectHeading(page, "Approved");
+  });
 
-  await apply(page, lender, testPeople.below);
-  await press(page, "I agree");
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Not approved");
-  await expectScreen(page, "no", /^No: /);
+  await test.step("a friend's login can't agree, and their own gives a no", async () => {
+    const page = await apply(visit, lender, testPeople.below);
+    await signIn(page, job.reference);
+    await expectScreen(page, "wrong-login", "This question doesn't match your account");
+    await expect(page.getByRole("button", { name: "I agree" })).toBeHidden();
 
-  await apply(page, lender, testPeople.declines);
-  await press(page, "Decline");
-  await expectScreen(page, "decline", "Nothing was signed or sent.");
-  // Each application keeps its own decision, and the lender doesn't know of the refusal yet.
-  const cookies = (await page.context().cookies()).filter(({ name }) => name === "secret");
-  const statuses = cookies.map(async ({ path }) => (await (await page.request.post(lender.url + path)).json()).status);
-  expect((await Promise.all(statuses)).sort()).toEqual(["no", "pending"]);
+    await signIn(page, "T-below", "Use another account");
+    await expectScreen(page, "no", "May we tell them no?");
+    await press(page, "I agree");
+    await expectHeading(page, "Not approved");
+  });
 
-  await press(page, "Tell them I decline");
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("You declined");
+  await test.step("someone enters a code in German, and declines", async () => {
+    const page = await apply(visit, lender, job.papers, "de");
+    await page.getByRole("link", { name: "Ich habe einen Code" }).tap();
+    await expectScreen(page, "code", "Geben Sie Ihren Code ein");
+    await page.getByLabel("Ihr Code").fill((await registerSubject({ ...payroll, reference: job.reference })).code);
+    await page.keyboard.press("Enter");
+    await expectScreen(page, "german", "Dürfen wir mit Ja antworten?");
+    await press(page, "Ablehnen");
+    await expectHeading(page, "You declined");
+    await savePicture(page, "lender-declined");
+  });
 });

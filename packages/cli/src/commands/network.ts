@@ -27,7 +27,7 @@ export function networkCommand(command: Command): void {
       "published keys of such verifiers, by circuit or code hash: proofs are checked against them",
     )
     .option("--relay <url...>", "relay URLs")
-    .option("--app <url>", "the web app that links of checks open (default: the first relay that serves it)")
+    .option("--app <url>", "the web app for checks at data providers without a consent page (default: a relay's)")
     .option("--beacon-relay <url...>", "relays of the drand beacon, for draws (default: its public ones)")
     .option("--from-block <number>", "the market's deployment block (default: detected)")
     .option(

@@ -55,7 +55,7 @@ export function queryCommand(command: Command): void {
     .option("--max-price <amount>", "maximum price")
     .option("--asker-name <text>", "your name, as the person sees it")
     .option("--expires-in <duration>", "how long the link works (default: as long as the provider allows)")
-    .option("--app <url>", "the web app that the link opens (default: the network's)")
+    .option("--app <url>", "deprecated: the link opens the data provider's own page")
     .addOption(
       new Option("--test-person <name>", "on the local market, a person who replies by themselves").choices([
         "above",

@@ -15,7 +15,7 @@ export type ConsentSource = Pick<ConsentRequest, "provider" | "dataset"> & {
 export async function openConsentSource(context: Context, text: string): Promise<ConsentSource> {
   const { output, signal } = context;
   const { proofs } = await loadQueries();
-  const [, secret] = /^https?:\/\/[^#]*#\/answer\/(.*)$/.exec(text.trim()) ?? [];
+  const [, secret] = /^https?:\/\/[^#]*(?:#\/answer|\/consent)\/([^?]*)/.exec(text.trim()) ?? [];
   if (secret === undefined) {
     const request = readJsonFile(text, "consent request", proofs.parseConsentRequest);
     return { provider: request.provider, dataset: request.dataset, getRequest: async () => request };

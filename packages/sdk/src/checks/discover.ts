@@ -24,19 +24,19 @@ export async function findApp(client: CheckClient, signal: AbortSignal | undefin
   }
   throw new FatalError(
     "APP_NOT_FOUND",
-    "The person needs a web app to consent in, and none of the network's relays answers with one. " +
-      "Pass its URL as app, or as --app on the command line.",
+    "The person has no page to consent on, and none of the network's relays answers with a web app. " +
+      "Name a data provider that hosts a consent page, or set the network's app.",
   );
 }
 
 /** The local market's data provider for a kind of question. Elsewhere, a server mustn't choose whom the asker trusts. */
 export async function findLocalProvider(
   client: CheckClient,
-  { app, statement }: { readonly app: string; readonly statement: StatementInput },
+  { app, statement }: { readonly app?: string | undefined; readonly statement: StatementInput },
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   const domain = getMarketDomain(getQueryMarket(client));
-  for (const url of (await fetchDataProviders(client, app, signal)) ?? []) {
+  for (const url of (await fetchDataProviders(client, app ?? (await findApp(client, signal)), signal)) ?? []) {
     const { definition } = await fetchDataset(createDomainClient({ url, signal, fetch: client.fetch }), { domain });
     const topics = "scorecard" in statement ? definition.scorecards : definition.attributes;
     if (topics.length > 0) return url;

@@ -1,3 +1,4 @@
+import { personOf } from "@quorate/proofs";
 import { getQueryMarket, getTrustedProofs } from "../queries/client.ts";
 import { memorySubjectStore } from "../queries/storage/subject-store.ts";
 import { createSubject } from "../queries/subject/create-subject.ts";
@@ -18,7 +19,8 @@ export async function playTestPerson(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { relays, network, fetch } = client;
-  const invitation = await fetchInvitation(relays, toLinkSecret(record.invitation), { signal });
+  const published = await fetchInvitation(relays, toLinkSecret(record.invitation), { signal });
+  const invitation = { ...published, request: { ...published.request, person: personOf(record.papers) } };
   if (name === "declines") return await sendReply(relays, invitation, "declined", { signal });
 
   const { provider, providerUrl, dataset } = record.draft;

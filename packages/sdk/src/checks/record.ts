@@ -17,7 +17,9 @@ export type CheckRecord = {
   readonly version: 1;
   readonly id: string;
   readonly parametersHash: Hex;
+  /** The data provider's consent page if `isHosted`, and otherwise a web app. */
   readonly app: string;
+  readonly isHosted?: true | undefined;
   readonly deadline: number;
   readonly papers: IdentityDocument;
   readonly draft: QueryDraft;
@@ -37,6 +39,7 @@ function getSchema(): z.ZodType<CheckRecord, unknown> {
     id: z.string(),
     parametersHash: hexSchema(32),
     app: z.string(),
+    isHosted: z.literal(true).optional(),
     deadline: countSchema,
     papers: z.object({ name: z.string(), birthDate: z.string(), documentNumber: z.string() }),
     draft: getDraftSchema(),
@@ -88,7 +91,13 @@ export function saveCheck(client: CheckClient, record: StoredCheck): Promise<voi
 }
 
 /** What the asker sees of a check. */
-export function viewCheck({ id, app, invitation, draft, deadline }: CheckRecord): StartedCheck {
-  const url = linkTo(`answer/${toLinkSecret(invitation)}`, { app });
-  return { id, url, statement: describeStatement(parseStatement(draft.statement)), deadline };
+export function viewCheck({ id, app, isHosted, invitation, draft, deadline }: CheckRecord): StartedCheck {
+  const secret = toLinkSecret(invitation);
+  const statement = describeStatement(parseStatement(draft.statement));
+  if (isHosted) return { id, url: app + secret, statement, deadline };
+
+  const warning =
+    `This link opens the web app at ${new URL(app).host}, whose host could read the person's record and key. ` +
+    "Ask the data provider to upgrade, so that it hosts the consent page.";
+  return { id, url: linkTo(`answer/${secret}`, { app }), statement, deadline, warning };
 }

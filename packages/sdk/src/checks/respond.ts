@@ -1,6 +1,6 @@
 // The person's side of a check.
 import { isQuorateError, pause } from "@quorate/core";
-import { type ConsentRequest, openIdentity, personOf, sealIdentity } from "@quorate/proofs";
+import { type ConsentRequest, openIdentity, sealIdentity } from "@quorate/proofs";
 import type { CallOptions, RelayClient } from "@quorate/wire";
 import { readDataset } from "../actions/read-dataset.ts";
 import type { MarketClient } from "../client.ts";
@@ -73,7 +73,7 @@ async function findNamedKey(
 
     const own = state.papers?.[request.dataset];
     const named = own && (await openIdentity(sealed, own));
-    if (own && named && personOf(named) === request.person && (await isSamePerson(own, named))) return state;
+    if (own && named && (await isSamePerson(own, named))) return state;
   }
   return undefined;
 }

@@ -1,14 +1,16 @@
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, generateEncryptionKeyPair, systemClock, unixSeconds } from "@quorate/core";
-import { AS_OF_TOLERANCE_S, consentRequestToJson, personOf, sealIdentity } from "@quorate/proofs";
+import { AS_OF_TOLERANCE_S, consentRequestToJson, generateSubjectNonce, personOf, sealIdentity } from "@quorate/proofs";
 import { type CallOptions, handOver } from "@quorate/wire";
 import { createAskerContext } from "../queries/asker/create-asker.ts";
 import { buildConsentRequest, draftQuery, requireAnswerable } from "../queries/asker/prepare-query.ts";
 import { resolveTerms } from "../queries/asker/request-consent.ts";
 import { requireVerificationKey } from "../queries/asker/run-query.ts";
 import { toAskerOptions } from "../queries/client.ts";
-import { findApp, findLocalProvider } from "./discover.ts";
+import { findPage, requireCommonRelay } from "./consent-page.ts";
+import { findLocalProvider } from "./discover.ts";
 import { toLinkSecret } from "./invitation.ts";
+import { sealNamedIdentity } from "./named-identity.ts";
 import { expireKey } from "./one-time-key.ts";
 import { checkChanged, hashParameters, validateStart } from "./parameters.ts";
 import { playTestPerson } from "./play-test-person.ts";
@@ -73,12 +75,12 @@ async function createCheck(
   const { identityDocument, returnUrl, expiresInS = Number.POSITIVE_INFINITY } = parameters;
   await client.refresh?.(signal);
   const context = createAskerContext(toAskerOptions(client));
-  const app = parameters.app ?? (await findApp(client, signal));
-  const providerUrl = parameters.providerUrl ?? (await requireLocalProvider(client, { ...parameters, app }, signal));
+  const providerUrl = parameters.providerUrl ?? (await requireLocalProvider(client, parameters, signal));
 
   const terms = await resolveTerms(client, { ...parameters, providerUrl, label: id }, signal);
   const offered = await requireAnswerable(context, terms);
   requireVerificationKey(client, offered.offer);
+  const page = await findPage(client, offered.listed, parameters.app, signal);
   const draft = await draftQuery(context, offered, terms);
   onDraft(draft);
 
@@ -88,12 +90,15 @@ async function createCheck(
   const deadline = Math.min(unixSeconds(context.clock) + expiresInS, draft.key.key.expiry, staleAt);
 
   const { publicKey: replyKey, privateKey } = generateEncryptionKeyPair();
-  const blank = buildConsentRequest({ ...draft, person: personOf(identityDocument), subjectKey: [0n, 0n], root: 0n });
+  // Anyone with the link could test guesses against the identity hash. Only released web apps need it.
+  const person = page.isHosted ? generateSubjectNonce() : personOf(identityDocument);
+  const blank = buildConsentRequest({ ...draft, person, subjectKey: [0n, 0n], root: 0n });
   const request = consentRequestToJson(blank);
   const invitation = {
     version: 1,
     request,
     papers: await sealIdentity(identityDocument),
+    identity: page.isHosted && (await sealNamedIdentity(identityDocument, { request: blank, replyKey })),
     replyKey,
     deadline,
     returnUrl,
@@ -101,13 +106,14 @@ async function createCheck(
 
   // Publish first, so that every stored check has a working link. Until this returns, nobody knows that link.
   await handOver(client.relays, toLinkSecret(invitation), { json: invitation, expiry: deadline }, { signal });
+  await requireCommonRelay(client, offered.listed, toLinkSecret(invitation), signal);
 
   const parametersHash = hashParameters(parameters);
   const record: CheckRecord = {
     version: 1,
     id,
     parametersHash,
-    app,
+    ...page,
     deadline,
     papers: identityDocument,
     draft,
@@ -119,7 +125,7 @@ async function createCheck(
 
 async function requireLocalProvider(
   client: CheckClient,
-  parameters: StartCheckParameters & { readonly app: string },
+  parameters: StartCheckParameters,
   signal: AbortSignal | undefined,
 ): Promise<string> {
   const found = isLocalChain(client.network.chainId) ? await findLocalProvider(client, parameters, signal) : undefined;

@@ -31,7 +31,7 @@ export type StartCheckParameters = {
   readonly id?: string | undefined;
   /** Seconds until the deadline, 60 or more. Default and limit: what the data provider allows, usually a day. */
   readonly expiresInS?: number | undefined;
-  /** The web app's URL. Default: the network's. */
+  /** @deprecated The link opens the data provider's page. This only counts if neither it nor the network has one. */
   readonly app?: string | undefined;
   /** Default: the provider's only dataset. */
   readonly dataset?: Hex | undefined;
@@ -51,6 +51,8 @@ export type StartedCheck = {
   readonly statement: string;
   /** Unix seconds. No payment starts after it. */
   readonly deadline: number;
+  /** Set if the link doesn't open the data provider's own page, so that another host could read the record. */
+  readonly warning?: string | undefined;
 };
 
 /** Options of `finishCheck`. */
@@ -105,10 +107,10 @@ export type CheckResult = StartedCheck & {
 /** A yes/no question about a person, in two calls. */
 export type Checks = {
   /**
-   * Returns the link where a person enrolls, if they must, and consents. They need no wallet.
+   * Returns the link to the data provider's page, where a person signs in and consents. They need no wallet.
    *
    * @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID`, `CHECK_CHANGED`,
-   *   `STATEMENT_UNCLEAR`, `PRICE_TOO_HIGH`, `VERIFICATION_KEY_MISSING`, `APP_NOT_FOUND`
+   *   `STATEMENT_UNCLEAR`, `PRICE_TOO_HIGH`, `VERIFICATION_KEY_MISSING`, `APP_NOT_FOUND`; RetryableError `NO_COMMON_RELAY`
    */
   startCheck(parameters: StartCheckParameters, options?: Pick<FinishCheckOptions, "signal">): Promise<StartedCheck>;
   /**

@@ -25,7 +25,11 @@ export function createCheckCalls(context: ConnectionContext, queries: QueryClien
   // Programs that only run jobs never load the proof library, which is under the GPL.
   const load = () => import("../checks/index.ts").catch(explainMissingProofs);
   return {
-    startCheck: async (parameters, options) => (await load()).startCheck(getClient(), parameters, options),
+    async startCheck(parameters, options) {
+      const check = await (await load()).startCheck(getClient(), parameters, options);
+      if (check.warning !== undefined) context.warn(check.warning);
+      return check;
+    },
     finishCheck: async (id, options) => (await load()).finishCheck(getClient(), id, options, context.checks),
     finishChecks: async (options) => (await load()).finishChecks(getClient(), options, context.warn),
     listChecks: async () => (await load()).listChecks(getClient()),

@@ -71,7 +71,7 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
     const statement = buildStatement(parameters.statement, definition, now);
     checkStatement(statement, { now, history: definition.history });
 
-    const url = `https://app.invalid/#/answer/${crypto.randomUUID()}`;
+    const url = `https://data-provider.invalid/consent/${crypto.randomUUID()}`;
     const deadline = now + Math.min(parameters.expiresInS ?? DAY_S, DAY_S);
     return {
       parameters,

@@ -1,6 +1,6 @@
 import { datasetIdOf, FatalError, type MarketDomain } from "@quorate/core";
 import { type Circuit, type DatasetDefinition, definitionHash, parseDatasetDefinition } from "@quorate/proofs";
-import type { DomainClient, DomainOffer, Profile } from "@quorate/wire";
+import type { DomainClient, DomainInfo, DomainOffer, Profile } from "@quorate/wire";
 import { type Address, type Hex, isAddressEqual } from "viem";
 
 /** Parameters of {@link fetchDataset}. */
@@ -14,7 +14,7 @@ export type FetchDatasetParameters = {
 };
 
 /** A dataset as its provider describes it, with a definition that was verified against its ID. */
-export type FetchedDataset = {
+export type FetchedDataset = Pick<DomainInfo, "identifier" | "consentPage"> & {
   readonly provider: Address;
   readonly dataset: Hex;
   readonly definition: DatasetDefinition;
@@ -64,7 +64,9 @@ export async function fetchDataset(
         "so it's unclear what its numbers mean. Check the URL and the provider.",
     );
   }
-  return { provider, dataset, definition, offers, profile: info.profile };
+
+  const { profile, identifier, consentPage } = info;
+  return { provider, dataset, definition, offers, profile, identifier, consentPage };
 }
 
 /**

@@ -1,11 +1,10 @@
 // What a test starts from, made through the SDK. Each call uses new accounts, so tests can't disturb each other.
 import assert from "node:assert/strict";
-import { randomInt, randomUUID } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { fuelFor, toDenseLinkPart } from "@quorate/core";
-import { importRecords, registerSubject } from "@quorate/domain";
+import { registerSubject } from "@quorate/domain";
 import { deriveSubjectSecret, type IdentityDocument, type KnownVerifiers, toJson } from "@quorate/proofs";
 import { engines } from "@quorate/sandbox";
 import {
@@ -21,12 +20,12 @@ import {
   type Selection,
 } from "@quorate/sdk";
 import { createSubject, encodeSubjectState, memorySubjectStore, type SubjectClient } from "@quorate/sdk/queries";
-import { loadKeystore } from "@quorate/service";
 import { type Address, createWalletClient, defineChain, type Hex, http } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { dollars } from "../../../../packages/devnet/src/organizations.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
 import type { JobMarket, WebMarket } from "./local-market.ts";
+import { createJob, importJobs, openPayroll } from "./payroll.ts";
 
 /** Somebody who has used the app before. */
 export type User = {
@@ -36,7 +35,6 @@ export type User = {
 };
 
 const TIMEOUT_MS = 120_000;
-const DAY_MS = 86_400_000;
 
 /** A client of the job market or the query market that signs with a key. */
 export function marketClient({ network, rpc, client }: JobMarket, market: Address, privateKey: Hex): MarketClient {
@@ -133,38 +131,12 @@ function stockExample(): ReturnType<typeof makePackage> {
 export type Employee = { readonly papers: IdentityDocument; readonly code: string };
 
 /** Adds a person who earns 150,000 a year to the running payroll provider, as its operator would. */
-export async function seedEmployee({ folder }: WebMarket): Promise<Employee & Pick<SeededSubject, "issueCode">> {
-  const home = join(folder, "payroll");
-  const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
-  const account = await loadKeystore(join(home, "keys/agent.json"), passphrase);
-  const access = { dataDir: join(home, "data"), account };
-  const reference = randomUUID();
-  const papers = { name: "Robin Example", birthDate: "1988-04-12", documentNumber: `T${randomInt(1e11, 1e12)}` };
-  const day = (offset: number): string => new Date(Date.now() + offset * DAY_MS).toISOString().slice(0, 10);
-  const row = { reference, ...papers, income: 150_000, from: day(-30), until: day(30), answers: 5 };
-  const path = join(home, `${reference}.csv`);
-  writeFileSync(path, `${Object.keys(row)}\n${Object.values(row)}\n`);
-  const column = (name: keyof typeof row) => ({ column: name });
-  await importRecords({
-    ...access,
-    isNew: true,
-    source: { format: "csv", path },
-    mapping: {
-      version: 1,
-      subject: column("reference"),
-      papers: { name: column("name"), birthDate: column("birthDate"), documentNumber: column("documentNumber") },
-      records: [
-        {
-          attribute: "annual income",
-          unit: "USD",
-          value: column("income"),
-          validFrom: column("from"),
-          validUntil: column("until"),
-          budget: column("answers"),
-        },
-      ],
-    },
-  });
+export async function seedEmployee(market: WebMarket): Promise<Employee & Pick<SeededSubject, "issueCode">> {
+  const access = await openPayroll(market);
+  const job = createJob(150_000);
+  const { reference, papers } = job;
+  await importJobs(access, [job]);
+
   const { code } = await registerSubject({ ...access, reference, papers });
   return { papers, code, issueCode: async () => (await registerSubject({ ...access, reference })).code };
 }

@@ -3,8 +3,9 @@ import { getTestSecret, TEST_PERSON_NAMES, testPeople } from "@quorate/sdk/inter
 import { type ReactNode, useMemo, useState } from "react";
 import { isAddressEqual } from "viem";
 import { useSession } from "../../../connection/index.ts";
+import { useDomains } from "../../../connection/names.tsx";
 import { type SubjectDomain, useSubject, useSubjectDomains } from "../../../connection/subject.ts";
-import { Button, Card, Note, Wait } from "../../../ui/index.ts";
+import { Button, ButtonLink, Card, Note, Wait } from "../../../ui/index.ts";
 import { Refusal } from "../consent/refusal.tsx";
 import { AddProvider } from "../records/add-provider.tsx";
 import { Unlock } from "../unlock.tsx";
@@ -31,9 +32,30 @@ function FindProvider(props: Omit<DecideProps, "subject">): ReactNode {
   const { chainId, market, provider } = props.invitation.request;
   const { network } = useSession();
   const { domains, isWaiting } = useSubjectDomains();
+  const listed = useDomains().find(({ info }) => info !== undefined && isAddressEqual(info.provider, provider));
+  const [hasOwnKey, setOwnKey] = useState(false);
 
   const isHere = chainId === network.chainId && network.queryMarket && isAddressEqual(market, network.queryMarket);
   if (!isHere) return <Refusal code="CONSENT_REFUSED_MARKET" />;
+
+  const page = listed?.info?.consentPage?.url;
+  if (page !== undefined && !hasOwnKey) {
+    return (
+      <Card title="Answer at your data provider">
+        <div className="stack">
+          <p>
+            It has its own page for this. If you use a key here, this app's host could read the key and your record.
+          </p>
+          <div className="row">
+            <ButtonLink kind="primary" href={page + props.invitation.secret}>
+              Continue at {new URL(page).host}
+            </ButtonLink>
+            <Button onPress={() => setOwnKey(true)}>Use my own key here</Button>
+          </div>
+        </div>
+      </Card>
+    );
+  }
 
   // The link's own URL for the provider is never used: a code that is typed for it would go to the link's author.
   const domain = domains.find((known) => isAddressEqual(known.provider, provider));

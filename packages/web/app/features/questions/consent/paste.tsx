@@ -12,8 +12,12 @@ export function Paste(): ReactNode {
   const [text, setText] = useState("");
   const read = useMemo(() => {
     if (text.trim() === "") return {};
+    // The link of a check, for someone who answers with their own key.
+    const secret = /^[^#]+\/consent\/([\w-]{22})(\?|$)/.exec(text.trim())?.[1];
+    if (secret !== undefined) return { href: routes.answer(secret) };
+
     try {
-      return { part: toLinkPart(consentRequestToJson(readRequest(text))) };
+      return { href: routes.consent(toLinkPart(consentRequestToJson(readRequest(text)))) };
     } catch (error) {
       return { problem: explain(error).message };
     }
@@ -28,9 +32,9 @@ export function Paste(): ReactNode {
           onChange={setText}
           error={read.problem}
         />
-        {read.part === undefined ? undefined : (
+        {read.href === undefined ? undefined : (
           <div className="row">
-            <ButtonLink kind="primary" href={routes.consent(read.part)}>
+            <ButtonLink kind="primary" href={read.href}>
               See the question
             </ButtonLink>
           </div>
