@@ -200,7 +200,7 @@ function readCpuSeconds(pid: number): { readonly own: number; readonly reaped: n
 }
 
 /** CPU seconds of a process and all its descendants, running or exited. */
-function getCpuSeconds(pid: number): number {
+export function getCpuSeconds(pid: number): number {
   const { own, reaped } = readCpuSeconds(pid);
   return listChildren(pid).reduce((sum, child) => sum + getCpuSeconds(child), own + reaped);
 }
