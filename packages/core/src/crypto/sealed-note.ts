@@ -37,6 +37,13 @@ export async function openNote(sealed: string, known: string): Promise<string | 
   }
 }
 
+/** Node's scrypt is several times faster, and doesn't block a server. */
 function deriveKey(known: string, salt: Uint8Array): Promise<Uint8Array> {
-  return scryptAsync(utf8(known), salt, COST);
+  const platform = globalThis.process?.getBuiltinModule?.("node:crypto");
+  if (platform === undefined) return scryptAsync(utf8(known), salt, COST);
+
+  return new Promise((resolve, reject) => {
+    const options = { ...COST, maxmem: 256 * COST.N * COST.r };
+    platform.scrypt(utf8(known), salt, COST.dkLen, options, (error, key) => (error ? reject(error) : resolve(key)));
+  });
 }
