@@ -90,6 +90,7 @@ export type WarningCode =
   | "FIRST_SEEN"
   | "RENEWED_EARLY"
   | "REVEALS_VALUE"
+  | "NARROWS_VALUE"
   | "BUDGET_TIGHT"
   | "TELLS_NOTHING_NEW"
   | "ROOT_SUPERSEDED"
@@ -395,6 +396,8 @@ function collectWarnings(
     const what =
       statement.kind === "attribute" ? "the exact value" : `the exact value of ${knowledge.exact.join(", ")}`;
     warn("REVEALS_VALUE", `Together with earlier answers, this one gives away ${what}.`);
+  } else if (knowledge.isClosingIn && !knowledge.isOld) {
+    warn("NARROWS_VALUE", "Questions are closing in on the exact value. Each further answer narrows it down.");
   }
 
   return warnings;

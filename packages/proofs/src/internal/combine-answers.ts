@@ -58,6 +58,8 @@ export type Knowledge = {
   readonly words: string;
   /** Whether earlier answers already imply this one. */
   readonly isOld: boolean;
+  /** Whether the answers confine a value from both sides, or many different questions were asked about it. */
+  readonly isClosingIn: boolean;
   /** Names of the attributes whose exact value would be revealed. */
   readonly exact: readonly string[];
 };
@@ -70,6 +72,9 @@ type EarlierAnswer = {
   /** Whether its record covers the date of the current question. */
   readonly isCurrent: boolean;
 };
+
+/** From this many different questions on, a search may hide behind scorecards, or a value that changed a little. */
+const MANY_THRESHOLDS = 3;
 
 /**
  * Combines a new answer with earlier ones about the same attributes: from this record, from scorecards that include the
@@ -118,10 +123,34 @@ export function combineAnswers(statement: Statement, parameters: KnowledgeParame
     words:
       statement.kind === "attribute" && only !== undefined ? describeAttribute(only) : describeList(related, revealed),
     isOld: figures.length === 1 && only?.isOld === true,
+    isClosingIn: figures.some(({ after }) => isConfined(after)) || rankThreshold(statement, related) >= MANY_THRESHOLDS,
     exact: figures
       .filter(({ isTold, after }) => isTold && countValues(after) === 1n)
       .map(({ attribute }) => attribute.name),
   };
+}
+
+/**
+ * Numbers the different questions about a statement's attributes from 1, and returns the statement's number. A
+ * question that's repeated on another day keeps its number.
+ *
+ * @param earlier Oldest first.
+ */
+export function rankThreshold(statement: Statement, earlier: readonly Pick<AnsweredQuestion, "statement">[]): number {
+  const used = listAttributes(statement);
+  const related = earlier
+    .map((question) => question.statement)
+    .filter((other) => [...listAttributes(other)].some((number) => used.has(number)));
+
+  const toKey = (each: Statement): string => {
+    const { topic, params } = encodeStatement({ ...each, asOf: 0 });
+    return `${topic}/${params}`;
+  };
+  return [...new Set([...related, statement].map(toKey))].indexOf(toKey(statement)) + 1;
+}
+
+function isConfined(intervals: readonly Interval[]): boolean {
+  return intervals.every(({ low, high }) => low === high || (low > 0n && high < VALUE_LIMIT - 1n));
 }
 
 type AttributeKnowledge = {

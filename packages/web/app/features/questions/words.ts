@@ -45,6 +45,7 @@ export const warningWords: Readonly<Record<WarningCode, string>> = {
   ABOUT_THE_PAST: "This question is about an earlier day, not today.",
   EXACT_RELATION: "This question is about one exact value, so the answer may give the value away.",
   TELLS_NOTHING_NEW: "Earlier answers already give this one away.",
+  NARROWS_VALUE: "Questions are closing in on the exact value.",
   REVEALS_VALUE: "This answer gives away an exact value, alone or together with earlier answers.",
 };
 
