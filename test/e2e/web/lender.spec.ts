@@ -13,14 +13,19 @@ const VIEWPORT = { width: 390, height: 664 };
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).tap();
 const expectHeading = (page: Page, text: string) => expect(page.getByRole("heading", { level: 1 })).toHaveText(text);
 
+async function fillId(page: Page, { name, birthDate, documentNumber }: IdentityDocument): Promise<void> {
+  await page.getByLabel(/^Name/).fill(name);
+  await page.getByLabel(/birth/i).fill(birthDate);
+  await page.getByLabel(/number/i).fill(documentNumber);
+}
+
 /** Fills in the lender's form, on a phone with empty storage. */
 async function apply(visit: Visit, lender: Lender, papers: IdentityDocument, language = "en"): Promise<Page> {
-  const { page } = await visit({ hasTouch: true, isIdle: true, language });
+  // The web app asks the data provider whether it knows a key, and a no is HTTP 403.
+  const { page } = await visit({ hasTouch: true, language, expectsConsole: /status of 403/ });
   await page.setViewportSize(VIEWPORT);
   await page.goto(lender.url);
-  await page.getByLabel(/^Name/).fill(papers.name);
-  await page.getByLabel(/birth/i).fill(papers.birthDate);
-  await page.getByLabel(/number/i).fill(papers.documentNumber);
+  await fillId(page, papers);
   await savePicture(page, "lender-form");
   await press(page, "Verify my income");
   return page;
@@ -48,6 +53,7 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
   const payroll = await openPayroll(market);
   const job = createJob(131_313, "Robin Quincy Example");
   await importJobs(payroll, [job]);
+  const createCode = async () => (await registerSubject({ ...payroll, reference: job.reference })).code;
 
   await test.step("a first-time applicant signs in and agrees", async () => {
     const page = await apply(visit, lender, { ...job.papers, name: "EXAMPLE, Robin Q." });
@@ -87,11 +93,47 @@ test("applicants get from the lender's form to a decision on a phone", async ({ 
     await expectHeading(page, "Not approved");
   });
 
+  await test.step("two jobs give no answer until they're added up", async () => {
+    const main = createJob(95_000);
+    const side = { ...createJob(8_000), papers: main.papers };
+    await importJobs(payroll, [main, side]);
+    const page = await apply(visit, lender, main.papers);
+    await signIn(page, side.reference);
+    await expectScreen(page, "two-jobs", "We have more than one record for you");
+
+    await importJobs(payroll, [main, side], { addUp: true });
+    await page.reload();
+    await expectScreen(page, "added-up", "May we tell them yes?");
+    await expect(page.getByText("103,000 USD")).toBeInViewport();
+    await press(page, "I agree");
+    await expectHeading(page, "Approved");
+  });
+
+  await test.step("the web app takes the link for an own key, and offers the data provider's page first", async () => {
+    const page = await apply(visit, lender, job.papers);
+    await expectHeading(page, "Someone's asking about you");
+    const link = page.url();
+    await page.goto(`${market.url}#/consent`);
+    await page.getByLabel("Link or text").fill(link);
+    await page.getByRole("link", { name: "See the question" }).tap();
+    await expect(page.getByRole("link", { name: /^Continue at/ })).toHaveAttribute("href", link);
+
+    await press(page, "Use my own key here");
+    await press(page, "Make a recovery key");
+    await page.getByText("I've saved it outside this device.").click();
+    await press(page, "Use this key");
+    await page.getByLabel("Your code", { exact: true }).fill(await createCode());
+    await fillId(page, job.papers);
+    await press(page, "Link my records");
+    await press(page, "I agree");
+    await expectHeading(page, "Approved");
+  });
+
   await test.step("someone enters a code in German, and declines", async () => {
     const page = await apply(visit, lender, job.papers, "de");
     await page.getByRole("link", { name: "Ich habe einen Code" }).tap();
     await expectScreen(page, "code", "Geben Sie Ihren Code ein");
-    await page.getByLabel("Ihr Code").fill((await registerSubject({ ...payroll, reference: job.reference })).code);
+    await page.getByLabel("Ihr Code").fill(await createCode());
     await page.keyboard.press("Enter");
     await expectScreen(page, "german", "Dürfen wir mit Ja antworten?");
     await press(page, "Ablehnen");

@@ -137,7 +137,7 @@ export function dataProviderCommand(command: Command): void {
       action(async (context) => {
         const { domainStatus } = await loadDataProvider();
         const status = await domainStatus(await getDataAccess(context));
-        const { datasets, subjects, enrolled, sharing, toEnrol: toEnroll, questions } = status;
+        const { datasets, subjects, enrolled, sharing, severalRecords = [], toEnrol: toEnroll, questions } = status;
         context.output.result(status, [
           ...datasets.map(({ name, records, pending }) => `${name}: ${records} records, ${pending} not published yet`),
           `${subjects} people, ${enrolled} enrolled`,
@@ -151,6 +151,11 @@ export function dataProviderCommand(command: Command): void {
                   `${toEnroll.join(", ")}. If that was a mistake, import the right ones with --correct. ` +
                   "If not, register them again and hand out the new codes.",
               ]),
+          ...severalRecords.map(
+            (group) =>
+              `${group.join(", ")} are one person with several current records, so they get no answers. ` +
+              "Import their rows together with --add-up, or give the outdated ones a last day.",
+          ),
           ...sharing.map(
             (group) =>
               `${group.join(", ")} enrolled with the same nullifier key, so their records share one budget. ` +

@@ -28,6 +28,7 @@ export const defaults = {
   agentKey: "domain-agent",
   host: "127.0.0.1",
   port: "7500",
+  thresholdsPerAsker: 3,
 } as const;
 
 export function withDataProviderOptions(command: Command): Command {

@@ -162,6 +162,8 @@ export type DomainConfig = {
     /** Askers who are refused in either mode. */
     readonly deny: readonly Address[];
   };
+  /** Different questions that one asker gets about a person's attribute in 90 days. No limit if omitted. */
+  readonly thresholdsPerAsker?: number | undefined;
   /** Quotas and rate limits. A source is a client's IP address. */
   readonly limits: DomainLimits;
   /** How changed records reach the chain. */
@@ -302,6 +304,7 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
       deny: z.array(address).max(100_000).default([]),
     })
     .default({ mode: "any", allow: [], deny: [] }),
+  thresholdsPerAsker: count.optional(),
   limits: limitsSchema.default(defaultDomainLimits),
   publish: z
     .strictObject({

@@ -39,6 +39,8 @@ import { type Answerer, createAnswerer } from "./serving/answerer.ts";
 import type { QuoteSigner } from "./serving/quote-context.ts";
 import { createQuoteService, type QuoteService } from "./serving/quote-service.ts";
 import { createSubjectService, type SubjectService } from "./serving/subject-service.ts";
+import { listSeveralRecords } from "./several-records.ts";
+import { createHistory, type History } from "./storage/history.ts";
 import { createHostedKeys } from "./storage/hosted-keys.ts";
 import { createPublications, type Publication, type Publications, type SendRoot } from "./storage/publications.ts";
 import { createQuestions, type QuestionPhase, type Questions } from "./storage/questions.ts";
@@ -84,6 +86,7 @@ export type DomainPorts = {
     | "quoteLifeS"
     | "keyLifeS"
     | "askers"
+    | "thresholdsPerAsker"
     | "limits"
     | "publish"
     | "answer"
@@ -189,6 +192,7 @@ class DomainAgent implements Domain {
   readonly consent: ConsentContext | undefined;
   readonly #ports: DomainPorts;
   readonly #subjects: Subjects;
+  readonly #history: History;
   readonly #records: Records;
   readonly #publications: Publications;
   readonly #questions: Questions;
@@ -223,6 +227,13 @@ class DomainAgent implements Domain {
     for (const group of this.#subjects.sharing())
       logger.error("nullifier_key_shared", { subjects: group.map(({ id }) => id) });
     this.#records = createRecords(state);
+    const several = listSeveralRecords(
+      { subjects: this.#subjects, records: this.#records },
+      this.datasets,
+      unixSeconds(clock),
+    );
+    if (several.length > 0) logger.warn("several_records", { people: several.length });
+    this.#history = createHistory(state, this.#subjects);
     this.#publications = createPublications(state, this.datasets, this.#records, logger);
     const uses = createUses(state);
     this.#questions = createQuestions(state, uses);
@@ -241,6 +252,7 @@ class DomainAgent implements Domain {
       state,
       datasets: this.datasets,
       subjects: this.#subjects,
+      history: this.#history,
       hostedKeys: createHostedKeys(state, this.#subjects, identity.provider),
       records: this.#records,
       publications: this.#publications,
@@ -408,6 +420,7 @@ class DomainAgent implements Domain {
   collect(): void {
     const now = Math.max(unixSeconds(this.#ports.clock), this.#chain.headTime());
     this.#questions.dropExpiredKeys(now);
+    this.#history.dropExpired(now);
     for (const { id } of this.datasets)
       this.#publications.prune(id, this.#chain.finalTime(), this.#onChain.get(id)?.graceS ?? Number.MAX_SAFE_INTEGER);
     checkpointWal(this.#ports.state.db);

@@ -7,6 +7,7 @@ import type { MaintenanceWindow } from "./import/maintenance-window.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
+import { listSeveralRecords } from "./several-records.ts";
 import { getCurrentRoot } from "./storage/publications.ts";
 import { type AuditEntry, createQuestions, type QuestionPhase } from "./storage/questions.ts";
 import { createRecords } from "./storage/records.ts";
@@ -133,7 +134,7 @@ export function applyRename(state: State, command: RenameCommand): void {
       throw new FatalError(
         "SUBJECT_SIMILAR",
         `"${to}" already belongs to someone with their own records. Nothing was changed. ` +
-          "If both are one person, keep both references. That person enrolls under each.",
+          "If both are one person, keep both references, and import their rows with --add-up.",
         { docsPath: "operate/data-provider.md#subjects" },
       );
     subjects.rename(subject, to);
@@ -190,6 +191,8 @@ export type StateSummary = {
   readonly sharing: readonly (readonly string[])[];
   /** References of enrolled people whose identity document is now a different person's. Each needs a new code. */
   readonly toEnrol: readonly string[];
+  /** The references of each person who gets no answers, because several of them have a current record. */
+  readonly severalRecords: readonly (readonly string[])[];
   readonly questions: Readonly<Record<QuestionPhase, number>>;
 };
 
@@ -209,6 +212,7 @@ export function summarizeState(state: State): StateSummary {
     ...subjects.counts(),
     sharing: subjects.sharing().map((group) => group.map(({ reference }) => reference)),
     toEnrol: subjects.cutOff().map(({ reference }) => reference),
+    severalRecords: listSeveralRecords({ subjects, records }, readDatasets(state.db), unixSeconds(systemClock)),
     questions: createQuestions(state).counts(),
   };
 }

@@ -1,6 +1,7 @@
 import type { Clock, Logger } from "@quorate/core";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";
+import type { History } from "../storage/history.ts";
 import type { HostedKeys } from "../storage/hosted-keys.ts";
 import type { Publications } from "../storage/publications.ts";
 import type { Questions } from "../storage/questions.ts";
@@ -13,12 +14,13 @@ import type { Mailbox } from "./mailbox.ts";
 
 /** What the consent page's modules share. */
 export type ConsentContext = {
-  readonly config: Pick<DomainConfig, "name" | "identifier" | "login" | "limits" | "keyLifeS">;
+  readonly config: Pick<DomainConfig, "name" | "identifier" | "login" | "limits" | "thresholdsPerAsker" | "keyLifeS">;
   readonly identity: Identity;
   readonly state: State;
   readonly datasets: readonly Dataset[];
   readonly subjects: Subjects;
   readonly hostedKeys: HostedKeys;
+  readonly history: History;
   readonly records: Records;
   readonly publications: Publications;
   readonly questions: Questions;

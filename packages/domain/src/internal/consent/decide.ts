@@ -12,8 +12,8 @@ import type { Review } from "./review.ts";
 export async function agree(context: ConsentContext, link: Link, review: Review): Promise<void> {
   const { identity, replies, logger } = context;
   const { request, dataset, secret, replyKey, deadline } = link;
-  const { subject, key, leaf } = review;
-  const { asker } = request;
+  const { signedInId, subject, key, record, leaf } = review;
+  const { asker, statement } = request;
   const { encryptionKey, expiry: notAfter } = request.questionKey.key;
 
   const query = queryOfQuestion({ ...request, subjectKey: key.publicKey, person: subject.person });
@@ -21,10 +21,13 @@ export async function agree(context: ConsentContext, link: Link, review: Review)
   const sealed = await sealConsent(consent, encryptionKey, { ...identity, dataset: dataset.dataset, asker });
   const papers = review.isRespelled && subject.papers !== undefined ? await sealIdentity(subject.papers) : undefined;
 
+  // An asker may collect consents before paying for any, so they count from now.
+  context.history.add(subject, query, { statement, asker, record, validFrom: record.validFrom }, context.now());
   replies.addAgreement({
     invitation: { secret, replyKey, deadline },
     datasetId: dataset.id,
     subjectId: subject.id,
+    signedInId,
     leaf,
     agreedAt: unixSeconds(context.clock),
     reply: { subjectKey: key.publicKey, papers, consent: toConsentFile({ query, sealed, notAfter }) },

@@ -32,6 +32,8 @@ export const english: Words = {
       "If you enrolled with your own key, you can instead paste this page's address into the Quorate app that you trust. Never type that key here.",
     loginFailed: "The sign-in didn't work. Try again, or contact us.",
     recordChanged: "Your record has just changed, so nothing was sent. Please look again.",
+    closingIn: "Careful: questions are closing in on your exact number.",
+    together: "Anyone with all your answers will know:",
     forever: "Agree only if your record is right. They can prove the answer to anyone, and you can't take it back.",
     noReason: "If you decline, they stop waiting. They don't learn why.",
   },
@@ -53,6 +55,14 @@ export const english: Words = {
       "The asker gave another name, birth date or number than we have for you. Check that you're signed in as yourself. If you are, their details or ours need a correction.",
     ],
     noRecord: ["We have no record that answers this", "Yours may have ended. If that's wrong, contact us."],
+    severalRecords: [
+      "We have more than one record for you",
+      "You may have several jobs, and an answer about just one could be wrong. Ask us to add them up.",
+    ],
+    thresholdLimit: [
+      "They've asked too many different questions",
+      "More answers could reveal your exact number, so we won't give them this one.",
+    ],
     budgetSpent: [
       "Your record has reached its answer limit",
       "The limit makes it harder to guess your numbers. Contact us if you need more answers.",

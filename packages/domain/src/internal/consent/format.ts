@@ -6,9 +6,11 @@ import {
   decodeValue,
   encodeValue,
   formatDecimal,
+  type Interval,
   parseDecimal,
   type ScorecardStatement,
   type Statement,
+  VALUE_LIMIT,
 } from "@quorate/proofs";
 import { toPlainClause } from "@quorate/receipt-check/internal";
 import type { Words } from "./words.ts";
@@ -26,6 +28,17 @@ export function formatStatement(statement: Statement, words: Words): string {
 /** An encoded value with its unit. */
 export function formatValue(value: bigint, attribute: AttributeDefinition, words: Words): string {
   return `${formatNumber(decodeValue(value, attribute), words)}\u00a0${attribute.unit}`.trim();
+}
+
+/** What answers reveal about an attribute, given the values that remain possible. */
+export function formatIntervals(intervals: readonly Interval[], attribute: AttributeDefinition, words: Words): string {
+  const parts = intervals.map(({ low, high }) => {
+    const [from, to] = [formatValue(low, attribute, words), formatValue(high, attribute, words)];
+    if (low === high) return words.relations(from, to).equal;
+    if (high === VALUE_LIMIT - 1n) return words.relations(from, to)["at-least"];
+    return low === 0n ? words.relations(to, "")["at-most"] : words.relations(from, to).between;
+  });
+  return `${formatName(attribute, words)} ${new Intl.ListFormat(words.locale, { type: "disjunction" }).format(parts)}`;
 }
 
 /** Translates a common name. A data provider's other names stay as they are. */

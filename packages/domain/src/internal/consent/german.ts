@@ -32,6 +32,8 @@ export const german: Words = {
       "Mit einem eigenen Schlüssel können Sie stattdessen die Adresse dieser Seite in der Quorate-App Ihres Vertrauens einfügen. Geben Sie den Schlüssel nie hier ein.",
     loginFailed: "Die Anmeldung hat nicht geklappt. Versuchen Sie es erneut, oder wenden Sie sich an uns.",
     recordChanged: "Ihr Eintrag hat sich gerade geändert, daher wurde nichts gesendet. Bitte prüfen Sie ihn erneut.",
+    closingIn: "Vorsicht: Die Fragen grenzen Ihren genauen Wert ein.",
+    together: "Wer alle Ihre Antworten kennt, weiß dann:",
     forever:
       "Willigen Sie nur ein, wenn Ihr Eintrag stimmt. Die Antwort lässt sich jedem beweisen und nicht zurücknehmen.",
     noReason: "Wenn Sie ablehnen, endet die Anfrage. Den Grund geben wir nicht weiter.",
@@ -57,6 +59,14 @@ export const german: Words = {
     noRecord: [
       "Dazu haben wir keinen gültigen Eintrag",
       "Vielleicht ist Ihrer abgelaufen. Falls das nicht stimmt, wenden Sie sich an uns.",
+    ],
+    severalRecords: [
+      "Wir haben mehrere Einträge zu Ihnen",
+      "Vielleicht haben Sie mehrere Jobs, und eine Antwort zu nur einem könnte falsch sein. Bitten Sie uns, sie zusammenzurechnen.",
+    ],
+    thresholdLimit: [
+      "Diese Stelle hat zu viele verschiedene Fragen gestellt",
+      "Weitere Antworten könnten Ihren genauen Wert verraten. Deshalb beantworten wir diese Frage nicht.",
     ],
     budgetSpent: [
       "Ihr Eintrag hat sein Antwortlimit erreicht",

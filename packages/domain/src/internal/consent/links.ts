@@ -17,7 +17,13 @@ import { differingParts, type StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";
 
 /** An invitation to a question that this data provider offers. */
-export type Link = Invitation & { readonly dataset: Dataset };
+export type Link = Invitation & {
+  readonly dataset: Dataset;
+  /** The outcomes of {@link matchPerson} by identity hash, since one may take a round of scrypt. */
+  readonly matches: Map<bigint, Promise<Match>>;
+};
+
+type Match = "exact" | "respelled" | "other";
 
 const MAX_CACHED_LINKS = 1_000;
 
@@ -65,7 +71,12 @@ function toLink({ identity, datasets, config, now }: ConsentContext, invitation:
   const topics = [...attributes.map(attributeOf), ...scorecards.map(schemaOf)];
   if (!topics.includes(encodeStatement(request.statement).nullifierTopic)) return undefined;
 
-  return { ...invitation, dataset, deadline: Math.min(invitation.deadline, now() + config.keyLifeS) };
+  return {
+    ...invitation,
+    dataset,
+    matches: new Map(),
+    deadline: Math.min(invitation.deadline, now() + config.keyLifeS),
+  };
 }
 
 /** A link's one-time private key. Once that's gone, no consent can be used. */
@@ -74,11 +85,13 @@ export function findLinkKey({ questions, now }: ConsentContext, { request, datas
 }
 
 /** Compares the person that the asker named with a subject. */
-export async function matchPerson(
-  context: ConsentContext,
-  link: Link,
-  { person, papers }: StoredSubject,
-): Promise<"exact" | "respelled" | "other"> {
+export function matchPerson(context: ConsentContext, link: Link, subject: StoredSubject): Promise<Match> {
+  const match = link.matches.get(subject.person) ?? comparePerson(context, link, subject);
+  link.matches.set(subject.person, match);
+  return match;
+}
+
+async function comparePerson(context: ConsentContext, link: Link, { person, papers }: StoredSubject): Promise<Match> {
   const privateKey = findLinkKey(context, link);
   if (person === NOBODY || privateKey === undefined) return "other";
   if (person === link.request.person) return "exact";

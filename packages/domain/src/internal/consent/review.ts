@@ -1,15 +1,25 @@
-import { encodeStatement, evaluateStatement, NOBODY, type RecordData, valuesOf } from "@quorate/proofs";
+import { combineAnswers, evaluateStatement, type Knowledge, NOBODY, type RecordData, valuesOf } from "@quorate/proofs";
+import { findOnlyRecord } from "../several-records.ts";
 import type { HostedKey } from "../storage/hosted-keys.ts";
-import { isCurrent, toRecordData } from "../storage/records.ts";
-import type { StoredSubject } from "../storage/subjects.ts";
+import { toRecordData } from "../storage/records.ts";
+import { isSamePerson, type StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";
 import { type Link, matchPerson } from "./links.ts";
 
 /** Why a person who has signed in can't agree. */
-export type Obstacle = "unknownLogin" | "noIdentity" | "otherPerson" | "noRecord" | "budgetSpent";
+export type Obstacle =
+  | "unknownLogin"
+  | "noIdentity"
+  | "otherPerson"
+  | "noRecord"
+  | "severalRecords"
+  | "budgetSpent"
+  | "thresholdLimit";
 
 /** What a person sees before they agree, and what is signed if they do. */
 export type Review = {
+  readonly signedInId: number;
+  /** Whose record it is. Several jobs are added up under one of the person's references. */
   readonly subject: StoredSubject;
   /** Whether the asker spells their ID details differently. */
   readonly isRespelled: boolean;
@@ -17,6 +27,7 @@ export type Review = {
   readonly record: RecordData;
   readonly leaf: bigint;
   readonly answer: boolean;
+  readonly knowledge: Knowledge;
   /** Comes back with "I agree". It's unguessable, and changes with the link and the record. */
   readonly token: string;
 };
@@ -25,23 +36,26 @@ export type Review = {
 export async function reviewLink(
   context: ConsentContext,
   link: Link,
-  subject: StoredSubject | undefined,
+  signedIn: StoredSubject | undefined,
 ): Promise<Review | Obstacle> {
-  const { state, records, hostedKeys, uses } = context;
+  const { config, state, subjects, records, hostedKeys, history, uses } = context;
   const { dataset, secret } = link;
-  const { statement } = link.request;
-  if (subject === undefined) return "unknownLogin";
-  if (subject.person === NOBODY) return "noIdentity";
+  const { statement, asker } = link.request;
+  if (signedIn === undefined) return "unknownLogin";
+  if (signedIn.person === NOBODY) return "noIdentity";
+
+  const stored = findOnlyRecord(context, dataset, signedIn, statement);
+  const subject = typeof stored === "object" ? subjects.byId(stored.subjectId) : signedIn;
+  if (!isSamePerson(subject, signedIn)) return "noRecord";
 
   const match = await matchPerson(context, link, subject);
   if (match === "other") return "otherPerson";
-
-  const { nullifierTopic } = encodeStatement(statement);
-  const stored = records.of(subject.id, dataset.id).find((each) => isCurrent(each, nullifierTopic, statement.asOf));
+  if (stored === "several") return "severalRecords";
   if (stored === undefined) return "noRecord";
 
   const { topic, validFrom, budget } = stored.body;
   if (uses.count(uses.getLane(subject.id, topic, validFrom)) >= budget) return "budgetSpent";
+  if (!history.allows(subject, asker, statement, config.thresholdsPerAsker)) return "thresholdLimit";
 
   const key = hostedKeys.enroll(subject);
   const leaf = records.copy(dataset, stored, key);
@@ -49,6 +63,17 @@ export async function reviewLink(
 
   const record = toRecordData(dataset.definition, stored.body);
   const answer = evaluateStatement(statement, valuesOf(record));
+  const knowledge = combineAnswers(statement, { record, stored: [], earlier: history.list(subject) });
   const token = Buffer.from(state.vault.tag("review", `${secret}/${leaf}`)).toString("base64url");
-  return { subject, isRespelled: match === "respelled", key, record, leaf, answer, token };
+  return {
+    signedInId: signedIn.id,
+    subject,
+    isRespelled: match === "respelled",
+    key,
+    record,
+    leaf,
+    answer,
+    knowledge,
+    token,
+  };
 }

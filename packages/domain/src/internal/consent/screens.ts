@@ -1,6 +1,6 @@
 import { valuesOf } from "@quorate/proofs";
 import type { DomainConfig } from "../config.ts";
-import { formatName, formatStatement, formatValue } from "./format.ts";
+import { formatIntervals, formatName, formatStatement, formatValue } from "./format.ts";
 import { type Content, type Html, html, renderPage } from "./layout.ts";
 import type { Link } from "./links.ts";
 import type { Obstacle, Review } from "./review.ts";
@@ -84,13 +84,21 @@ function showReview({ link, review, hasChanged }: ScreenOfKind<"review">, site: 
 
   return {
     title: answer ? labels.shareYes : labels.shareNo,
-    body: html`${hasChanged && showAlert(sentences.recordChanged)}
+    body: html`${hasChanged && showAlert(sentences.recordChanged)}${showWarning(review, words)}
       ${showQuestion(link, words)}
       <dl><dt>${labels.record}</dt>${values}</dl>
       <small>${sentences.forever}</small>
       <input form="form" type="hidden" name="token" value="${token}">`,
     actions: [showButton("agree", labels.agree), showButton("decline", labels.decline), showSwitch(site)],
   };
+}
+
+function showWarning({ knowledge: { isClosingIn, revealed } }: Review, words: Words): Html | undefined {
+  if (!isClosingIn) return undefined;
+
+  const { closingIn, together } = words.sentences;
+  const ranges = revealed.values.map(({ attribute, intervals }) => formatIntervals(intervals, attribute, words));
+  return showAlert(ranges.length === 0 ? closingIn : `${closingIn} ${together} ${ranges.join("; ")}.`);
 }
 
 function showObstacle({ obstacle }: ScreenOfKind<"obstacle">, site: Site): Content {

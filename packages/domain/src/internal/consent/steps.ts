@@ -23,7 +23,7 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
   const session = findSession(visit, link, visit.cookies);
   const reply = visit.replies.find(link.secret);
 
-  if (reply?.agreement !== undefined && reply.agreement.subjectId === session?.subject?.id) {
+  if (reply?.agreement !== undefined && reply.agreement.signedInId === session?.subject?.id) {
     const isLate = unixSeconds(visit.clock) > reply.agreement.agreedAt + MAX_WAIT_S;
     if (!reply.isSent) return { kind: isLate ? "delayed" : "sending", link };
     return query.has("agreed") ? leave(link, "sent") : { kind: "sent", link };

@@ -15,6 +15,8 @@ type Sentence =
   | "ownKey"
   | "loginFailed"
   | "recordChanged"
+  | "closingIn"
+  | "together"
   | "forever"
   | "noReason";
 type Message = readonly [title: string, advice: string];

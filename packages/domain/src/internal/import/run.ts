@@ -1,17 +1,18 @@
 import { setImmediate } from "node:timers/promises";
 import { inTransaction } from "@quorate/chain/sqlite";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { FatalError, isQuorateError, systemClock, unixSeconds } from "@quorate/core";
 import { attributeOf, type DatasetDefinition, type IdentityField, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
 import type { LeftOut } from "@quorate/tables";
 import { type Dataset, readDatasets } from "../context.ts";
+import { listSeveralRecords } from "../several-records.ts";
 import { computeLeaf, type RecordBody, type Records, type StoredRecord, toRecordData } from "../storage/records.ts";
 import type { State } from "../storage/state.ts";
-import type { StoredSubject, Subjects } from "../storage/subjects.ts";
+import { isSamePerson, type StoredSubject, type Subjects } from "../storage/subjects.ts";
 import { getToday } from "./cells.ts";
 import { createColumnDoubts, suggestIgnoring, toProblem } from "./column-doubts.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
-import { createKnownPeople, describeLookalike } from "./known-people.ts";
+import { describeLookalike, findLookalike } from "./known-people.ts";
 import type { MaintenanceWindow } from "./maintenance-window.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
@@ -82,7 +83,7 @@ export type ImportSettings = {
   readonly mode?: ImportMode | undefined;
   /** Runs a dry run, which reports the outcome but changes nothing. */
   readonly isTrial?: boolean | undefined;
-  /** Sums a person's overlapping rows for the same attribute, as for two contracts. By default they're rejected. */
+  /** Sums a person's overlapping rows for the same attribute, also across their references, as for two jobs. */
   readonly addUp?: boolean | undefined;
   /** References confirmed as the same people, although most of their identity document has changed. */
   readonly newPapers?: readonly string[] | undefined;
@@ -128,8 +129,6 @@ const CHUNKS_PER_GC = 1_000;
 const CACHE_KIB = 24_576;
 /** This many records are stored and published in a few seconds, which an open question can wait for. */
 const SMALL_IMPORT_RECORDS = 2_000;
-/** This many people can be scanned for lookalikes in the same time. */
-const SMALL_IMPORT_PEOPLE = 100_000;
 /** Replaces real leaves in a dry run, which is rolled back before anyone reads them. */
 const PLACEHOLDER_LEAF = 1n;
 
@@ -155,7 +154,6 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   let rows = 0;
   let chunks = 0;
   let size = 0;
-  let isAnybodyNew = false;
   const people = subjects.counts();
   const { cache_size: cacheSize } = db.prepare("PRAGMA cache_size").get() as { cache_size: number };
   const unwanted = normalizeReferences(input.leaveOut);
@@ -214,7 +212,6 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       const { subjectId, nk } = subject?.keys ?? {};
       chunk.push({ ...mapped, leaves: computeLeaves(input, subject, mapped.records), subjectId, nk });
       size += Math.max(1, mapped.records.length);
-      isAnybodyNew ||= subject === undefined;
       if (chunk.length >= STAGE_ROWS) await flush();
     }
     await flush();
@@ -227,7 +224,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     if (total > 0) throw new ImportError(problems, total, suggestIgnoring(blocking));
     const finish = (): ImportReport =>
       input.isTrial === true ? dryRun(input, rows) : inTransaction(db, () => commitStaged(input, rows));
-    const isLong = size > SMALL_IMPORT_RECORDS || (isAnybodyNew && people.subjects > SMALL_IMPORT_PEOPLE);
+    const isLong = size > SMALL_IMPORT_RECORDS;
     const report = isLong && maintenance !== undefined ? await maintenance.during(finish, signal) : finish();
     leftOut.sort((a, b) => a.line - b.line);
     const notes = [...warnings, ...noted.end(), ...(report.notes ?? [])];
@@ -296,7 +293,6 @@ function commitStaged(
    * Stored records that this source already listed, which a second row must not correct. New records have higher IDs.
    */
   const named = { records: new Set<number>(), ...readLastIds(db) };
-  const known = createKnownPeople(subjects, named.lastPerson);
   /** Indexed by existing subject ID. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
   /** People whose rows were summed although their dates differ. */
@@ -321,11 +317,23 @@ function commitStaged(
   // Last, because another row may list a leaver's other contract.
   for (const leaver of leavers) endRecords(leaver);
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
+
+  const merged = addUp === true ? subjects.listSharedIdentities().flatMap(addUpReferences) : [];
+  const several = listSeveralRecords({ subjects, records }, [dataset], unixSeconds(systemClock));
   const absent = describeAbsent();
   const added =
     "These people have rows with different dates, which are added up where they overlap: " +
     `${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
   const notes = [...(absent === undefined ? [] : [absent]), ...(staggered.size === 0 ? [] : [added])];
+  if (merged.length > 0)
+    notes.push(`These references have the same ID details, so their rows were added up: ${listFirst(merged)}.`);
+  if (several.length > 0)
+    notes.push(
+      "These people get no answers, because they have current records under several references: " +
+        `${listFirst(several.map((group) => group.join(" + ")))}. ` +
+        "Import their rows together with --add-up, or give the outdated ones a last day.",
+    );
+
   return {
     ...report,
     ...(notes.length === 0 ? {} : { notes }),
@@ -359,8 +367,7 @@ function commitStaged(
   /** Ends a leaver's records from earlier imports, which the new ones may not overlap. */
   function endRecords({ line, id, leftAt }: (typeof leavers)[number]): void {
     for (const record of records.of(id, dataset.id)) {
-      const isListed = record.id > named.lastRecord || named.records.has(record.id);
-      if (isListed || record.leaf === 0n || record.body.validUntil <= leftAt) continue;
+      if (isListed(record) || record.leaf === 0n || record.body.validUntil <= leftAt) continue;
       if (!isMapped(mapping, dataset.definition, record.body)) continue;
 
       if (mode === "add") {
@@ -383,7 +390,7 @@ function commitStaged(
     for (const { validUntil } of bodies) lastEnd = Math.max(lastEnd, validUntil);
     if (found.isNew) {
       report.subjects += 1;
-      const other = known.like(reference, papers);
+      const other = findLookalike(subjects, subject, named.lastPerson);
       if (other !== undefined && !(newOnes?.has(reference) ?? isNew)) throw describeLookalike(reference, other);
       if (other !== undefined) similar.push({ reference, known: other.reference });
     }
@@ -399,7 +406,7 @@ function commitStaged(
 
   function takeRecord(subject: StoredSubject, body: RecordBody, leaf: bigint | undefined): void {
     const overlapping = records.of(subject.id, dataset.id).filter((record) => overlaps(record, body));
-    const earlier = overlapping.filter(({ id }) => id > named.lastRecord || named.records.has(id));
+    const earlier = overlapping.filter(isListed);
     const stored = overlapping.filter((record) => !earlier.includes(record));
     const sums = earlier.length === 0 ? undefined : addedUp(earlier, body);
     const same =
@@ -425,6 +432,40 @@ function commitStaged(
       report.added += 1;
       return;
     }
+    replaceBySums(subject, earlier, sums);
+  }
+
+  /** Whether this source has a row for a record. */
+  function isListed({ id }: StoredRecord): boolean {
+    return id > named.lastRecord || named.records.has(id);
+  }
+
+  /** Adds up what this source lists under one person's references. Returns their names if there was anything to add. */
+  function addUpReferences(group: readonly StoredSubject[]): readonly string[] {
+    // The sum stays under one reference from month to month, and so keeps its answer budget.
+    const holder = group.find(({ keys }) => keys !== undefined) ?? (group[0] as StoredSubject);
+    const same = group.filter((subject) => isSamePerson(subject, holder));
+    const all = same.flatMap(({ id }) => records.of(id, dataset.id)).filter(({ leaf }) => leaf !== 0n);
+    // A record from an earlier import may already be a sum, so it's never added.
+    const listed = all.filter(isListed);
+    const overlapping = listed.filter((one) => listed.some((other) => other !== one && overlaps(other, one.body)));
+    const held = all.filter((record) => record.subjectId === holder.id && !isListed(record));
+
+    let hasAdded = false;
+    for (const parts of Map.groupBy(overlapping, ({ body }) => body.topic).values()) {
+      const sums = sumOverlaps(
+        dataset.definition,
+        parts.map(({ body }) => body),
+      );
+      if (sums === undefined || sums.some((sum) => held.some((record) => overlaps(record, sum)))) continue;
+
+      replaceBySums(holder, parts, sums);
+      hasAdded = true;
+    }
+    return hasAdded ? [same.map(({ reference }) => reference).join(" + ")] : [];
+  }
+
+  function replaceBySums(subject: StoredSubject, earlier: readonly StoredRecord[], sums: readonly RecordBody[]): void {
     for (const record of earlier) records.end(dataset, subject, record, record.body.validFrom - 1);
     for (const sum of sums) records.add(dataset, subject, sum);
     // An earlier row may have counted as unchanged, or as added.
@@ -485,6 +526,8 @@ function sumOverlaps(
   for (const [n, next] of cuts.slice(1).entries()) {
     const validFrom = cuts[n] as number;
     const counting = bodies.filter((body) => body.validFrom <= validFrom && validFrom <= body.validUntil);
+    if (counting.length === 0) continue;
+
     const value = counting.reduce((sum, { values }) => sum + (values[0] as bigint) - zero, zero);
     if (value < 0n || value >= VALUE_LIMIT) return undefined;
     sums.push({ ...(counting[0] as RecordBody), validFrom, validUntil: next - 1, values: [value] });

@@ -9,6 +9,7 @@ import {
 } from "@quorate/wire";
 import type { DomainOfferConfig } from "../config.ts";
 import type { Dataset } from "../context.ts";
+import { findOnlyRecord } from "../several-records.ts";
 import { isPlaced } from "../storage/publications.ts";
 import { toRecordData } from "../storage/records.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
@@ -38,7 +39,7 @@ type CheckedQuestion = {
 
 /** The part that depends on a subject's record. The caller holds the lock, so that two questions can't take one index. */
 export async function createQuote(ports: QuoteContext, input: CheckedQuestion): Promise<SignedQuote> {
-  const { identity, policy, signer, records, publications, questions, uses, logger, domain } = ports;
+  const { identity, policy, signer, records, publications, questions, history, uses, logger, domain } = ports;
   const { chainId, market, provider } = identity;
   const { message, dataset, content, consent, statement, offer, verifierCodeHash, query, subject, now } = input;
   const { keys } = subject;
@@ -57,6 +58,11 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
       "RECORD_CHANGED",
       "The record has been corrected since. The provider doesn't answer from a record it knows is wrong.",
     );
+
+  if (findOnlyRecord(ports, dataset, subject, statement) === "several")
+    throw refusal("SEVERAL_RECORDS", "This person has current records under several references.");
+  if (!history.allows(subject, message.asker, statement, policy.thresholdsPerAsker))
+    throw refusal("THRESHOLD_LIMIT", "The asker has reached their limit of different questions about this person.");
 
   const expiry = Math.min(now + policy.quoteLifeS, askable.until ?? Number.MAX_SAFE_INTEGER, consent.notAfter);
   if (expiry < now + MIN_QUOTE_LIFETIME_S)
@@ -105,6 +111,7 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
 
   const quoteId = quoteDigest(quote, domain);
   const { nonce, subjectKey, subjectNonce, person, k } = content;
+  history.add(subject, query, { statement, validFrom, record: data, asker: message.asker }, now);
   questions.add({
     quoteId,
     quote,

@@ -5,6 +5,7 @@ import type { ChainReader } from "../chain/chain-reader.ts";
 import type { Liabilities } from "../chain/liabilities.ts";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";
+import type { History } from "../storage/history.ts";
 import type { HostedKeys } from "../storage/hosted-keys.ts";
 import type { Publications } from "../storage/publications.ts";
 import type { Questions } from "../storage/questions.ts";
@@ -13,7 +14,10 @@ import type { Subjects } from "../storage/subjects.ts";
 import type { Uses } from "../storage/uses.ts";
 
 /** The settings that quoting depends on. */
-export type QuotePolicy = Pick<DomainConfig, "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits">;
+export type QuotePolicy = Pick<
+  DomainConfig,
+  "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits" | "thresholdsPerAsker"
+>;
 
 /** Signs keys and quotes. */
 export type QuoteSigner = {
@@ -30,6 +34,7 @@ export type QuoteServicePorts = {
   readonly datasets: readonly Dataset[];
   readonly subjects: Subjects;
   readonly hostedKeys: HostedKeys;
+  readonly history: History;
   readonly records: Records;
   readonly publications: Publications;
   readonly questions: Questions;

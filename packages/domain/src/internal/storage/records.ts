@@ -98,9 +98,9 @@ export function computeLeaf(
 /** The leaf of an empty slot. */
 const EMPTY = 0n;
 
-/** Whether a record has the value of an attribute or scorecard at a time in Unix seconds. */
-export function isCurrent({ body, leaf }: StoredRecord, topic: bigint, time: number): boolean {
-  return leaf !== EMPTY && body.topic === topic && body.validFrom <= time && time <= body.validUntil;
+/** Whether a record applies at a time in Unix seconds. */
+export function isValidAt({ body, leaf }: StoredRecord, time: number): boolean {
+  return leaf !== EMPTY && body.validFrom <= time && time <= body.validUntil;
 }
 
 const CAPACITY = TREE_ARITY ** TREE_DEPTH;

@@ -6,6 +6,8 @@ export type Agreement = {
   readonly invitation: Pick<Invitation, "secret" | "replyKey" | "deadline">;
   readonly datasetId: number;
   readonly subjectId: number;
+  /** The same person's subject that signed in, which may have another reference. */
+  readonly signedInId: number;
   readonly leaf: bigint;
   /** In Unix seconds. */
   readonly agreedAt: number;

@@ -123,4 +123,19 @@ CREATE TABLE reply (
 CREATE INDEX reply_by_deadline ON reply (deadline);
 CREATE INDEX reply_unsent ON reply (sent) WHERE sent = 0;
 `,
+  `
+-- tags of the identity hash, and of birth date and number; both find a person's other references
+ALTER TABLE subject ADD COLUMN person_tag BLOB;
+ALTER TABLE subject ADD COLUMN number_tag BLOB;
+CREATE INDEX subject_by_person_tag ON subject (person_tag);
+CREATE INDEX subject_by_number_tag ON subject (number_tag);
+
+-- body: asker, statement and record
+CREATE TABLE history (
+  id INTEGER PRIMARY KEY, query TEXT NOT NULL UNIQUE, subject_id INTEGER NOT NULL REFERENCES subject,
+  at INTEGER NOT NULL, body BLOB NOT NULL
+) STRICT;
+CREATE INDEX history_by_subject ON history (subject_id);
+CREATE INDEX history_by_time ON history (at);
+`,
 ];

@@ -5,6 +5,7 @@ import {
   type IdentityDocument,
   type IdentityField,
   NOBODY,
+  normalizeDocumentNumber,
   type PublicKey,
   personLike,
   personOf,
@@ -70,6 +71,10 @@ export type Subjects = {
   near(reference: string): StoredSubject | undefined;
   byKey(publicKey: PublicKey): StoredSubject | undefined;
   byId(id: number): StoredSubject;
+  /** All subjects with this one's birth date and number, or its identity hash. That includes itself. */
+  withIdentity(subject: StoredSubject): readonly StoredSubject[];
+  /** Every such group of two or more. */
+  listSharedIdentities(): readonly (readonly StoredSubject[])[];
   /**
    * Adds or finds a subject. Another spelling of the same identity document changes nothing, unless it's respelled
    * explicitly. If one part differs, as after a passport renewal or a marriage, the other two identify the person.
@@ -122,6 +127,8 @@ const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const CODE_LENGTH = 16;
 /** Failed attempts before a code is invalidated. */
 const MAX_FAILURES = 5;
+/** Short, to keep the indexes of a million people small. */
+const IDENTITY_TAG_BYTES = 12;
 
 /** Opens a state's subjects. */
 export function createSubjects({ db, vault }: State): Subjects {
@@ -129,9 +136,11 @@ export function createSubjects({ db, vault }: State): Subjects {
   const byKey = db.prepare("SELECT id, body FROM subject WHERE key_tag = ?");
   const byId = db.prepare("SELECT id, body FROM subject WHERE id = ?");
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM subject");
-  const insert = db.prepare("INSERT INTO subject (id, reference_tag, near_tag, body) VALUES (?, ?, ?, ?)");
+  const insert = db.prepare(
+    "INSERT INTO subject (id, reference_tag, near_tag, body, person_tag, number_tag) VALUES (?, ?, ?, ?, ?, ?)",
+  );
   const setReference = db.prepare("UPDATE subject SET reference_tag = ?, near_tag = ? WHERE id = ?");
-  const setKey = db.prepare("UPDATE subject SET body = ?, key_tag = ? WHERE id = ?");
+  const setKey = db.prepare("UPDATE subject SET body = ?, key_tag = ?, person_tag = ?, number_tag = ? WHERE id = ?");
   const dropCodes = db.prepare("DELETE FROM enrolment_code WHERE subject_id = ?");
   const useCodes = db.prepare("UPDATE enrolment_code SET used = 1 WHERE subject_id = ?");
   const insertCode = db.prepare("INSERT INTO enrolment_code (tag, subject_id, expiry) VALUES (?, ?, ?)");
@@ -157,6 +166,11 @@ export function createSubjects({ db, vault }: State): Subjects {
      ORDER BY tag, subject_id`,
   );
 
+  const byIdentity = db.prepare("SELECT id, body FROM subject WHERE person_tag = ? OR number_tag = ? ORDER BY id");
+  const selectRepeated = db.prepare(
+    `SELECT min(id) AS id FROM subject WHERE number_tag IS NOT NULL GROUP BY number_tag HAVING count(*) > 1
+     UNION ALL SELECT min(id) FROM subject WHERE person_tag > x'00' GROUP BY person_tag HAVING count(*) > 1`,
+  );
   const selectForCodes = db.prepare(
     `SELECT id, body FROM subject WHERE id > ? AND (? OR hosted_tag IS NULL AND NOT EXISTS
      (SELECT 1 FROM enrolment_code WHERE subject_id = subject.id AND used = 0 AND expiry > ?)) ORDER BY id LIMIT ?`,
@@ -181,7 +195,7 @@ export function createSubjects({ db, vault }: State): Subjects {
 
   const write = ({ id, ...body }: StoredSubject): void => {
     const tag = body.keys === undefined ? null : keyTag(body.keys.publicKey);
-    setKey.run(vault.seal(context(id), body), tag, id);
+    setKey.run(vault.seal(context(id), body), tag, ...getIdentityTags(vault, body), id);
   };
 
   /** Restores the former keys if the identity document is back to the one that enrolled with them. */
@@ -207,6 +221,11 @@ export function createSubjects({ db, vault }: State): Subjects {
       return latest !== undefined && (latest[0] !== publicKey[0] || latest[1] !== publicKey[1]);
     });
 
+  const withIdentity: Subjects["withIdentity"] = (subject) =>
+    subject.person === NOBODY
+      ? [subject]
+      : byIdentity.all(...getIdentityTags(vault, subject)).map((row) => read(row) as StoredSubject);
+
   return {
     byReference: (reference) => read(byReference.get(vault.tag("reference", reference))),
     near(reference) {
@@ -214,6 +233,17 @@ export function createSubjects({ db, vault }: State): Subjects {
     },
     byKey: (publicKey) => read(byKey.get(keyTag(publicKey))),
     byId: demand,
+    withIdentity,
+    listSharedIdentities() {
+      const listed = new Set<unknown>();
+      return selectRepeated.all().flatMap(({ id }) => {
+        if (listed.has(id)) return [];
+
+        const group = withIdentity(demand(id as number));
+        for (const subject of group) listed.add(subject.id);
+        return [group];
+      });
+    },
     upsert(reference, papers, { correct = false, respell = false } = {}) {
       const typed = papers === undefined ? NOBODY : personOf(papers);
       const tag = vault.tag("reference", reference);
@@ -221,7 +251,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       if (existing === undefined) {
         const id = nextId.get()?.id as number;
         const body: Body = { reference, person: typed, papers };
-        insert.run(id, tag, nearTag(reference), vault.seal(context(id), body));
+        insert.run(id, tag, nearTag(reference), vault.seal(context(id), body), ...getIdentityTags(vault, body));
         return { subject: { id, ...body }, isNew: true, hasNewIdentity: false, isCutOff: false, changes: [] };
       }
 
@@ -328,6 +358,25 @@ export function createSubjects({ db, vault }: State): Subjects {
 /** Lists the parts in which two identity documents differ. Handles Chinese names too. */
 export function differingParts(one: IdentityDocument, other: IdentityDocument): readonly IdentityField[] {
   return compareIdentities(one, other, { romanize: romanizeChinese });
+}
+
+/** Whether two subjects' ID details match in every part. */
+export function isSamePerson(one: StoredSubject, other: StoredSubject): boolean {
+  if (one.papers === undefined || other.papers === undefined) return one.person === other.person;
+  return differingParts(one.papers, other.papers).length === 0;
+}
+
+/** The lookup tags of an identity. The first is a zero byte without one, since null means that it's still to be computed. */
+export function getIdentityTags(
+  vault: Pick<Vault, "tag">,
+  { person, papers }: Body,
+): readonly [personTag: Uint8Array, numberTag: Uint8Array | null] {
+  const toTag = (text: string): Uint8Array => vault.tag("identity", text).subarray(0, IDENTITY_TAG_BYTES);
+  if (person === NOBODY) return [Uint8Array.of(0), null];
+  return [
+    toTag(`${person}`),
+    papers ? toTag(`${papers.birthDate}/${normalizeDocumentNumber(papers.documentNumber)}`) : null,
+  ];
 }
 
 /** A lookup tag for a reference that ignores case, hyphens, spaces and leading zeros. */

@@ -18,6 +18,9 @@ const downgrade = `
   DROP INDEX subject_by_hosted_tag; ALTER TABLE subject DROP COLUMN hosted_tag;
   DROP INDEX record_by_original; ALTER TABLE record DROP COLUMN copy_of;
   DROP TABLE reply;
+  DROP INDEX subject_by_person_tag; ALTER TABLE subject DROP COLUMN person_tag;
+  DROP INDEX subject_by_number_tag; ALTER TABLE subject DROP COLUMN number_tag;
+  DROP TABLE history;
   PRAGMA user_version = 1;
 `;
 

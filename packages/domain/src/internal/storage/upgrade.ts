@@ -4,7 +4,7 @@ import { nullifierOf, topicOf } from "@quorate/proofs";
 import { decodeState } from "@quorate/service";
 import type { QuestionBody } from "./questions.ts";
 import type { State } from "./state.ts";
-import { getFuzzyTag, keyTags, type StoredSubject } from "./subjects.ts";
+import { getFuzzyTag, getIdentityTags, keyTags, type StoredSubject } from "./subjects.ts";
 
 /** Fills in what SQL migrations can't, because it's derived from encrypted data. Idempotent. */
 export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
@@ -24,14 +24,14 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   const setNullifier = db.prepare("UPDATE OR IGNORE use SET nullifier = ? WHERE question_id = ?");
   const { keyTag, nkTag } = keyTags(vault);
 
-  const withoutNear = db.prepare("SELECT id, body FROM subject WHERE near_tag IS NULL LIMIT 1000");
-  const setNear = db.prepare("UPDATE subject SET near_tag = ? WHERE id = ?");
+  const untagged = db.prepare("SELECT id, body FROM subject WHERE person_tag IS NULL LIMIT 1000");
+  const setTags = db.prepare("UPDATE subject SET near_tag = ?, person_tag = ?, number_tag = ? WHERE id = ?");
 
   inTransaction(db, () => {
-    for (let page = withoutNear.all(); page.length > 0; page = withoutNear.all()) {
+    for (let page = untagged.all(); page.length > 0; page = untagged.all()) {
       for (const { id, body } of page) {
-        const { reference } = vault.open<StoredSubject>(`subject/${id}`, body as Uint8Array);
-        setNear.run(getFuzzyTag(vault, reference), id as number);
+        const subject = vault.open<StoredSubject>(`subject/${id}`, body as Uint8Array);
+        setTags.run(getFuzzyTag(vault, subject.reference), ...getIdentityTags(vault, subject), id as number);
       }
     }
     let last = 0;
