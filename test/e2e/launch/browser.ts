@@ -29,20 +29,12 @@ async function withPage<T>(name: string, story: (page: Page) => Promise<T>): Pro
 
 const press = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true }).first().click();
 
-/** Ada enrolls and agrees. Her page stays open until the asker has the answer. */
+/** Ada enters her code on the data provider's page, and agrees. Her page stays open until the asker has the answer. */
 export function consentInBrowser(link: string, code: string, getAnswer: () => Promise<string>): Promise<string> {
   return withPage("consent", async (page) => {
     await page.goto(link);
-    await press(page, "Make a recovery key");
-    await page.getByText("I've saved it outside this device.").click();
-    await press(page, "Use this key");
-
-    await page.getByLabel("Your code", { exact: true }).fill(code);
-    await page.getByLabel(/^Name/).fill("Ada Sample");
-    await page.getByLabel(/birth/i).fill("1990-05-17");
-    await page.getByLabel(/number/i).fill("X-123 456");
-    await press(page, "Link my records");
-
+    await page.getByLabel("Your code").fill(code);
+    await press(page, "Continue");
     await press(page, "I agree");
     return await getAnswer();
   });

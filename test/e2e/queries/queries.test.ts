@@ -225,7 +225,10 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     async () => {
       const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
       const init = ["domain", "init", file("payroll.json"), "--name", "Harbor Works", "--price", "2.5", "--bond", "4"];
-      const made = await ok([...init, ...verifier, "--port", "7511", "--window", "10m"], provider);
+      const made = await ok(
+        [...init, ...verifier, "--port", "7511", "--window", "10m", "--identifier", "tax number"],
+        provider,
+      );
       assert.equal(made.provider, provider.address);
       assert.match(made.dataset as string, HEX32);
       assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
@@ -260,7 +263,20 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       const report = await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], provider);
       assert.deepEqual([report.rows, report.added, report.subjects], [2, 2, 2]);
       await fails(["domain", "register", "e1", ...ID_DOCUMENT], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
+      await ok(["domain", "codes", file("codes.csv")], provider);
+      assert.match(
+        readFileSync(file("codes.csv"), "utf8"),
+        /^reference,code,valid until\r\n(E-\d,[\w-]{19},.+\r\n){2}$/,
+      );
       const { code } = await ok(["domain", "register", "E-1", ...ID_DOCUMENT], provider);
+
+      const client = ["--client-id", "quorate", "--url", "https://harbor.example/pay/"];
+      await ok(["domain", "login", "https://login.harbor.example", ...client], provider);
+      const { login, identifier, thresholdsPerAsker } = JSON.parse(readFileSync(made.settings as string, "utf8"));
+      assert.deepEqual(
+        [login.redirectUri, identifier, thresholdsPerAsker],
+        ["https://harbor.example/pay/consent/callback", "tax number", 3],
+      );
 
       const agent = startCommand(["domain", "start", "--json"], provider);
       t.after(() => agent.child.kill("SIGKILL"));
