@@ -421,6 +421,7 @@ class DomainAgent implements Domain {
     const now = Math.max(unixSeconds(this.#ports.clock), this.#chain.headTime());
     this.#questions.dropExpiredKeys(now);
     this.#history.dropExpired(now);
+    this.consent?.replies.dropExpired(unixSeconds(this.#ports.clock));
     for (const { id } of this.datasets)
       this.#publications.prune(id, this.#chain.finalTime(), this.#onChain.get(id)?.graceS ?? Number.MAX_SAFE_INTEGER);
     checkpointWal(this.#ports.state.db);

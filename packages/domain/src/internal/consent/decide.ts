@@ -44,10 +44,10 @@ export async function decline({ mailbox, replies }: ConsentContext, link: Link):
 /** Sends the consents whose leaves are published. The others wait for the next call, until their deadlines. */
 export async function sendAgreements(context: ConsentContext): Promise<void> {
   const { replies, clock, logger } = context;
-  replies.dropExpired(unixSeconds(clock));
+  const unsent = replies.listUnsent(unixSeconds(clock));
 
   const onError = (error: unknown): void => logger.info("consent_not_sent", { error });
-  await Promise.all(replies.listUnsent().map((agreement) => sendIfPublished(context, agreement).catch(onError)));
+  await Promise.all(unsent.map((agreement) => sendIfPublished(context, agreement).catch(onError)));
 }
 
 async function sendIfPublished(context: ConsentContext, agreement: Agreement): Promise<void> {

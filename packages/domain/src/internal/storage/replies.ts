@@ -21,7 +21,7 @@ export type Replies = {
   addAgreement(agreement: Agreement): void;
   /** Records a decline that was sent. */
   addDecline(invitation: Agreement["invitation"]): void;
-  listUnsent(): readonly Agreement[];
+  listUnsent(now: number): readonly Agreement[];
   markSent(secret: string): void;
   drop(secret: string): void;
   dropExpired(now: number): void;
@@ -30,7 +30,7 @@ export type Replies = {
 /** Opens a state's replies. */
 export function createReplies({ db, vault }: State): Replies {
   const select = db.prepare("SELECT tag, body, sent FROM reply WHERE tag = ?");
-  const selectUnsent = db.prepare("SELECT tag, body FROM reply WHERE sent = 0");
+  const selectUnsent = db.prepare("SELECT tag, body FROM reply WHERE sent = 0 AND deadline > ?");
   const insert = db.prepare("INSERT INTO reply (tag, deadline, sent, body) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING");
   const setSent = db.prepare("UPDATE reply SET sent = 1 WHERE tag = ?");
   const remove = db.prepare("DELETE FROM reply WHERE tag = ?");
@@ -49,7 +49,7 @@ export function createReplies({ db, vault }: State): Replies {
       insert.run(tag, agreement.invitation.deadline, 0, vault.seal(`reply/${tag}`, agreement));
     },
     addDecline: ({ secret, deadline }) => void insert.run(toTag(secret), deadline, 1, null),
-    listUnsent: () => selectUnsent.all().map(read),
+    listUnsent: (now) => selectUnsent.all(now).map(read),
     markSent: (secret) => void setSent.run(toTag(secret)),
     drop: (secret) => void remove.run(toTag(secret)),
     dropExpired: (now) => void removeExpired.run(now),
