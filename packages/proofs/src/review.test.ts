@@ -361,13 +361,12 @@ describe("a review warns", () => {
     assert.deepEqual(codes({ ...atMost, earlier: around }), ["REVEALS_VALUE"]);
   });
 
-  test("as soon as answers confine the value from both sides, or at the third different question", () => {
+  test("as soon as either answer would confine the value from both sides", () => {
     const warns = (...values: string[]): boolean => {
       const earlier = values.flatMap((value) => asked({ relation: "at-least", value }));
       return codes({ ...fits, earlier }).includes("NARROWS_VALUE");
     };
-    assert.deepEqual([warns(), warns("50000"), warns("50000", "50000")], [false, false, false]);
-    assert.deepEqual([warns("200000"), warns("50000", "75000")], [true, true]);
+    assert.deepEqual([warns(), warns("100000"), warns("200000"), warns("50000")], [false, false, true, true]);
   });
 
   test("when the answer is known already, and when the budget is nearly used", () => {

@@ -58,7 +58,7 @@ export type Knowledge = {
   readonly words: string;
   /** Whether earlier answers already imply this one. */
   readonly isOld: boolean;
-  /** Whether the answers confine a value from both sides, or many different questions were asked about it. */
+  /** Whether a yes or a no would confine a value from both sides, or many different questions were asked about it. */
   readonly isClosingIn: boolean;
   /** Names of the attributes whose exact value would be revealed. */
   readonly exact: readonly string[];
@@ -97,6 +97,10 @@ export function combineAnswers(statement: Statement, parameters: KnowledgeParame
       known,
       after: now === undefined ? known : intersectIntervals(known, now),
       isOld: now !== undefined && countValues(intersectIntervals(sure, now)) === countValues(sure),
+      // Someone who heeds a warning that depends on the answer would give the answer away.
+      mayBeConfined: [true, false].some((each) =>
+        isConfined(intersectIntervals(known, findMatchingValues(statement, attribute, each) ?? ALL_VALUES)),
+      ),
       isTold: now !== undefined,
     };
   });
@@ -123,7 +127,8 @@ export function combineAnswers(statement: Statement, parameters: KnowledgeParame
     words:
       statement.kind === "attribute" && only !== undefined ? describeAttribute(only) : describeList(related, revealed),
     isOld: figures.length === 1 && only?.isOld === true,
-    isClosingIn: figures.some(({ after }) => isConfined(after)) || rankThreshold(statement, related) >= MANY_THRESHOLDS,
+    isClosingIn:
+      figures.some(({ mayBeConfined }) => mayBeConfined) || rankThreshold(statement, related) >= MANY_THRESHOLDS,
     exact: figures
       .filter(({ isTold, after }) => isTold && countValues(after) === 1n)
       .map(({ attribute }) => attribute.name),
@@ -150,7 +155,9 @@ export function rankThreshold(statement: Statement, earlier: readonly Pick<Answe
 }
 
 function isConfined(intervals: readonly Interval[]): boolean {
-  return intervals.every(({ low, high }) => low === high || (low > 0n && high < VALUE_LIMIT - 1n));
+  return (
+    intervals.length > 0 && intervals.every(({ low, high }) => low === high || (low > 0n && high < VALUE_LIMIT - 1n))
+  );
 }
 
 type AttributeKnowledge = {
