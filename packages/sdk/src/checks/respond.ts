@@ -26,20 +26,22 @@ export async function completeRequest(
   { signal, onWait }: CallOptions & { readonly onWait?: () => void } = {},
 ): Promise<ConsentRequest> {
   const { dataset, person } = invitation.request;
-  const named = await findNamedKey(subject, invitation);
-  // Someone else keeps the asker's identity hash, which the review refuses.
-  const identity = { subjectKey: named?.subjectKey ?? subject.publicKey, person: named?.persons[dataset] ?? person };
-
-  const build = async (): Promise<ConsentRequest> => {
+  const build = async (state: SubjectState | undefined): Promise<ConsentRequest> => {
     const { root } = await readDataset(client, { dataset });
+    // Someone else keeps the asker's identity hash, which the review refuses.
+    const identity = { subjectKey: state?.subjectKey ?? subject.publicKey, person: state?.persons[dataset] ?? person };
     return { ...invitation.request, ...identity, root };
   };
 
-  while (await isUnpublished(subject, await build())) {
+  // Several jobs are added up under one of the keys.
+  const keys = await listNamedKeys(subject, invitation);
+  while (keys.length > 1 && (await findRecordState(subject, await build(keys[0]))) === "missing") keys.shift();
+
+  while ((await findRecordState(subject, await build(keys[0]))) === "unpublished") {
     onWait?.();
     await pause(POLL_INTERVAL_MS, signal);
   }
-  return await build();
+  return await build(keys[0]);
 }
 
 /** Sends a consent to the asker, with the parts of the person's card that it depends on. */
@@ -63,27 +65,37 @@ export async function sendAgreement(
   await sendReply(relays, invitation, { subjectKey, papers: sealed, root, consent }, options);
 }
 
-/** The newest of the person's keys whose identity document is the one that the asker named, in any spelling. */
-async function findNamedKey(
+/** The person's keys whose identity document is the one that the asker named, in any spelling. Newest first. */
+async function listNamedKeys(
   subject: SubjectClient,
-  { request, papers: sealed }: Invitation,
-): Promise<SubjectState | undefined> {
-  for (const state of await subject.states()) {
-    if (state.persons[request.dataset] === request.person) return state;
+  { request, papers: sealed, identity }: Invitation,
+): Promise<SubjectState[]> {
+  const isNamed = async ({ persons, papers }: SubjectState): Promise<boolean> => {
+    const [person, own] = [persons[request.dataset], papers?.[request.dataset]];
+    if (person === request.person) return true;
+    // The first release kept no details to compare. The asker still ignores a consent about anyone else.
+    if (own === undefined) return identity !== undefined && Boolean(person);
 
-    const own = state.papers?.[request.dataset];
-    const named = own && (await openIdentity(sealed, own));
-    if (own && named && (await isSamePerson(own, named))) return state;
-  }
-  return undefined;
+    const named = await openIdentity(sealed, own);
+    return named !== undefined && (await isSamePerson(own, named));
+  };
+
+  const found = [];
+  for (const state of await subject.states()) if (await isNamed(state)) found.push(state);
+  return found;
 }
 
-async function isUnpublished(subject: SubjectClient, request: ConsentRequest): Promise<boolean> {
+async function findRecordState(
+  subject: SubjectClient,
+  request: ConsentRequest,
+): Promise<"missing" | "unpublished" | undefined> {
   try {
     await subject.review(request);
-    return false;
+    return undefined;
   } catch (error) {
+    if (isQuorateError(error, "RECORD_NOT_FOUND"))
+      return error.details?.state === "unpublished" ? "unpublished" : "missing";
     // The caller's own review reports every other problem.
-    return isQuorateError(error, "RECORD_NOT_FOUND") && error.details?.state === "unpublished";
+    return isQuorateError(error, "CONSENT_REFUSED_RECORD") ? "missing" : undefined;
   }
 }
