@@ -32,13 +32,18 @@ function FindProvider(props: Omit<DecideProps, "subject">): ReactNode {
   const { chainId, market, provider } = props.invitation.request;
   const { network } = useSession();
   const { domains, isWaiting } = useSubjectDomains();
-  const listed = useDomains().find(({ info }) => info !== undefined && isAddressEqual(info.provider, provider));
+  const listed = useDomains().filter(({ info }) => info !== undefined && isAddressEqual(info.provider, provider));
   const [hasOwnKey, setOwnKey] = useState(false);
 
   const isHere = chainId === network.chainId && network.queryMarket && isAddressEqual(market, network.queryMarket);
   if (!isHere) return <Refusal code="CONSENT_REFUSED_MARKET" />;
 
-  const page = listed?.info?.consentPage?.url;
+  // The link's own URL for the provider is never used: a code that is typed for it would go to the link's author.
+  const domain = domains.find((known) => isAddressEqual(known.provider, provider));
+
+  // Servers declare their own address, so a claim only counts if neither another server nor the person disputes it.
+  const isUndisputed = listed.length === 1 && listed[0]?.url === domain?.url;
+  const page = isUndisputed ? listed[0]?.info?.consentPage?.url : undefined;
   if (page !== undefined && !hasOwnKey) {
     return (
       <Card title="Answer at your data provider">
@@ -57,8 +62,6 @@ function FindProvider(props: Omit<DecideProps, "subject">): ReactNode {
     );
   }
 
-  // The link's own URL for the provider is never used: a code that is typed for it would go to the link's author.
-  const domain = domains.find((known) => isAddressEqual(known.provider, provider));
   if (domain !== undefined) return <FindKey {...props} domain={domain} />;
   if (isWaiting) return <Wait>Connecting to the data provider</Wait>;
 
