@@ -15,7 +15,7 @@ test("matches a name in any order, script and official spelling", () => {
   for (const [one, ...others] of [
     ["Jürgen Müller", "Müller, Jürgen", "JUERGEN MUELLER", "Jurgen Muller", "Dr. Jürgen Müller", "Mu\u0308ller Jürgen"],
     ["Ada Sample", "Ada Maria Sample", "SAMPLE ADA MARIA", "Mrs Ada Sample"],
-    ["Ada Maria Sample", "Ms. Ada M. Sample"],
+    ["Ada Maria Sample", "Mrs. Ada M. Sample"],
     ["John Quincy Sample", "John Q. Sample", "SAMPLE, JOHN Q", "John Sample", "John Quincy Sample Jr."],
     ["Sinéad O'Brien", "SINEAD OBRIEN", "Sinéad O’Brien", "O`Brien Sinead"],
     ["Jean-Luc Saint-Exupéry", "JEAN LUC SAINT EXUPERY", "Jeanluc Saint Exupery"],

@@ -7,6 +7,8 @@ export type IdentityField = keyof IdentityDocument;
 export type CompareIdentitiesOptions = {
   /** Romanizes Chinese characters, one word each. Without it, they're compared as they are. */
   readonly romanize?: ((characters: string) => string) | undefined;
+  /** Whether an initial matches a name that starts with it. Default true. */
+  readonly initials?: boolean | undefined;
 };
 
 /**
@@ -21,10 +23,10 @@ export type CompareIdentitiesOptions = {
 export function compareIdentities(
   one: IdentityDocument,
   other: IdentityDocument,
-  { romanize }: CompareIdentitiesOptions = {},
+  options: CompareIdentitiesOptions = {},
 ): readonly IdentityField[] {
   const parts: IdentityField[] = [];
-  if (!isSameName(one.name, other.name, romanize)) parts.push("name");
+  if (!isSameName(one.name, other.name, options)) parts.push("name");
   if (one.birthDate !== other.birthDate) parts.push("birthDate");
   if (normalizeDocumentNumber(one.documentNumber) !== normalizeDocumentNumber(other.documentNumber))
     parts.push("documentNumber");
@@ -39,7 +41,7 @@ export function normalizeDocumentNumber(text: string): string {
     .replace(/[^\p{L}\p{N}]/gu, "");
 }
 
-function isSameName(one: string, other: string, romanize: CompareIdentitiesOptions["romanize"]): boolean {
+function isSameName(one: string, other: string, { romanize, initials = true }: CompareIdentitiesOptions): boolean {
   const isBare = ARABIC.test(one) || ARABIC.test(other);
   const wordsOf = (name: string): readonly string[] => {
     const words = transliterate(
@@ -52,9 +54,8 @@ function isSameName(one: string, other: string, romanize: CompareIdentitiesOptio
   };
   const [a, b] = [wordsOf(one), wordsOf(other)];
   const [isInB, isInA] = [containsName(a, b), containsName(b, a)];
-  return (
-    (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1) || abbreviates(a, b) || abbreviates(b, a)
-  );
+  if (initials && (abbreviates(a, b) || abbreviates(b, a))) return true;
+  return (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1);
 }
 
 /** Whether two or more words of a name appear in the other, and the rest are initials of its remaining words. */
@@ -93,7 +94,7 @@ function listWordRuns(
 const ARABIC = /\p{Script=Arabic}/u;
 const HAN = /\p{Script=Han}/u;
 const HAN_RUN = /\p{Script=Han}+/gu;
-const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "MS", "HERR", "FRAU"]);
+const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
 
 /** Transliterates a name into words of A to Z. Letters without a mapping are kept. */
 function transliterate(name: string): readonly string[] {

@@ -14,7 +14,7 @@ const on = (days: number): string => day(startS + days * 86_400);
 const main = { employee: "E1", income: 52_000, from: on(-30), until: "", budget: 20, ...papers };
 const side = { ...main, employee: "S7", income: 8_000, name: "LOVELACE, Ada" };
 
-async function importRows(world: World, rows: readonly object[], addUp = false): Promise<ImportReport> {
+async function importRows(world: World, rows: readonly object[], addUp = false, isNew = true): Promise<ImportReport> {
   const source = { format: "json", path: join(world.dataDir, "rows.json") } as const;
   writeFileSync(source.path, JSON.stringify(rows));
   const columns = {
@@ -22,7 +22,7 @@ async function importRows(world: World, rows: readonly object[], addUp = false):
     birthDate: { column: "birthDate" },
     documentNumber: { column: "documentNumber" },
   };
-  const command = { source, mapping: { ...mapping, papers: columns }, mode: "correct", isNew: true, addUp } as const;
+  const command = { source, mapping: { ...mapping, papers: columns }, mode: "correct", isNew, addUp } as const;
 
   const report = await applyImport(world.state, command, new AbortController().signal);
   world.domain.publishDue();
@@ -87,6 +87,37 @@ describe("a person with two jobs", () => {
     assert.equal(browser.title, "Sending your consent");
     await site.deliver();
     await check.quote();
+  });
+
+  it("keeps a consent through an unchanged import, and refuses a file with only one of the jobs", async (t) => {
+    const site = await ConsentSite.start(t);
+    const { world } = site;
+    await importRows(world, [main, side], true);
+    const check = await site.invite();
+    await (await site.signIn(check)).submit({ action: "agree" });
+    await importRows(world, [main, side], true);
+    await site.deliver();
+    await check.quote();
+
+    const ended = { ...side, until: on(-2) };
+    await assert.rejects(importRows(world, [ended], true), /also needs a row for E1/);
+    await assert.rejects(importRows(world, [main]), /also needs a row for S7/);
+    await importRows(world, [main, ended], true);
+    await importRows(world, [main]);
+    assert.match((await site.signIn(await site.invite())).html, /52,000/);
+  });
+
+  it("isn't someone who took on their ID details", async (t) => {
+    const site = await ConsentSite.start(t);
+    const leaver = { ...side, until: on(-2) };
+    await importRows(site.world, [{ ...leaver, documentNumber: "Y1" }]);
+    await assert.rejects(importRows(site.world, [leaver], false, false), /would get the ID details of "E1"/);
+
+    await importRows(site.world, [leaver]);
+    assert.equal(
+      (await site.signIn(await site.invite(), site.createCode("S7"))).title,
+      "We have no record that answers this",
+    );
   });
 
   it("has nothing added from an earlier file, or under another name", async () => {

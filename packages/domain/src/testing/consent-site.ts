@@ -14,7 +14,7 @@ import { type Invitation, type Reply, sealNamedIdentity } from "@quorate/sdk/int
 import type { ConsentFile } from "@quorate/sdk/queries";
 import { testHash } from "@quorate/testkit";
 import { handoverSecret, type SignedQuote, sealQuestion } from "@quorate/wire";
-import express from "express";
+import express, { type RequestHandler } from "express";
 import { sendAgreements } from "../internal/consent/decide.ts";
 import type { Mailbox } from "../internal/consent/mailbox.ts";
 import { createConsentPage } from "../internal/consent/page.ts";
@@ -54,11 +54,14 @@ export class ConsentSite {
       logger: silentLogger,
     };
 
-    // The page is created for each request, since tests restart the agent.
-    const app = createDomainApp({
-      ...ports,
-      consentPage: (...call) => createConsentPage(world.domain.consent ?? unused())(...call),
-    });
+    // Tests restart the agent, and each one has its own page.
+    const pages = new Map<object, RequestHandler>();
+    const consentPage: RequestHandler = (...call) => {
+      const page = pages.get(world.domain) ?? createConsentPage(world.domain.consent ?? unused());
+      pages.set(world.domain, page);
+      return page(...call);
+    };
+    const app = createDomainApp({ ...ports, consentPage });
     const server = await listen(express().use("/payroll", app), config);
     t.after(() => server.close().finally(() => world[Symbol.dispose]()));
 

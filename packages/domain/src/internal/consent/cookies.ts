@@ -8,11 +8,18 @@ type Contents = {
   readonly attempt: { readonly secret: string; readonly checks: LoginChecks };
   /** A sign-in, which is valid for one link. */
   readonly login: { readonly secret: string; readonly reference: string };
-  /** The code that this browser redeemed. It's valid until the person gets another one. */
-  readonly code: string;
+  /** A redeemed code, which is valid for one link. */
+  readonly code: { readonly secret: string; readonly code: string };
+  /** The code of a browser that stays signed in, until the person gets another one. */
+  readonly device: string;
 };
 
-const LIFETIMES_S: Readonly<Record<keyof Contents, number>> = { attempt: 1_800, login: 1_800, code: 365 * 86_400 };
+const LIFETIMES_S: Readonly<Record<keyof Contents, number>> = {
+  attempt: 1_800,
+  login: 1_800,
+  code: 1_800,
+  device: 365 * 86_400,
+};
 
 /** One request's cookies. They're encrypted, so a browser can neither read nor forge them. */
 export type Cookies = {

@@ -16,6 +16,10 @@ export async function agree(context: ConsentContext, link: Link, review: Review)
   const { asker, statement } = request;
   const { encryptionKey, expiry: notAfter } = request.questionKey.key;
 
+  // Before anything is awaited, so that an import in between removes this copy.
+  context.records.copy(dataset, review.stored, key);
+  context.requestRoot();
+
   const query = queryOfQuestion({ ...request, subjectKey: key.publicKey, person: subject.person });
   const consent = { query, leaf, notAfter, signature: key.sign(consentMessage(query, leaf)) };
   const sealed = await sealConsent(consent, encryptionKey, { ...identity, dataset: dataset.dataset, asker });

@@ -13,6 +13,7 @@ export const english: Words = {
     unnamed: "Someone who gave no name",
     record: "Your record, which they don't see",
     code: "Your code",
+    remember: "Stay signed in on my own device",
     identifier: "The number that we have on file",
     signIn: "Sign in",
     useCode: "I have a code",
@@ -27,7 +28,7 @@ export const english: Words = {
   sentences: {
     seeFirst: "You see the answer first. They get a yes or no, and only if you agree.",
     checkAddress: "Before you type a password, check that your browser shows our usual address.",
-    getCode: "No code? Ask us for one. Never give it to the asker. This browser stays signed in.",
+    getCode: "No code? Ask us for one. Never give it to the asker. It works once.",
     ownKey:
       "If you enrolled with your own key, you can instead paste this page's address into the Quorate app that you trust. Never type that key here.",
     loginFailed: "The sign-in didn't work. Try again, or contact us.",
@@ -69,7 +70,10 @@ export const english: Words = {
     ],
   },
   endings: {
-    sending: ["Sending your consent", "This can take a few minutes. We'll send it even if you close this page."],
+    sending: [
+      "Sending your consent",
+      "This can take a few minutes. We'll send it even if you close this page, unless your record changes first.",
+    ],
     delayed: ["Your consent isn't sent yet", "We keep trying until the asker's deadline. You can close this page."],
     sent: ["Your consent was sent", "You can close this page."],
     declined: ["You declined", "They learn that you declined, but not why."],

@@ -13,6 +13,7 @@ export const german: Words = {
     unnamed: "Kein Name angegeben",
     record: "Ihr Eintrag, den wir nicht weitergeben",
     code: "Ihr Code",
+    remember: "Auf meinem Gerät angemeldet bleiben",
     identifier: "Diese Nummer ist bei uns hinterlegt",
     signIn: "Anmelden",
     useCode: "Ich habe einen Code",
@@ -27,7 +28,7 @@ export const german: Words = {
   sentences: {
     seeFirst: "Sie sehen die Antwort zuerst. Wir geben ein Ja oder Nein weiter, und nur mit Ihrer Einwilligung.",
     checkAddress: "Geben Sie Ihr Passwort nur ein, wenn Ihr Browser unsere gewohnte Adresse zeigt.",
-    getCode: "Einen Code bekommen Sie bei uns. Geben Sie ihn nie weiter. Dieser Browser bleibt angemeldet.",
+    getCode: "Einen Code bekommen Sie bei uns. Geben Sie ihn nie weiter. Er gilt einmal.",
     ownKey:
       "Mit einem eigenen Schlüssel können Sie stattdessen die Adresse dieser Seite in der Quorate-App Ihres Vertrauens einfügen. Geben Sie den Schlüssel nie hier ein.",
     loginFailed: "Die Anmeldung hat nicht geklappt. Versuchen Sie es erneut, oder wenden Sie sich an uns.",
@@ -76,7 +77,7 @@ export const german: Words = {
   endings: {
     sending: [
       "Ihre Einwilligung wird gesendet",
-      "Das kann einige Minuten dauern. Wir senden sie auch, wenn Sie diese Seite schließen.",
+      "Das kann einige Minuten dauern. Wir senden sie auch, wenn Sie diese Seite schließen, sofern sich Ihr Eintrag nicht vorher ändert.",
     ],
     delayed: [
       "Ihre Einwilligung ist noch nicht gesendet",

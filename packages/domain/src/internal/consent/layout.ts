@@ -37,6 +37,7 @@ footer { position: sticky; bottom: 0; padding: 12px 0; background: var(--ground)
 form { display: flex; flex-wrap: wrap; gap: 4px 8px }
 input, button, a { min-height: 48px; padding: 12px 8px; border: 0; border-radius: 10px; font: inherit }
 input { width: 100%; margin-top: 4px; border: 1px solid var(--line) }
+[type=checkbox] { width: 24px; min-height: 24px; margin: 0 8px 0 0; vertical-align: middle }
 button, a { flex: auto; background: none; color: var(--accent); text-align: center; text-decoration: none; cursor: pointer }
 form > :first-child { width: 100%; background: var(--accent); color: var(--ground); font-weight: 600 }
 progress { width: 100%; accent-color: var(--accent) }

@@ -21,6 +21,8 @@ export type Link = Invitation & {
   readonly dataset: Dataset;
   /** The outcomes of {@link matchPerson} by identity hash, since one may take a round of scrypt. */
   readonly matches: Map<bigint, Promise<Match>>;
+  /** When each code was redeemed on this link, in Unix seconds. */
+  readonly redeemed: Map<string, number>;
 };
 
 type Match = "exact" | "respelled" | "other";
@@ -75,6 +77,7 @@ function toLink({ identity, datasets, config, now }: ConsentContext, invitation:
     ...invitation,
     dataset,
     matches: new Map(),
+    redeemed: new Map(),
     deadline: Math.min(invitation.deadline, now() + config.keyLifeS),
   };
 }
@@ -102,5 +105,8 @@ async function comparePerson(context: ConsentContext, link: Link, { person, pape
       : await openNamedIdentity(link, privateKey);
   if (named === undefined) return "other";
   if (personOf(named) === person) return "exact";
-  return papers !== undefined && differingParts(papers, named).length === 0 ? "respelled" : "other";
+
+  // A 0.3.0 asker ignores a reply that spells out an initial.
+  const initials = link.identity !== undefined;
+  return papers !== undefined && differingParts(papers, named, { initials }).length === 0 ? "respelled" : "other";
 }

@@ -138,11 +138,20 @@ describe("the consent page", () => {
     assert.equal(browser.title, "Dieser Link gilt nicht mehr");
   });
 
-  it("takes a code once, and remembers that browser until the person gets another", async (t) => {
+  it("takes a code once, and remembers a browser on request, until the person gets another", async (t) => {
     const site = await ConsentSite.start(t);
     const [check, code] = [await site.invite(), site.createCode()];
     assert.match((await site.signIn(check, "123")).html, /16 letters/);
-    const browser = await site.signIn(check, code.toLowerCase());
+    const shared = await site.signIn(check, code.toLowerCase());
+    assert.deepEqual([shared.title, site.world.domain.status().datasets[0]?.pending], [REVIEW, 0]);
+    await shared.open((await site.invite()).url);
+    assert.equal(shared.title, "Enter your code");
+
+    // A double tap arrives without the first one's cookie.
+    const browser = new FormBrowser();
+    await browser.open(check.url);
+    await browser.submit({ action: "code", code, remember: "on" });
+    site.world.clock.advance(10_000);
     assert.match((await site.signIn(check, code)).html, /it was used/);
 
     await browser.open((await site.invite({ named: friend })).url);
@@ -155,12 +164,18 @@ describe("the consent page", () => {
     assert.equal(browser.title, "Enter your code");
   });
 
-  it("cancels a code after five attempts with other ID details", async (t) => {
+  it("cancels a code after five links with other ID details, but not after retries on one", async (t) => {
     const site = await ConsentSite.start(t);
-    const [check, code] = [await site.invite({ named: friend }), site.createCode()];
-    for (let attempt = 0; attempt < 5; attempt += 1)
-      assert.match((await site.signIn(check, code)).html, /match this code/);
-    assert.equal((await site.signIn(await site.invite(), code)).title, "Enter your code");
+    const mistyped = await site.invite({ named: friend });
+    for (const [link, title] of [
+      [mistyped, REVIEW],
+      [undefined, "Enter your code"],
+    ] as const) {
+      const code = site.createCode();
+      for (let attempt = 0; attempt < 5; attempt += 1)
+        assert.match((await site.signIn(link ?? (await site.invite({ named: friend })), code)).html, /match this code/);
+      assert.equal((await site.signIn(await site.invite(), code)).title, title);
+    }
   });
 
   it("takes codes that were made in bulk, which leave valid ones alone", async (t) => {

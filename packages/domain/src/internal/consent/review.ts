@@ -1,8 +1,17 @@
-import { combineAnswers, evaluateStatement, type Knowledge, NOBODY, type RecordData, valuesOf } from "@quorate/proofs";
+import { isDeepStrictEqual } from "node:util";
+import {
+  combineAnswers,
+  evaluateStatement,
+  type Knowledge,
+  leafOf,
+  NOBODY,
+  type RecordData,
+  valuesOf,
+} from "@quorate/proofs";
 import { findOnlyRecord } from "../several-records.ts";
 import type { HostedKey } from "../storage/hosted-keys.ts";
-import { toRecordData } from "../storage/records.ts";
-import { isSamePerson, type StoredSubject } from "../storage/subjects.ts";
+import { type StoredRecord, toRecordData } from "../storage/records.ts";
+import type { StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";
 import { type Link, matchPerson } from "./links.ts";
 
@@ -24,6 +33,7 @@ export type Review = {
   /** Whether the asker spells their ID details differently. */
   readonly isRespelled: boolean;
   readonly key: HostedKey;
+  readonly stored: StoredRecord;
   readonly record: RecordData;
   readonly leaf: bigint;
   readonly answer: boolean;
@@ -32,13 +42,13 @@ export type Review = {
   readonly token: string;
 };
 
-/** Reviews a link for a person who has signed in. Their leaf is published while they read. */
+/** Reviews a link for a person who has signed in. It publishes nothing, since the asker can watch the chain. */
 export async function reviewLink(
   context: ConsentContext,
   link: Link,
   signedIn: StoredSubject | undefined,
 ): Promise<Review | Obstacle> {
-  const { config, state, subjects, records, hostedKeys, history, uses } = context;
+  const { config, state, subjects, hostedKeys, history, uses } = context;
   const { dataset, secret } = link;
   const { statement, asker } = link.request;
   if (signedIn === undefined) return "unknownLogin";
@@ -46,27 +56,32 @@ export async function reviewLink(
 
   const stored = findOnlyRecord(context, dataset, signedIn, statement);
   const subject = typeof stored === "object" ? subjects.byId(stored.subjectId) : signedIn;
-  if (!isSamePerson(subject, signedIn)) return "noRecord";
+  // Equal ID details alone don't open another reference's record.
+  const isInSum = typeof stored === "object" && stored.body.sumOf?.includes(signedIn.id) === true;
+  if (subject.id !== signedIn.id && !isInSum) return "noRecord";
 
   const match = await matchPerson(context, link, subject);
   if (match === "other") return "otherPerson";
   if (stored === "several") return "severalRecords";
   if (stored === undefined) return "noRecord";
 
+  // An import may have run during the comparison.
+  if (!isDeepStrictEqual(stored, findOnlyRecord(context, dataset, signedIn, statement)))
+    return await reviewLink(context, link, subjects.byId(signedIn.id));
+
   const { topic, validFrom, budget } = stored.body;
   if (uses.count(uses.getLane(subject.id, topic, validFrom)) >= budget) return "budgetSpent";
   if (!history.allows(subject, asker, statement, config.thresholdsPerAsker)) return "thresholdLimit";
 
   const key = hostedKeys.enroll(subject);
-  const leaf = records.copy(dataset, stored, key);
-  context.requestRoot();
-
   const record = toRecordData(dataset.definition, stored.body);
+  const leaf = leafOf(record, key);
   const answer = evaluateStatement(statement, valuesOf(record));
   const knowledge = combineAnswers(statement, { record, stored: [], earlier: history.list(subject) });
   const token = Buffer.from(state.vault.tag("review", `${secret}/${leaf}`)).toString("base64url");
   return {
     signedInId: signedIn.id,
+    stored,
     subject,
     isRespelled: match === "respelled",
     key,

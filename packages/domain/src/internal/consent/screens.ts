@@ -61,6 +61,7 @@ function showCode({ link, problem }: ScreenOfKind<"code">, { words, login }: Sit
       <label>${labels.code}
         <input form="form" name="code" maxlength="64" autocomplete="one-time-code" autocapitalize="characters" spellcheck="false">
       </label>
+      <label><input form="form" type="checkbox" name="remember">${labels.remember}</label>
       <small>${sentences.seeFirst} ${sentences.getCode}</small>
       <small>${sentences.ownKey}</small>`,
     actions: [

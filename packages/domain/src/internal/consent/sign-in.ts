@@ -9,6 +9,14 @@ import { type Link, matchPerson } from "./links.ts";
 /** Why a code wasn't accepted. */
 export type CodeProblem = "codeMalformed" | "codeUnknown" | "codeNoIdentity" | "codeOtherPerson";
 
+/** A browser drops the first response to a form that's submitted twice, and so its cookie. */
+const DOUBLE_TAP_S = 10;
+
+/** Ends every kind of session. */
+export function signOut(cookies: Cookies): void {
+  for (const name of ["login", "code", "device"] as const) cookies.clear(name);
+}
+
 /** Who is signed in for a link. `subject` is undefined if their login matches nobody on file. */
 export function findSession(
   { subjects, clock }: ConsentContext,
@@ -18,7 +26,8 @@ export function findSession(
   const login = cookies.get("login");
   if (login?.secret === link.secret) return { subject: subjects.byReference(login.reference) };
 
-  const code = cookies.get("code");
+  const redeemed = cookies.get("code");
+  const code = redeemed?.secret === link.secret ? redeemed.code : cookies.get("device");
   return code === undefined ? undefined : subjects.byCode(code, unixSeconds(clock));
 }
 
@@ -27,34 +36,40 @@ export async function redeemCode(
   context: ConsentContext,
   link: Link,
   cookies: Cookies,
-  typed: string,
+  form: URLSearchParams,
 ): Promise<CodeProblem | undefined> {
   const { subjects, clock } = context;
   let code: string;
   try {
-    code = parseEnrollmentCode(typed);
+    code = parseEnrollmentCode(form.get("code") ?? "");
   } catch {
     return "codeMalformed";
   }
 
   const findOwner = (): StoredSubject | undefined => {
     const found = subjects.byCode(code, unixSeconds(clock));
-    return found?.isUsed === false ? found.subject : undefined;
+    const isDoubleTap = unixSeconds(clock) < (link.redeemed.get(code) ?? 0) + DOUBLE_TAP_S;
+    return found?.isUsed === false || isDoubleTap ? found?.subject : undefined;
   };
   const subject = findOwner();
   if (subject === undefined) return "codeUnknown";
   if (subject.person === NOBODY) return "codeNoIdentity";
 
+  // A link is one guess at the ID details, so an asker's typo costs one attempt.
+  const isNewGuess = !link.matches.has(subject.person);
   const match = await matchPerson(context, link, subject);
   // A concurrent request may have used the code, or its last attempt.
   if (findOwner() === undefined) return "codeUnknown";
   if (match === "other") {
-    subjects.failCode(code);
+    if (isNewGuess) subjects.failCode(code);
     return "codeOtherPerson";
   }
 
   subjects.useCode(subject.id);
-  cookies.clear("login");
-  cookies.set("code", code);
+  if (!link.redeemed.has(code)) link.redeemed.set(code, unixSeconds(clock));
+
+  signOut(cookies);
+  if (form.has("remember")) cookies.set("device", code);
+  else cookies.set("code", { secret: link.secret, code });
   return undefined;
 }

@@ -7,7 +7,7 @@ import { findLinkKey, type Link } from "./links.ts";
 import type { Login } from "./login.ts";
 import { reviewLink } from "./review.ts";
 import type { Screen } from "./screens.ts";
-import { findSession, redeemCode } from "./sign-in.ts";
+import { findSession, redeemCode, signOut } from "./sign-in.ts";
 
 /** One request. */
 export type Visit = ConsentContext & { readonly login: Login | undefined; readonly cookies: Cookies };
@@ -45,17 +45,16 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
 export async function submitForm(visit: Visit, link: Link, form: URLSearchParams): Promise<Step> {
   const { cookies } = visit;
   const action = form.get("action");
+  if (action === "login" || action === "switch") signOut(cookies);
   // A double tap submits twice.
   if (!isOpen(visit, link)) return reload(link, "?agreed");
 
   switch (action) {
     case "login":
     case "switch":
-      cookies.clear("login");
-      cookies.clear("code");
       return await startLogin(visit, link, action === "switch");
     case "code": {
-      const problem = await redeemCode(visit, link, cookies, form.get("code") ?? "");
+      const problem = await redeemCode(visit, link, cookies, form);
       return problem === undefined ? reload(link) : { kind: "code", link, problem };
     }
     case "agree": {

@@ -6,7 +6,7 @@ import type { CodeProblem } from "./sign-in.ts";
 export type Ending = "sending" | "delayed" | "sent" | "declined" | "ended" | "lost" | "failed";
 
 type Title = "startTitle" | "codeTitle" | "shareYes" | "shareNo";
-type Field = "question" | "asker" | "unnamed" | "record" | "code" | "identifier";
+type Field = "question" | "asker" | "unnamed" | "record" | "code" | "remember" | "identifier";
 type Action = "signIn" | "useCode" | "next" | "agree" | "decline" | "switchAccount" | "signOut" | "retry" | "backTo";
 type Sentence =
   | "seeFirst"

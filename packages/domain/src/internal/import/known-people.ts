@@ -15,7 +15,16 @@ export function findLookalike(subjects: Subjects, subject: StoredSubject, last: 
   const near = subjects.near(subject.reference);
   if (near !== undefined && near.id <= last) return { reference: near.reference, by: "reference" };
 
-  const same = subjects.withIdentity(subject).find((other) => other.id <= last && isSamePerson(other, subject));
+  return findSameIdentity(subjects, subject, ({ id }) => id <= last);
+}
+
+/** Finds a candidate who has a subject's ID details. */
+export function findSameIdentity(
+  subjects: Subjects,
+  subject: StoredSubject,
+  isCandidate: (other: StoredSubject) => boolean,
+): Lookalike | undefined {
+  const same = subjects.withIdentity(subject).find((other) => isCandidate(other) && isSamePerson(other, subject));
   return same && { reference: same.reference, by: "papers" };
 }
 

@@ -12,7 +12,7 @@ import { getToday } from "./cells.ts";
 import { createColumnDoubts, suggestIgnoring, toProblem } from "./column-doubts.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
-import { describeLookalike, findLookalike } from "./known-people.ts";
+import { describeLookalike, findLookalike, findSameIdentity } from "./known-people.ts";
 import type { MaintenanceWindow } from "./maintenance-window.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
@@ -298,6 +298,16 @@ function commitStaged(
   /** People whose rows were summed although their dates differ. */
   const staggered = new Set<string>();
   const leavers: { line: number; id: number; leftAt: number }[] = [];
+  const knownGroups = subjects.listSharedIdentities();
+  const knownSums = knownGroups
+    .flat()
+    .flatMap(({ id }) => records.of(id, dataset.id))
+    .filter(({ body, leaf }) => leaf !== 0n && body.sumOf !== undefined);
+  const holders = new Set(knownSums.map(({ subjectId }) => subjectId));
+  /** The lines of the subjects in those groups, or 0 without a row. */
+  const lines = new Map(knownGroups.flat().map(({ id }) => [id, 0]));
+  /** Sums are rebuilt row by row, which removes their copies. */
+  const copies: StoredRecord[] = [];
   let lastEnd = 0;
   let taken = 0;
   for (let chunk = 1; taken < rows; chunk += 1) {
@@ -316,9 +326,11 @@ function commitStaged(
   }
   // Last, because another row may list a leaver's other contract.
   for (const leaver of leavers) endRecords(leaver);
+  for (const sum of knownSums) requireAllParts(sum);
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
 
   const merged = addUp === true ? subjects.listSharedIdentities().flatMap(addUpReferences) : [];
+  for (const copy of copies) restoreIfUnchanged(copy);
   const several = listSeveralRecords({ subjects, records }, [dataset], unixSeconds(systemClock));
   const absent = describeAbsent();
   const added =
@@ -394,9 +406,12 @@ function commitStaged(
       if (other !== undefined && !(newOnes?.has(reference) ?? isNew)) throw describeLookalike(reference, other);
       if (other !== undefined) similar.push({ reference, known: other.reference });
     }
+    if (lines.has(subject.id)) lines.set(subject.id, line);
+    if (hasNewIdentity && !(newOnes?.has(reference) ?? isNew)) requireOwnIdentity(subject);
     if (changes.length > 0) changed.push({ reference, parts: changes });
     if (hasNewIdentity) records.rekey(readDatasets(db), subject);
     if (isCutOff) toEnrol.push(reference);
+    if (addUp === true) copies.push(...records.copies(subject.id, dataset.id).filter(({ leaf }) => leaf !== 0n));
     const isSameKey = subject.keys?.nk === nk && subject.keys?.subjectId === subjectId;
     bodies.forEach((body, n) => {
       takeRecord(subject, body, isSameKey ? leaves[n] : undefined);
@@ -435,6 +450,39 @@ function commitStaged(
     replaceBySums(subject, earlier, sums);
   }
 
+  /** Where people edit their own details, they could otherwise become someone else, one detail at a time. */
+  function requireOwnIdentity(subject: StoredSubject): void {
+    const own = knownGroups.find((group) => group.some(({ id }) => id === subject.id)) ?? [subject];
+    const other = findSameIdentity(subjects, subject, (candidate) => !own.some(({ id }) => id === candidate.id));
+    if (other === undefined) return;
+
+    throw new FatalError(
+      "SUBJECT_SIMILAR",
+      `"${subject.reference}" would get the ID details of "${other.reference}". Correct the file. ` +
+        "If they're one person, repeat with --new and this reference.",
+    );
+  }
+
+  /** A current sum's parts aren't stored, so it can only be updated from all of them. */
+  function requireAllParts({ subjectId, body }: StoredRecord): void {
+    const { sumOf = [], validUntil } = body;
+    const line = Math.max(...[subjectId, ...sumOf].map((id) => lines.get(id) ?? 0));
+    const missing = sumOf.filter((id) => isPresent[id] === 0).map((id) => subjects.byId(id).reference);
+    if (line === 0 || missing.length === 0 || validUntil < getToday() || !isMapped(mapping, dataset.definition, body))
+      return;
+
+    const message = `This person's jobs were added up, so the file also needs a row for ${listFirst(missing)}. If that job ended, give it a last day.`;
+    problems.push({ line, rule: "VALUE_MISSING", message });
+  }
+
+  /** Keeps a consent valid if its sum is the same as before. */
+  function restoreIfUnchanged(copy: StoredRecord): void {
+    const record = records
+      .of(copy.subjectId, dataset.id)
+      .find((each) => overlaps(each, copy.body) && isSame(each.body, copy.body));
+    if (record !== undefined) records.restoreCopy(copy, record);
+  }
+
   /** Whether this source has a row for a record. */
   function isListed({ id }: StoredRecord): boolean {
     return id > named.lastRecord || named.records.has(id);
@@ -443,7 +491,10 @@ function commitStaged(
   /** Adds up what this source lists under one person's references. Returns their names if there was anything to add. */
   function addUpReferences(group: readonly StoredSubject[]): readonly string[] {
     // The sum stays under one reference from month to month, and so keeps its answer budget.
-    const holder = group.find(({ keys }) => keys !== undefined) ?? (group[0] as StoredSubject);
+    const holder =
+      group.find(({ id }) => holders.has(id)) ??
+      group.find(({ keys }) => keys !== undefined) ??
+      (group[0] as StoredSubject);
     const same = group.filter((subject) => isSamePerson(subject, holder));
     const all = same.flatMap(({ id }) => records.of(id, dataset.id)).filter(({ leaf }) => leaf !== 0n);
     // A record from an earlier import may already be a sum, so it's never added.
@@ -459,7 +510,13 @@ function commitStaged(
       );
       if (sums === undefined || sums.some((sum) => held.some((record) => overlaps(record, sum)))) continue;
 
-      replaceBySums(holder, parts, sums);
+      const listOwners = (sum: RecordBody): number[] =>
+        parts.filter((part) => overlaps(part, sum)).map(({ subjectId }) => subjectId);
+      replaceBySums(
+        holder,
+        parts,
+        sums.map((sum) => ({ ...sum, sumOf: listOwners(sum) })),
+      );
       hasAdded = true;
     }
     return hasAdded ? [same.map(({ reference }) => reference).join(" + ")] : [];

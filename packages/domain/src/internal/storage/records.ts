@@ -21,6 +21,8 @@ export type RecordBody = RecordMeta & {
   /** The index of the attribute or schema. */
   readonly topic: bigint;
   readonly values: readonly bigint[];
+  /** For a sum across references: the subjects whose rows it includes. */
+  readonly sumOf?: readonly number[];
 };
 
 /** A stored record. */
@@ -47,8 +49,10 @@ export type Records = {
   of(subjectId: number, datasetId: number): readonly StoredRecord[];
   /** The copies of those records for the subject's hosted key. A copy's leaf is removed when its record changes. */
   copies(subjectId: number, datasetId: number): readonly StoredRecord[];
-  /** Makes or updates a record's copy, and returns its leaf. */
-  copy(dataset: Dataset, record: StoredRecord, hostedKey: SubjectKeys): bigint;
+  /** Makes or updates a record's copy. */
+  copy(dataset: Dataset, record: StoredRecord, hostedKey: SubjectKeys): void;
+  /** Puts back a removed copy, for an equal record. */
+  restoreCopy(copy: StoredRecord, record: StoredRecord): void;
   /** Adds a record and returns its ID. Its leaf is derived from the subject's keys. */
   add(dataset: Dataset, subject: StoredSubject, body: RecordBody, leaf?: bigint): number;
   /** Ends a record before another begins, or removes it if no validity remains. */
@@ -120,6 +124,7 @@ export function createRecords({ db, vault }: State): Records {
     `INSERT INTO record (id, dataset_id, subject_id, body, leaf, copy_of) VALUES (?, ?, ?, ?, ?, ?)
      ON CONFLICT (id) DO UPDATE SET body = excluded.body, leaf = excluded.leaf`,
   );
+  const restoreCopy = db.prepare("UPDATE record SET leaf = ?, copy_of = ? WHERE id = ?");
   const removeCopy = db.prepare("UPDATE record SET leaf = '0' WHERE copy_of = ?");
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM record");
   const insert = db.prepare("INSERT INTO record (id, dataset_id, subject_id, body, leaf) VALUES (?, ?, ?, ?, ?)");
@@ -184,12 +189,12 @@ export function createRecords({ db, vault }: State): Records {
     copy(dataset, { id: original, subjectId, body }, hostedKey) {
       const leaf = leafOf(toRecordData(dataset.definition, body), hostedKey);
       const known = selectCopy.get(original);
-      if (known?.leaf === text(leaf)) return leaf;
+      if (known?.leaf === text(leaf)) return;
 
       const id = (known ?? nextId.get())?.id as number;
       upsertCopy.run(id, dataset.id, subjectId, vault.seal(context(id), body), text(leaf), original);
-      return leaf;
     },
+    restoreCopy: ({ id, leaf }, record) => void restoreCopy.run(text(leaf), record.id, id),
     add(dataset, subject, body, leaf = computeLeaf(dataset.definition, body, subject.keys)) {
       const id = nextId.get()?.id as number;
       insert.run(id, dataset.id, subject.id, vault.seal(context(id), body), text(leaf));

@@ -24,6 +24,8 @@ export type StoredSubject = {
   readonly person: bigint;
   /** The identity document as entered. `person` is derived from it. The first release only stored that number. */
   readonly papers?: IdentityDocument | undefined;
+  /** Without `papers`: details that match `person` in another spelling. They find the person's other references. */
+  readonly otherSpelling?: IdentityDocument | undefined;
   /** Present since the subject enrolled. */
   readonly keys?: SubjectKeys | undefined;
   /** The enrollment from before the identity document was replaced. If that was a mistake, its key is restored. */
@@ -261,7 +263,8 @@ export function createSubjects({ db, vault }: State): Subjects {
       // The first release only stored the derived number, so try other spellings.
       const person = existing.papers === undefined ? personLike(papers, existing.person) : typed;
       if (person === existing.person) {
-        if (existing.papers === undefined && typed === person) write({ ...existing, papers });
+        if (existing.papers === undefined)
+          write({ ...existing, ...(typed === person ? { papers } : { otherSpelling: papers }) });
         return found;
       }
 
@@ -356,8 +359,12 @@ export function createSubjects({ db, vault }: State): Subjects {
 }
 
 /** Lists the parts in which two identity documents differ. Handles Chinese names too. */
-export function differingParts(one: IdentityDocument, other: IdentityDocument): readonly IdentityField[] {
-  return compareIdentities(one, other, { romanize: romanizeChinese });
+export function differingParts(
+  one: IdentityDocument,
+  other: IdentityDocument,
+  { initials = true }: { readonly initials?: boolean } = {},
+): readonly IdentityField[] {
+  return compareIdentities(one, other, { romanize: romanizeChinese, initials });
 }
 
 /** Whether two subjects' ID details match in every part. */
@@ -369,7 +376,7 @@ export function isSamePerson(one: StoredSubject, other: StoredSubject): boolean 
 /** The lookup tags of an identity. The first is a zero byte without one, since null means that it's still to be computed. */
 export function getIdentityTags(
   vault: Pick<Vault, "tag">,
-  { person, papers }: Body,
+  { person, otherSpelling, papers = otherSpelling }: Body,
 ): readonly [personTag: Uint8Array, numberTag: Uint8Array | null] {
   const toTag = (text: string): Uint8Array => vault.tag("identity", text).subarray(0, IDENTITY_TAG_BYTES);
   if (person === NOBODY) return [Uint8Array.of(0), null];
