@@ -11,8 +11,9 @@ export async function readCode(code: Locator): Promise<string> {
     const { width, height } = bitmap;
     const canvas = new OffscreenCanvas(width, height).getContext("2d");
     canvas?.drawImage(bitmap, 0, 0);
-    return { width, height, data: Array.from(canvas?.getImageData(0, 0, width, height).data ?? []) };
+    // Playwright takes seconds to pass an array of this size, and a scripted market in this process stalls meanwhile.
+    return { width, height, data: canvas?.getImageData(0, 0, width, height).data.join() ?? "" };
   }, picture);
   await page.close();
-  return decodeQR({ ...pixels, data: Uint8Array.from(pixels.data) });
+  return decodeQR({ ...pixels, data: Uint8Array.from(pixels.data.split(","), Number) });
 }
