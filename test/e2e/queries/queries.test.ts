@@ -429,7 +429,8 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       const { queries } = (await ok(["query", "status"], lender)) as { queries: { stage: string }[] };
       assert.deepEqual(
         queries.map(({ stage }) => stage),
-        ["answered", "answered", "refused"],
+        ["answered", "answered", "answered", "answered", "refused"],
+        "the scripts' two queries are listed too",
       );
     },
   );

@@ -36,7 +36,7 @@ describe("a state from the first release", () => {
     await world.restart();
     assert.deepEqual(world.state.db.prepare("SELECT * FROM use").all(), before);
     assert.deepEqual(world.state.db.prepare("SELECT * FROM held_key").all(), keys);
-    await assertCode(world.quote(), "CANNOT_ANSWER");
+    await assertCode(world.quote(), "DOMAIN_BUSY");
     world.ask(quote);
     await world.work();
     assert.equal(openCipher(world.market.statusOf(quote)?.cipher as bigint, k, query), true);
