@@ -89,13 +89,14 @@ describe("a person with two jobs", () => {
     await check.quote();
   });
 
-  it("keeps a consent through an unchanged import, and refuses a file with only one of the jobs", async (t) => {
+  it("keeps their sum and a consent through unchanged imports, and refuses a file with only one of the jobs", async (t) => {
     const site = await ConsentSite.start(t);
     const { world } = site;
     await importRows(world, [main, side], true);
     const check = await site.invite();
     await (await site.signIn(check)).submit({ action: "agree" });
     await importRows(world, [main, side], true);
+    await importRows(world, [main, side]);
     await site.deliver();
     await check.quote();
 

@@ -329,7 +329,12 @@ function commitStaged(
   for (const sum of knownSums) requireAllParts(sum);
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
 
-  const merged = addUp === true ? subjects.listSharedIdentities().flatMap(addUpReferences) : [];
+  // References that were added up once stay so. A further one needs a new decision.
+  const summed = new Set(knownSums.flatMap(({ subjectId, body }) => [subjectId, ...(body.sumOf ?? [])]));
+  const groups = addUp === true || summed.size > 0 ? subjects.listSharedIdentities() : [];
+  const merged = groups
+    .filter((group) => addUp === true || group.every(({ id }) => summed.has(id)))
+    .flatMap(addUpReferences);
   for (const copy of copies) restoreIfUnchanged(copy);
   const several = listSeveralRecords({ subjects, records }, [dataset], unixSeconds(systemClock));
   const absent = describeAbsent();
@@ -411,7 +416,8 @@ function commitStaged(
     if (changes.length > 0) changed.push({ reference, parts: changes });
     if (hasNewIdentity) records.rekey(readDatasets(db), subject);
     if (isCutOff) toEnrol.push(reference);
-    if (addUp === true) copies.push(...records.copies(subject.id, dataset.id).filter(({ leaf }) => leaf !== 0n));
+    if (addUp === true || holders.has(subject.id))
+      copies.push(...records.copies(subject.id, dataset.id).filter(({ leaf }) => leaf !== 0n));
     const isSameKey = subject.keys?.nk === nk && subject.keys?.subjectId === subjectId;
     bodies.forEach((body, n) => {
       takeRecord(subject, body, isSameKey ? leaves[n] : undefined);
