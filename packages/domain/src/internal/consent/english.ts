@@ -14,7 +14,7 @@ export const english: Words = {
     record: "Your record, which they don't see",
     code: "Your code",
     remember: "Stay signed in on my own device",
-    identifier: "The number that we have on file",
+    identifier: "The asker needs your",
     signIn: "Sign in",
     useCode: "I have a code",
     next: "Continue",

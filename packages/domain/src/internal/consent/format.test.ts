@@ -11,7 +11,7 @@ test("a comparison keeps every digit, in the reader's notation", () => {
   const range = { relation: "outside", low: "0.5", high: "90071992547409931.01" } as const;
   assert.equal(
     formatStatement({ kind: "attribute", attribute: income, ...range, asOf: 0 }, german),
-    "Einkommen beträgt weniger als 0,5\u00a0EUR oder mehr als 90.071.992.547.409.931,01\u00a0EUR, Stand 01.01.1970",
+    "Einkommen beträgt weniger als 0,50\u00a0EUR oder mehr als 90.071.992.547.409.931,01\u00a0EUR, Stand 01.01.1970",
   );
 });
 

@@ -27,7 +27,9 @@ export function formatStatement(statement: Statement, words: Words): string {
 
 /** An encoded value with its unit. */
 export function formatValue(value: bigint, attribute: AttributeDefinition, words: Words): string {
-  return `${formatNumber(decodeValue(value, attribute), words)}\u00a0${attribute.unit}`.trim();
+  const isCurrency = /^[A-Z]{3}$/.test(attribute.unit);
+  const cents = isCurrency ? ({ minimumFractionDigits: 2, trailingZeroDisplay: "stripIfInteger" } as const) : {};
+  return `${formatNumber(decodeValue(value, attribute), words, cents)}\u00a0${attribute.unit}`.trim();
 }
 
 /** What answers reveal about an attribute, given the values that remain possible. */
@@ -84,8 +86,10 @@ function formatClause(clause: Clause, fields: readonly AttributeDefinition[], wo
 }
 
 /** Passed as text, a number keeps every digit. */
-function formatNumber(text: string, { locale }: Words): string {
+function formatNumber(text: string, { locale }: Words, options: Intl.NumberFormatOptions = {}): string {
   const decimal = parseDecimal(text);
   if (decimal === undefined) return text;
-  return new Intl.NumberFormat(locale, { maximumFractionDigits: 100 }).format(formatDecimal(decimal) as `${number}`);
+  return new Intl.NumberFormat(locale, { ...options, maximumFractionDigits: 100 }).format(
+    formatDecimal(decimal) as `${number}`,
+  );
 }

@@ -14,7 +14,7 @@ export const german: Words = {
     record: "Ihr Eintrag, den wir nicht weitergeben",
     code: "Ihr Code",
     remember: "Auf meinem Gerät angemeldet bleiben",
-    identifier: "Diese Nummer ist bei uns hinterlegt",
+    identifier: "In die Anfrage gehört Ihre",
     signIn: "Anmelden",
     useCode: "Ich habe einen Code",
     next: "Weiter",
