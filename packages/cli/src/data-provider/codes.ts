@@ -35,7 +35,7 @@ async function writeCodes(context: Context, file: string, options: { codeLife: s
   }
   context.output.result({ file, count }, [
     count === 0
-      ? "Nobody needs a code. To replace the existing ones, add --all."
+      ? `Nobody needs a first code. To replace everyone's, add --all. For one person: ${context.next("data-provider register REFERENCE")}`
       : `${file} has ${count === 1 ? "1 code" : `${count} codes`}. Give each to its person only, then delete the file.`,
   ]);
 }

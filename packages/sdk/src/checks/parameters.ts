@@ -112,6 +112,6 @@ export function checkUnknown(): FatalError {
 export function checkAlreadyPaid(id: string): FatalError {
   return new FatalError(
     "CHECK_ALREADY_PAID",
-    `Check "${id}" is paid for, or its payment is under way. Finish it to get the answer or the refund. Then you can erase it.`,
+    `Check "${id}" is paid for, or its payment is under way. Once it's finished, with an answer or a refund, you can erase it.`,
   );
 }
