@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Mutex } from "@quorate/core";
 import { startRelay } from "@quorate/relay";
 import { deployDrawRegistry } from "@quorate/sdk";
 import { type NetworkConfig, parseSiteConfig, startWeb } from "@quorate/web";
@@ -64,6 +65,8 @@ export async function startScriptedMarket(): Promise<ScriptedMarket & AsyncDispo
   stack.defer(web.stop);
 
   const { isMining, setMining } = stack.use(startMining(chain));
+  // Anvil gives simultaneous transactions of an unlocked account the same nonce.
+  const funding = new Mutex();
   const resources = stack.move();
   return {
     url: web.url,
@@ -73,7 +76,7 @@ export async function startScriptedMarket(): Promise<ScriptedMarket & AsyncDispo
     client,
     relays,
     providers: providers.map(({ address, name }) => ({ provider: address, organization: name })),
-    fund: (account, amount) => fundAccount({ client, token }, account, amount),
+    fund: (account, amount) => funding.run(() => fundAccount({ client, token }, account, amount)),
     setMining,
     async serve(liarCount) {
       await Promise.all(providers.map((provider) => provider.publishPresence()));
