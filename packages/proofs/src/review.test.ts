@@ -364,7 +364,7 @@ describe("a review warns", () => {
   test("as soon as either answer would confine the value from both sides", () => {
     const warns = (...values: string[]): boolean => {
       const earlier = values.flatMap((value) => asked({ relation: "at-least", value }));
-      return codes({ ...fits, earlier }).includes("NARROWS_VALUE");
+      return reviewConsent({ ...fits, earlier }).warnings.some(({ isClosingIn }) => isClosingIn);
     };
     assert.deepEqual([warns(), warns("100000"), warns("200000"), warns("50000")], [false, false, true, true]);
   });

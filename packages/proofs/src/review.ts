@@ -90,7 +90,6 @@ export type WarningCode =
   | "FIRST_SEEN"
   | "RENEWED_EARLY"
   | "REVEALS_VALUE"
-  | "NARROWS_VALUE"
   | "BUDGET_TIGHT"
   | "TELLS_NOTHING_NEW"
   | "ROOT_SUPERSEDED"
@@ -98,7 +97,12 @@ export type WarningCode =
   | "EXACT_RELATION";
 
 /** Something that the subject should think about. */
-export type ConsentWarning = { readonly code: WarningCode; readonly text: string };
+export type ConsentWarning = {
+  readonly code: WarningCode;
+  readonly text: string;
+  /** On `REVEALS_VALUE`: the value isn't given away yet, but questions are closing in on it. */
+  readonly isClosingIn?: true;
+};
 
 /** A review with the facts behind its words, for apps that word them in another language. */
 export type DetailedConsentReview = ConsentReview & {
@@ -397,7 +401,8 @@ function collectWarnings(
       statement.kind === "attribute" ? "the exact value" : `the exact value of ${knowledge.exact.join(", ")}`;
     warn("REVEALS_VALUE", `Together with earlier answers, this one gives away ${what}.`);
   } else if (knowledge.isClosingIn && !knowledge.isOld) {
-    warn("NARROWS_VALUE", "Questions are closing in on the exact value. Each further answer narrows it down.");
+    const text = "Questions are closing in on the exact value. Each further answer narrows it down.";
+    warnings.push({ code: "REVEALS_VALUE", text, isClosingIn: true });
   }
 
   return warnings;

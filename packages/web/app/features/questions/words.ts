@@ -36,7 +36,7 @@ export function answerSentence(answer: boolean, statement: string): string {
 }
 
 /** What a person should think about before they agree. */
-export const warningWords: Readonly<Record<WarningCode, string>> = {
+export const warningWords: Readonly<Record<WarningCode | "CLOSING_IN", string>> = {
   FIRST_SEEN: "This record is new to you. Agree only if it's right.",
   RENEWED_EARLY:
     "The data provider renewed this record early. That resets its answer limit, and with many answers people can guess the value.",
@@ -45,7 +45,7 @@ export const warningWords: Readonly<Record<WarningCode, string>> = {
   ABOUT_THE_PAST: "This question is about an earlier day, not today.",
   EXACT_RELATION: "This question is about one exact value, so the answer may give the value away.",
   TELLS_NOTHING_NEW: "Earlier answers already give this one away.",
-  NARROWS_VALUE: "Questions are closing in on the exact value.",
+  CLOSING_IN: "Questions are closing in on the exact value.",
   REVEALS_VALUE: "This answer gives away an exact value, alone or together with earlier answers.",
 };
 

@@ -100,7 +100,7 @@ export function Review({
           <section className="stack-tight" aria-labelledby="not-learned">
             <h3 id="not-learned">What stays hidden</h3>
             <ul className={styles.bullets}>
-              {warnings.some(({ code }) => code === "REVEALS_VALUE") ? undefined : (
+              {warnings.some(({ code, isClosingIn }) => code === "REVEALS_VALUE" && !isClosingIn) ? undefined : (
                 <Bullet icon={EyeOff}>The value itself. They only get yes or no.</Bullet>
               )}
               <Bullet icon={EyeOff}>Your other records, and what others have asked about you.</Bullet>
@@ -131,8 +131,8 @@ export function Review({
         )}
         {warnings.length === 0 ? undefined : (
           <Note tone="warn">
-            {warnings.map(({ code }) => (
-              <p key={code}>{warningWords[code]}</p>
+            {warnings.map(({ code, isClosingIn }) => (
+              <p key={code}>{warningWords[isClosingIn ? "CLOSING_IN" : code]}</p>
             ))}
           </Note>
         )}
