@@ -64,7 +64,11 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
     // Otherwise code shared only with an `import()` would end up in the entry file, and loading it would start the
     // program.
     codeSplitting: !whole && {
-      groups: [{ name: "web-config", test: /packages[\\/]web[\\/]src[\\/]config\.ts$/ }],
+      groups: [
+        { name: "web-config", test: /packages[\\/]web[\\/]src[\\/]config\.ts$/ },
+        // Every job command shows these defaults, and mustn't load the code that builds a request for that.
+        { name: "job-defaults", test: /packages[\\/]sdk[\\/].*job-options\.ts$/ },
+      ],
       includeDependenciesRecursively: false,
     },
   });
