@@ -6,13 +6,13 @@ import { postgresStore } from "@quorate/postgres";
 import { consentRequestToJson, developmentVerifiers, personOf } from "@quorate/proofs";
 import { checkReceipt } from "@quorate/receipt-check";
 import {
-  type CheckClient,
   cancelCheck,
   completeRequest,
   eraseCheck,
   fetchInvitation,
   finishCheck,
   getTestSecret,
+  type LifecycleClient,
   sendAgreement,
   sendReply,
   startCheck,
@@ -63,7 +63,7 @@ async function createLender(t: TestContext, given?: ConnectOptions["wallet"]) {
 /** A lender whose store and clock the test controls. */
 async function createClient(t: TestContext) {
   const { quorate, getSpent } = await createLender(t);
-  const client: CheckClient = {
+  const client: LifecycleClient = {
     ...quorate.queries,
     network: quorate.network,
     relays: market.relays,
@@ -231,10 +231,10 @@ describe("a check", { timeout: 900_000 }, () => {
     const clock = { ...systemClock, now: () => lapsing.deadline * 1_000 };
     assert.equal((await finishCheck({ ...short, clock }, lapsing.id)).status, "expired");
 
-    const onEvent = ({ type }: { type: string }): void => {
-      if (type === "busy") isBusy = false;
+    const onBusy = (): void => {
+      isBusy = false;
     };
-    assert.equal((await finishCheck(short, (await start()).id, {}, { onEvent })).status, "yes");
+    assert.equal((await finishCheck(short, (await start()).id, {}, { onBusy })).status, "yes");
   });
 
   for (const place of ["the mock", "files", "PostgreSQL"]) {

@@ -57,9 +57,9 @@ export async function check(context: Context, given: string | undefined, options
       if (question.testPerson === undefined) await showLink(context, started);
     },
     confirm: ({ quote }) => confirmQuote(context, quote, yes, context.next(`query ${resume()}`)),
+    onBusy: () => output.step("the data provider is busy: trying again until the deadline"),
     onEvent({ type }) {
       if (type === "quoting") output.step("the person consented");
-      if (type === "busy") output.step("the data provider is busy: trying again until the deadline");
       if (type === "paying") showSending(context, "asking: the contract will hold your payment");
       if (type === "asked") output.progress("waiting for the data provider's proof");
     },

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, type Hex } from "@quorate/core";
 import { deriveRequesterSecrets } from "@quorate/sdk";
-import type { CheckClient } from "@quorate/sdk/internal/checks";
+import type { LifecycleClient } from "@quorate/sdk/internal/checks";
 import {
   type AccountFolder,
   fileCheckStore,
@@ -19,7 +19,7 @@ import { matchId } from "../input/ids.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
 import { getFileSecrets, queryFolder } from "./queries.ts";
 
-export type QueryStores = Pick<CheckClient, "queryStore" | "checkStore" | "sending">;
+export type QueryStores = Pick<LifecycleClient, "queryStore" | "checkStore" | "sending">;
 
 /** Opens the command line's stores, or those in a folder of the SDK, with that folder's encryption and locks. */
 export async function openQueryStores(context: Context, folder?: AccountFolder): Promise<QueryStores> {

@@ -3,7 +3,7 @@ import { type Receipt, receiptToJson } from "@quorate/proofs";
 import type { JsonObject } from "@quorate/wire";
 import { type RunQueryOptions, type RunQueryParameters, runQuery } from "../queries/asker/run-query.ts";
 import { getAsker, getTrustedProofs } from "../queries/client.ts";
-import { endCheck, getStarted, isAnswer, isLate, requireCheck } from "./end-check.ts";
+import { endCheck, getCheck, isAnswer, isLate, requireCheck } from "./end-check.ts";
 import type { CheckEnding } from "./ended-record.ts";
 import { validateFinish } from "./parameters.ts";
 import { receiveOutcome } from "./receive-outcome.ts";
@@ -22,11 +22,13 @@ const SHORTAGES = ["DOMAIN_BUSY", "RATE_LIMITED"];
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 30_000;
 
+type Hooks = Pick<RunQueryOptions, "onEvent" | "confirm"> & Pick<CheckHooks, "onLoaded" | "onBusy">;
+
 type Call = {
   readonly client: CheckClient;
   readonly check: StartedCheck;
   readonly options: FinishCheckOptions;
-  readonly hooks: CheckHooks;
+  readonly hooks: Hooks;
 };
 
 /**
@@ -38,11 +40,11 @@ export async function finishCheck(
   client: CheckClient,
   id: string,
   options: FinishCheckOptions = {},
-  hooks: CheckHooks = {},
+  hooks: Hooks = {},
 ): Promise<CheckResult> {
   validateFinish(options);
   const { signal, wait = true } = options;
-  const check = getStarted(await requireCheck(client, { id }));
+  const check = await getCheck(client, id);
   await hooks.onLoaded?.(check);
 
   for (let attempt = 1; ; attempt++) {
@@ -52,7 +54,7 @@ export async function finishCheck(
       if (!wait) return { ...check, status: "pending" };
     } catch (error) {
       if (!wait || !SHORTAGES.some((code) => isQuorateError(error, code))) throw error;
-      hooks.onEvent?.({ type: "busy" });
+      hooks.onBusy?.();
     }
     await pause(getBackoffMs(attempt, FIRST_RETRY_MS, MAX_RETRY_MS), signal);
   }

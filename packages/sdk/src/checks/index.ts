@@ -1,4 +1,5 @@
 // For `connect`, the command line, data providers, the local market and the web app. Any release may change these.
+export { getCheck } from "./end-check.ts";
 export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";
 export { cancelCheck, eraseCheck, finishChecks, listChecks } from "./lifecycle.ts";
@@ -16,4 +17,4 @@ export {
   testIncome,
   testPeople,
 } from "./test-people.ts";
-export type { CheckClient } from "./types.ts";
+export type { CheckClient, LifecycleClient } from "./types.ts";

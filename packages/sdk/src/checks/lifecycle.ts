@@ -5,14 +5,14 @@ import { finishCheck } from "./finish-check.ts";
 import { checkAlreadyPaid, validateEnd } from "./parameters.ts";
 import { getQueryId, loadByKey, type StoredCheck, toCheckKey } from "./record.ts";
 import { type CheckSource, reportResults } from "./report-results.ts";
-import type { CheckClient, CheckSummary, FinishChecksOptions } from "./types.ts";
+import type { CheckSummary, FinishChecksOptions, LifecycleClient } from "./types.ts";
 
 /** A tenth of the reads that a relay allows one source by default. */
 const POLL_GAP_MS = 100;
 
 /** See `CheckLifecycle.finishChecks`. */
 export function finishChecks(
-  client: CheckClient,
+  client: LifecycleClient,
   options: FinishChecksOptions,
   warn: (message: string) => void,
 ): Promise<void> {
@@ -31,7 +31,7 @@ export function finishChecks(
 }
 
 /** See `CheckLifecycle.listChecks`. */
-export async function listChecks(client: CheckClient): Promise<readonly CheckSummary[]> {
+export async function listChecks(client: LifecycleClient): Promise<readonly CheckSummary[]> {
   const checks: CheckSummary[] = [];
   for (const key of await client.checkStore.ids()) {
     const record = await loadByKey(client, key);
@@ -41,7 +41,11 @@ export async function listChecks(client: CheckClient): Promise<readonly CheckSum
 }
 
 /** See `CheckLifecycle.cancelCheck`. */
-export async function cancelCheck(client: CheckClient, id: string, options: CallOptions = {}): Promise<CheckSummary> {
+export async function cancelCheck(
+  client: LifecycleClient,
+  id: string,
+  options: CallOptions = {},
+): Promise<CheckSummary> {
   validateEnd("cancelCheck", id, options);
   const check = await endIfOpen(client, id, options.signal);
   if (isAnswer(check.status)) throw checkAlreadyPaid(id);
@@ -49,7 +53,7 @@ export async function cancelCheck(client: CheckClient, id: string, options: Call
 }
 
 /** See `CheckLifecycle.eraseCheck`. */
-export async function eraseCheck(client: CheckClient, id: string, options: CallOptions = {}): Promise<void> {
+export async function eraseCheck(client: LifecycleClient, id: string, options: CallOptions = {}): Promise<void> {
   validateEnd("eraseCheck", id, options);
 
   // The check goes last, so that an interrupted call can be repeated.
@@ -61,7 +65,7 @@ export async function eraseCheck(client: CheckClient, id: string, options: CallO
   await withCheckLock(client, await endIfOpen(client, id, options.signal), erase, options.signal);
 }
 
-async function endIfOpen(client: CheckClient, id: string, signal: AbortSignal | undefined): Promise<CheckSummary> {
+async function endIfOpen(client: LifecycleClient, id: string, signal: AbortSignal | undefined): Promise<CheckSummary> {
   const record = await requireCheck(client, { id });
   const started = getStarted(record);
   const { status } = summarize(client, record);
@@ -76,7 +80,7 @@ async function endIfOpen(client: CheckClient, id: string, signal: AbortSignal | 
   return { ...started, ...ending };
 }
 
-function summarize(client: CheckClient, record: StoredCheck): CheckSummary {
+function summarize(client: LifecycleClient, record: StoredCheck): CheckSummary {
   const started = getStarted(record);
   if ("ending" in record) return { ...started, ...record.ending };
   if (record.outcome === "declined") return { ...started, status: "declined" };

@@ -158,6 +158,8 @@ export type CheckLifecycle = {
 
 /** How the command line shows a check's progress, and asks before paying. */
 export type CheckHooks = {
+  /** The data provider is short of something, and is asked again. */
+  onBusy?(): void;
   readonly onLoaded?: (check: StartedCheck) => Promise<void>;
   readonly onEvent?: (event: { readonly type: string }) => void;
   readonly confirm?: (proposal: { readonly quote: Quote }) => Promise<boolean>;
@@ -167,6 +169,9 @@ export type CheckHooks = {
 export type CheckClient = QueryClient & {
   readonly network: { readonly app?: string | undefined };
   readonly relays: RelayClient;
-  readonly checkStore: CheckStore;
+  readonly checkStore: Pick<CheckStore, "get" | "put">;
   readonly sending: NonNullable<QueryClient["sending"]>;
 };
+
+/** A client that can also list and erase checks. */
+export type LifecycleClient = CheckClient & { readonly checkStore: CheckStore };

@@ -83,7 +83,7 @@ export async function getQueryProtection(folder: AccountFolder): Promise<"signat
 
 /** What a job's file is encrypted with. */
 export async function getJobProtection(
-  folder: AccountFolder,
+  folder: Pick<AccountFolder, "jobs">,
   jobId: Hex,
 ): Promise<"signature" | "passphrase" | "none"> {
   const found = await sealedFiles({ directory: folder.jobs, what: "job" }).peek(jobId);

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { CheckClient, CheckLifecycle, Checks } from "../checks/types.ts";
+import type { CheckLifecycle, Checks, LifecycleClient } from "../checks/types.ts";
 import type { QueryClient } from "../queries/types.ts";
 import type { ConnectionContext } from "./context.ts";
 
@@ -13,7 +13,7 @@ export function openQueryClient({ connection, market, stores }: ConnectionContex
 /** Binds the checks to a connection. */
 export function createCheckCalls(context: ConnectionContext, queries: QueryClient): Checks & CheckLifecycle {
   const { market, token, connection, stores } = context;
-  const getClient = (): CheckClient => ({
+  const getClient = (): LifecycleClient => ({
     ...queries,
     ...stores.queries,
     get network() {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Store } from "@quorate/core";
 import { fileCheckStore } from "../checks/file-check-store.ts";
-import type { CheckClient } from "../checks/types.ts";
+import type { LifecycleClient } from "../checks/types.ts";
 import type { MarketClient } from "../client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
@@ -22,7 +22,7 @@ import { derivePrivateSecrets, deriveStoreSecrets, toStoreKey } from "./store-se
 export type AccountStores = {
   readonly directory: string;
   readonly jobs: Pick<JobClient, "keyStore" | "runStore" | "earlierSecrets" | "sending">;
-  readonly queries: Pick<CheckClient, "queryStore" | "checkStore" | "sending">;
+  readonly queries: Pick<LifecycleClient, "queryStore" | "checkStore" | "sending">;
 };
 
 type StoreOptions = {
@@ -98,7 +98,7 @@ async function openFiles(client: MarketClient, folder: AccountFolder, options: S
 }
 
 /** Two processes that request a quote at once would encrypt two queries to one single-use key. */
-function toQueryLock(runStore: RunStore): CheckClient["sending"] {
+function toQueryLock(runStore: RunStore): LifecycleClient["sending"] {
   const locks = toSendingStore(runStore);
   return (send, queryId, signal) => locks.alone(queryId, send, signal);
 }

@@ -77,7 +77,7 @@ export function findTermsProblem(
 }
 
 /** The error for a problem from {@link findTermsProblem}. */
-function termsNotTaken(problem: string): FatalError {
+export function termsNotTaken(problem: string): FatalError {
   return new FatalError(
     "TERMS_NOT_TAKEN",
     `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,
