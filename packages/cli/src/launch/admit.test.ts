@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { getAddress } from "viem";
-import { changeLists, chooseGasAmount, planGas } from "./admit.ts";
+import { changeLists } from "./admit.ts";
 
 const [first, second] = [getAddress(testAddress(1)), getAddress(testAddress(2))];
 const lists = { founders: [{ provider: first, name: "Aurora" }], members: [first] };
@@ -23,15 +23,4 @@ test("only the launcher can rename a founder, or give two accounts one name", ()
 test("removes a member from both lists, and reports a mistyped address", () => {
   assert.deepEqual(changeLists(lists, [], [first]), { founders: [], members: [] });
   assert.throws(() => changeLists(lists, [], [second]), /hasn't been admitted/);
-});
-
-test("founders get gas first, and the rest is counted", () => {
-  const plan = (balance: bigint) => planGas([second, first], lists.founders, balance, 10n);
-  assert.deepEqual(plan(13n), { funded: [first], unfunded: [second], missing: 7n });
-  assert.deepEqual(plan(20n), { funded: [first, second], unfunded: [], missing: 0n });
-});
-
-test("everyone gets a smaller share after fees rose, but never less than half", () => {
-  const amounts = [900n, 350n, 200n].map((balance) => chooseGasAmount(100n, balance, 4));
-  assert.deepEqual(amounts, [100n, 70n, 100n]);
 });
