@@ -1,4 +1,4 @@
-import { classifyBroadcastError } from "@quorate/chain";
+import { classifyBroadcastError, errorText } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { BaseError, type Hex, type RpcRequestError } from "viem";
 import type { MarketClient } from "../../client.ts";
@@ -36,6 +36,26 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
     );
   }
 }
+
+/**
+ * Broadcasts a new transaction. Geth takes one at a time from an account with EIP-7702 code, so this waits for the
+ * earlier one.
+ *
+ * @throws Like {@link broadcast}, or the abort's reason. The endpoint then doesn't have the transaction.
+ */
+export async function broadcastInTurn(client: MarketClient, raw: Hex, hash: Hex, signal?: AbortSignal): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await broadcast(client, raw, hash);
+    } catch (error) {
+      if (attempt === MAX_TURN_ATTEMPTS || !NOT_ITS_TURN.test(errorText(error))) throw error;
+    }
+    await pause(client.public.pollingInterval, signal);
+  }
+}
+
+const NOT_ITS_TURN = /in-flight transaction limit|gapped-nonce tx/i;
+const MAX_TURN_ATTEMPTS = 60;
 
 /** How often to poll for a transaction whose nonce is used. */
 const MAX_POLLS = 10;

@@ -11,7 +11,7 @@ import { awaitBatch, batchFailed, newBatchId, sendBatch } from "../wallets/send-
 import { sendThroughWallet } from "../wallets/send-through-wallet.ts";
 import { getWalletCapabilities } from "../wallets/wallet-capabilities.ts";
 import { awaitMined } from "./await-mined.ts";
-import { broadcast } from "./broadcast.ts";
+import { broadcastInTurn } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./fee-limit.ts";
 import { type NonceLock, type PendingTransaction, type Spending, withNonceLock } from "./nonce-lock.ts";
 
@@ -251,7 +251,7 @@ async function sendSigned(
   await lock.keep(outgoing);
 
   try {
-    await broadcast(client, raw, hash);
+    await broadcastInTurn(client, raw, hash, options.signal);
   } catch (error) {
     // The endpoint explicitly rejected it, so its nonce is free again.
     await lock.forget(nonce);
