@@ -23,7 +23,7 @@ export {
 export type { FollowerOptions, FollowerPace } from "./follower/options.ts";
 export * from "./follower/step.ts";
 export { addGasMargin, estimateGasLimit, type GasRules, getEstimateCeiling, getGasRules } from "./gas-limit.ts";
-export { readGasPrice } from "./gas-price.ts";
+export { readDataFeePerGas, readGasPrice } from "./gas-price.ts";
 export { applyUpdate, memoryStore } from "./memory-store.ts";
 export {
   askNodes,

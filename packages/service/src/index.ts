@@ -30,6 +30,7 @@ export {
 } from "./host/policy-file.ts";
 export { endpointName, redact } from "./host/redact.ts";
 export { type RunServiceOptions, runService, serviceExitCodes } from "./host/run-service.ts";
+export { RUNWAY_WARNING_DAYS, type Runway, watchRunway } from "./host/runway.ts";
 export { type BodyLimits, readBody } from "./http/body.ts";
 export { type Call, createSourceResolver, limitCalls, type Middleware, measure } from "./http/callers.ts";
 export {

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { readGasPrice } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
 import { getAuthorization } from "@quorate/sdk";
@@ -11,7 +12,8 @@ import { createSafeOption } from "../account/safe-option.ts";
 import { chooseToken, getDefaultAmounts } from "../chain/token.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
-import { fundServer, getGasTarget, isRevoked, parseTarget } from "../server/funding.ts";
+import { parseDuration } from "../input/units.ts";
+import { fundServer, isRevoked, parseTarget, readGasTarget } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../server/guided-setup.ts";
 import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
@@ -126,7 +128,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
     );
   }
 
-  const gasPrice = await reader.public.getGasPrice();
+  const gasPrice = await readGasPrice(reader.public);
   const hasSafe = isSafe(home, provider);
   const funding = await fundServer(
     context,
@@ -139,7 +141,12 @@ export async function setup(typed: Context, named: string | undefined, options: 
         isLeaving(dataProviderDataFolder(home)) ? bond : 1n,
         bond * 10n,
       ]),
-      gas: getGasTarget(reader.chainId, options.gas, ANSWER_GAS * gasPrice),
+      gas: await readGasTarget(reader, options.gas, {
+        provider,
+        agent,
+        dailyCost: ANSWER_GAS * gasPrice,
+        lifetimeS: parseDuration(options.valid, "--valid"),
+      }),
       also: transactionsToSend.map(({ description: words }) => words),
     },
     options,

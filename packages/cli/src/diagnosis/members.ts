@@ -1,4 +1,6 @@
 // Checks of the relays, the providers and the data providers.
+
+import { readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
 import { getAccount, getAuthorization, listProviders } from "@quorate/sdk";
 import { connectRelays, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
@@ -116,7 +118,7 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
     getAccount(reader, { token: token.address, account: provider }),
     getAuthorization(reader, { token: token.address, provider, agent }),
     reader.public.getBalance({ address: agent }),
-    reader.public.getGasPrice(),
+    readGasPrice(reader.public),
     reader.public.getBlock(),
   ]);
 

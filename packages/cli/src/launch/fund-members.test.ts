@@ -13,7 +13,7 @@ test("founders get gas first, and the rest is counted", () => {
   assert.deepEqual(plan(20n), { funded: [first, second], unfunded: [], missing: 0n });
 });
 
-test("everyone gets a smaller share after fees rose, but never less than half", () => {
-  const amounts = [900n, 350n, 200n].map((balance) => chooseGasAmount(100n, balance, 4));
-  assert.deepEqual(amounts, [100n, 70n, 100n]);
+test("everyone gets a smaller share after fees rose, but never less than a setup needs", () => {
+  const amounts = [900n, 350n, 200n].map((balance) => chooseGasAmount(100n, balance, 4, 50n));
+  assert.deepEqual(amounts, [100n, 70n, 50n]);
 });

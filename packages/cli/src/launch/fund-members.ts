@@ -1,4 +1,4 @@
-import { formatGasMoney } from "@quorate/chain";
+import { formatGasMoney, readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
 import { sendGasMoney } from "@quorate/sdk";
 import { findEntry, type Roster } from "@quorate/sdk/internal/directory";
@@ -7,17 +7,18 @@ import { payShortfall } from "../chain/pay-once.ts";
 import { readDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { roundUp } from "../input/units.ts";
-import { fillWallet, MEMBER_GAS } from "./test-money.ts";
+import { fillWallet, getMemberGas } from "./test-money.ts";
 
 type Lists = Pick<Roster, "founders" | "members">;
 
-/**
- * The wei for each member. If fees have risen since the faucet paid, the members and the launcher get equal shares, as
- * long as those cover a setup.
- */
-export function chooseGasAmount(usual: bigint, balance: bigint, members: number): bigint {
+/** Covers a provider's setup, and the least that its agent starts with. */
+const MIN_MEMBER_GAS = 15_000_000n;
+
+/** The wei for each member. With too little for the usual amount, they and the payer get equal shares, or the minimum. */
+export function chooseGasAmount(usual: bigint, balance: bigint, members: number, minimum: bigint): bigint {
   const share = balance / BigInt(members + 1);
-  return share < usual && share >= usual / 2n ? share : usual;
+  if (share >= usual) return usual;
+  return share > minimum ? share : minimum;
 }
 
 /**
@@ -58,7 +59,8 @@ export async function fundMembers(
   }
 
   const balance = await node.getBalance({ address: context.address() });
-  const amount = chooseGasAmount(roundUp(MEMBER_GAS * (await node.getGasPrice())), balance, needy.length);
+  const price = await readGasPrice(node);
+  const amount = chooseGasAmount(roundUp(getMemberGas(price)), balance, needy.length, roundUp(MIN_MEMBER_GAS * price));
   // A hundredth is kept for the fees of the transfer and of minting.
   const { funded, unfunded, missing } = planGas(needy, founders, balance, amount + amount / 100n);
   if (missing > 0n)

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { formatGasMoney } from "@quorate/chain";
+import { formatGasMoney, readGasPrice } from "@quorate/chain";
 import { FatalError, isLoopbackUrl, shellWord } from "@quorate/core";
 import {
   type Deployment,
@@ -26,7 +26,7 @@ import { describeComposeUp, getComposeFolder, writeCompose } from "./compose.ts"
 import { requireOwnStateFolder } from "./own-folder.ts";
 import { choosePublicRpc } from "./public-rpc.ts";
 import { DEFAULT_SERVER, setUpServer } from "./serve.ts";
-import { getTestTokenCode, hasTestMoney, MEMBER_GAS, waitForGas } from "./test-money.ts";
+import { getMemberGas, getTestTokenCode, hasTestMoney, waitForGas } from "./test-money.ts";
 
 export type LaunchOptions = Omit<DeployOptions, "relay" | "foundingProvider" | "startRelay" | "out"> & {
   readonly url?: string;
@@ -111,12 +111,12 @@ async function askForGas(context: Context, shortfall: bigint): Promise<void> {
   const { network } = context.network();
   const node = await context.publicClient();
   const address = context.address();
-  const [balance, price] = await Promise.all([node.getBalance({ address }), node.getGasPrice()]);
+  const [balance, price] = await Promise.all([node.getBalance({ address }), readGasPrice(node)]);
   const format = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
 
   context.output.step(`send at least ${format(shortfall)} to your account ${address} on ${getChainName(network)}`);
   if (hasTestMoney(network.chainId)) {
-    const total = shortfall + USUAL_MEMBERS * MEMBER_GAS * price;
+    const total = shortfall + USUAL_MEMBERS * getMemberGas(price);
     context.output.step(`with ${format(total)} from a faucet, you can also give ${USUAL_MEMBERS} members their gas`);
   }
   await waitForGas(context, balance + 1n);

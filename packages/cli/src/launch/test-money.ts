@@ -9,16 +9,23 @@ import { encodeDeployData } from "viem";
 import { payShortfall } from "../chain/pay-once.ts";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
+import { MIN_AGENT_WEI } from "../server/gas-target.ts";
 
 const TEST_TOKEN = { name: "Quorate test token", symbol: "TEST", decimals: 6 } as const;
 
 /** A wallet is filled up once it has less than a tenth of this many tokens. */
 const WALLET_TOKENS = 5_000n;
 
-/** Covers a provider's setup and its agent's gas balance, with room for rising fees. */
-export const MEMBER_GAS = 30_000_000n;
+/** Two thirds are an agent's gas for 90 days. The rest pays for setting up and voting, even after fees have risen. */
+const MEMBER_GAS = 150_000_000n;
 
 const POLL_MS = 4_000;
+
+/** The wei that a testnet's member gets, at a price from `readGasPrice`. */
+export function getMemberGas(gasPrice: bigint): bigint {
+  const wei = MEMBER_GAS * gasPrice;
+  return wei > 2n * MIN_AGENT_WEI ? wei : 2n * MIN_AGENT_WEI;
+}
 
 export function hasTestMoney(chainId: number): boolean {
   return TEST_CHAINS.includes(chainId);

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
-import { chainOf, estimateGasLimit, formatGasMoney } from "@quorate/chain";
+import { chainOf, estimateGasLimit, formatGasMoney, readGasPrice } from "@quorate/chain";
 import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
 import { DRAW_REGISTRY } from "@quorate/sdk";
 import { formatEther, type Hex, isAddressEqual, size, zeroAddress } from "viem";
@@ -160,7 +160,7 @@ async function confirmCost(
   const { estimate } = await read(estimateGasLimit(node, { account, data: sample }));
   const gas = (estimate * BigInt(bytes)) / BigInt(size(sample));
   const minTip = BigInt(chainOf(network.chainId)?.leastTipGwei ?? 0) * 10n ** 9n;
-  const price = await read(node.getGasPrice());
+  const price = await read(readGasPrice(node, { gas, bytes: BigInt(bytes) }));
   const cost = gas * (price > minTip ? price : price + minTip);
 
   const money = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));

@@ -1,5 +1,5 @@
 import type { Policy } from "@quorate/agent";
-import { isTestnet } from "@quorate/chain";
+import { isTestnet, readGasPrice } from "@quorate/chain";
 import { type Address, FatalError, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
 import { getAccount } from "@quorate/sdk";
@@ -14,7 +14,7 @@ import type { Context } from "../framework/context.ts";
 import { parsePort } from "../input/ports.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { askCoinRate } from "../server/coin-rate.ts";
-import { fundServer, getGasTarget, parseTarget, type TargetBalance } from "../server/funding.ts";
+import { fundServer, parseTarget, readGasTarget, type TargetBalance } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions } from "../server/guided-setup.ts";
 import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
@@ -79,7 +79,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const reader = await context.reader();
   const [problems, gasPrice] = await Promise.all([
     findProblems(context, policy, isNew ? undefined : checkHost({ isolation })),
-    reader.public.getGasPrice(),
+    readGasPrice(reader.public),
   ]);
   for (const problem of [...problems, findMemoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
 
@@ -121,12 +121,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   if (coinRate !== undefined && coinRate !== terms.coinRate) writeAmount(home, token.address, ["coinRate"], coinRate);
   reportCoinRate(context, token, coinRate);
 
-  const gas = getGasTarget(
-    reader.chainId,
-    options.gas,
-    estimateDailyGasCost(policy, 0n, gasPrice),
-    policy.gas.reserveWei,
-  );
+  const gas = await readGasTarget(reader, options.gas, {
+    provider,
+    agent,
+    dailyCost: estimateDailyGasCost(policy, 0n, gasPrice),
+    lifetimeS: AUTHORIZATION_LIFETIME_S,
+    reserve: policy.gas.reserveWei,
+  });
   const nothing = { min: 0n, target: 0n };
   const fundIn = async (
     token: Token,

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { formatGasMoney } from "@quorate/chain";
+import { formatGasMoney, readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
 import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk";
-import { endpointName, loadPolicyFile, type WaitingCall } from "@quorate/service";
+import { endpointName, loadPolicyFile, RUNWAY_WARNING_DAYS, type WaitingCall } from "@quorate/service";
 import { readKeyAddress } from "../account/key-files.ts";
 import { withRpcTimeout } from "../chain/rpc-timeout.ts";
 import { chooseToken } from "../chain/token.ts";
@@ -144,7 +144,7 @@ async function readOnChain(context: Context, provider: Address, agent: Address, 
     getAuthorization(client, { provider, agent, token: token.address }),
     getAgentReserve(client, { provider, agent, token: token.address }),
     client.public.getBalance({ address: agent }),
-    client.public.getGasPrice(),
+    readGasPrice(client.public),
     client.public.getBlock(),
   ]);
   return {
@@ -164,14 +164,19 @@ function describeChain(chain: OnChain, agent: Address, gasForDay: bigint | undef
   const { token, account, standing, authorization, reserve, agentEther, now, chainId } = chain;
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
   const left = authorization.validUntil - now;
+  const renewal = left < RUNWAY_WARNING_DAYS * 86_400 ? ". Renew it: quorate provider setup" : "";
+
+  const gasDays = gasForDay ? agentEther / gasForDay : RUNWAY_WARNING_DAYS;
+  const gasAdvice =
+    gasDays < RUNWAY_WARNING_DAYS ? ", so it lasts less than four weeks: quorate provider setup --gas AMOUNT" : "";
   return [
     `Bonds     ${token.format(account.locked)} locked, ${token.format(account.free)} free` +
       `${reserve > 0n ? `, of which ${token.format(reserve)} are kept in reserve` : ""}`,
     `Gas       ${money(agentEther)} of agent ${agent}` +
-      `${gasForDay === undefined ? "" : `. A day takes about ${money(gasForDay)} at today's fees${agentEther < gasForDay ? ": quorate provider setup sends it more" : ""}`}`,
+      `${gasForDay === undefined ? "" : `. A day takes about ${money(gasForDay)} at today's fees${gasAdvice}`}`,
     left > 0
       ? `Limits    at most ${token.format(authorization.maxBondPerSeat)} of bond for a job, for ` +
-        `another ${formatDuration(left)}`
+        `another ${formatDuration(left)}${renewal}`
       : "Limits    the agent is not authorized: quorate provider setup",
     `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "result" : "results"}, ` +
       `${standing.faults} wrong, ${standing.late} late` +

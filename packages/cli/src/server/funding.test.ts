@@ -6,7 +6,8 @@ import { assertCode, testAddress } from "@quorate/testkit";
 import { createPublicClient, custom, parseGwei, toHex } from "viem";
 import { createToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
-import { fundServer, getGasTarget, getNextLimits, parseTarget } from "./funding.ts";
+import { fundServer, getNextLimits, parseTarget, readGasTarget } from "./funding.ts";
+import { MIN_AGENT_WEI, sizeGasBalance } from "./gas-target.ts";
 
 const provider = testAddress(5);
 const token = createToken(testAddress(2), "QTD", 6);
@@ -15,6 +16,7 @@ const token = createToken(testAddress(2), "QTD", 6);
 function createEmptyMarket(chainId: number): MarketClient {
   const answers: Record<string, unknown> = {
     eth_call: `0x${"0".repeat(192)}`,
+    eth_getCode: "0x",
     eth_getBalance: "0x0",
     eth_gasPrice: toHex(parseGwei("1")),
     eth_getBlockByNumber: { number: "0x10", timestamp: "0x6900", transactions: [] },
@@ -28,7 +30,12 @@ test("an underfunded setup says how much to send, where and why, before unlockin
     agent: testAddress(7),
     token,
     bond: parseTarget(undefined, "--deposit", token, [100_000_000n, 200_000_000n]),
-    gas: getGasTarget(137, "0.5", 1n),
+    gas: await readGasTarget(createEmptyMarket(137), "0.5", {
+      provider,
+      agent: testAddress(7),
+      dailyCost: 1n,
+      lifetimeS: 1,
+    }),
     limits: { maxBondPerSeat: 1n, minCommitWindow: 300, lifetimeS: 86_400 },
   };
   const signer = (): never => assert.fail("the key was opened");
@@ -66,4 +73,14 @@ test("a chosen bond raises the agent's limit, but never lowers it under open off
     getNextLimits(testAddress(7), found, 0, { maxBondPerSeat, minCommitWindow: 300, lifetimeS: 9, raisesBond: true });
   assert.deepEqual(next(80n), { maxBondPerSeat: 80n, minCommitWindow: 600, lifetimeS: 9 });
   assert.deepEqual([next(50n), next(20n)], [undefined, undefined]);
+});
+
+test("an agent gets gas for its whole authorization, as far as its organization can spare it", () => {
+  const need = { dailyCost: 10n ** 15n, lifetimeS: 90 * 86_400 };
+  const getDays = (funds: bigint) => sizeGasBalance(need, funds * need.dailyCost).map((wei) => wei / need.dailyCost);
+
+  assert.deepEqual(getDays(1_000n), [45n, 90n]);
+  assert.deepEqual(getDays(30n), [10n, 20n]);
+  assert.deepEqual(getDays(0n), [3n, 10n]);
+  assert.equal(sizeGasBalance({ ...need, dailyCost: 1n, reserve: 7n }, 10n ** 18n)[1], MIN_AGENT_WEI + 7n);
 });

@@ -1,4 +1,4 @@
-import { chainOf, formatGasMoney } from "@quorate/chain";
+import { chainOf, formatGasMoney, readGasPrice } from "@quorate/chain";
 import { type Address, FatalError, RetryableError } from "@quorate/core";
 import {
   type AuthorizeAgentParameters,
@@ -12,7 +12,7 @@ import {
   type MarketClient,
   sendGasMoney,
 } from "@quorate/sdk";
-import { formatEther, zeroAddress } from "viem";
+import { formatEther, getAddress, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import { planDeposit } from "../chain/deposit.ts";
 import { payShortfall } from "../chain/pay-once.ts";
@@ -21,6 +21,7 @@ import type { Context, SigningClient } from "../framework/context.ts";
 import { roundUp } from "../input/units.ts";
 import { confirm, requireYes } from "../job/request/panel.ts";
 import { isLocal } from "../state/config.ts";
+import { type GasNeed, sizeGasBalance } from "./gas-target.ts";
 
 /** Gas for all of an organization's setup transactions at Glamsterdam's prices, with room for rising fees. */
 const SETUP_GAS = 1_500_000n;
@@ -34,19 +35,22 @@ export type TargetBalance = {
   readonly target: bigint;
 };
 
-/** How many jobs or queries a server's gas should cover, and the threshold for a top-up. */
-const GAS_RUNWAY = { least: 3n, full: 10n };
-
 /**
  * A server's target gas balance.
  *
  * @param text - `--gas`.
- * @param wei - The gas cost of one job or query.
- * @param reserve - Wei to keep on top of that.
  */
-export function getGasTarget(chainId: number, text: string | undefined, wei: bigint, reserve = 0n): TargetBalance {
-  const coin = createToken(zeroAddress, chainOf(chainId)?.coin ?? "ETH", 18);
-  return parseTarget(text, "--gas", coin, [reserve + wei * GAS_RUNWAY.least, reserve + wei * GAS_RUNWAY.full]);
+export async function readGasTarget(
+  client: MarketClient,
+  text: string | undefined,
+  need: GasNeed & { readonly provider: Address; readonly agent: Address },
+): Promise<TargetBalance> {
+  const accounts = new Set([getAddress(need.provider), getAddress(need.agent)]);
+  const balances = await Promise.all([...accounts].map((address) => client.public.getBalance({ address })));
+  const funds = isLocal(client) ? undefined : balances.reduce((sum, balance) => sum + balance);
+
+  const coin = createToken(zeroAddress, chainOf(client.chainId)?.coin ?? "ETH", 18);
+  return parseTarget(text, "--gas", coin, sizeGasBalance(need, funds));
 }
 
 /** The level given with an option, or else the default. */
@@ -149,7 +153,7 @@ async function findShortfall(
     client.public.getBlock(),
     getFunds(client, { token: token.address, account: provider }),
     client.public.getBalance({ address: provider }),
-    client.public.getGasPrice(),
+    readGasPrice(client.public),
   ]);
   const authorization = limits && getNextLimits(agent, found, Number(timestamp), limits);
   const isEnough = bond === 0n && gas === 0n && authorization === undefined && also.length === 0;

@@ -35,7 +35,7 @@ export function withGuidedOptions(command: Command): Command {
     .option("--token <token>", "symbol or address of the token you're paid in. Run it again to add another")
     .option("--relay <url...>", "relay URLs")
     .option("--deposit <amount>", "target balance for bonds in the market (default: from your settings)")
-    .option("--gas <amount>", "target gas balance for your agent (default: enough for 10 jobs)")
+    .option("--gas <amount>", "target gas balance for your agent (default: for its authorization)")
     .option("--health-port <port>", "port of /health, /ready and /metrics on 127.0.0.1")
     .option("-y, --yes", "pay without asking first");
 }

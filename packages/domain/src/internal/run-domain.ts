@@ -13,6 +13,9 @@ import {
   isLeaving,
   type KeyAccount,
   loadKeystore,
+  type Runway,
+  readOutbox,
+  watchRunway,
 } from "@quorate/service";
 import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
 import { serveAdmin } from "./admin.ts";
@@ -218,6 +221,10 @@ async function lead(
             },
           });
     if (health !== undefined) closers.push(() => health.close());
+
+    const readRunway = () => readDomainRunway(config, reader, account.address, state.db, clock);
+    void watchRunway({ account: account.address, role: "data-provider", read: readRunway, logger }, inner);
+
     logger.info("domain_ready", { url: server.url });
     ports.onReady?.({ url: server.url, ...(health === undefined ? {} : { healthUrl: health.url }), domain });
     await running;
@@ -273,6 +280,33 @@ export function createDomainOutbox(
 export async function loadAccount({ keystore }: DomainConfig): Promise<KeyAccount> {
   if (keystore !== undefined) return loadKeystore(keystore.file, keystore.passphrase);
   throw domainConfigError("It has no key. Name its keystore file and passphrase.");
+}
+
+async function readDomainRunway(
+  { provider, offers, gas }: DomainConfig,
+  reader: ChainReader,
+  account: KeyAccount["address"],
+  db: Parameters<typeof readOutbox>[0],
+  clock: Clock,
+): Promise<Runway> {
+  const { gasOfDay } = readOutbox(db, clock.now());
+  const tokens = isAddressEqual(provider, account) ? [] : [...new Set(offers.map(({ token }) => token))];
+  const [balance, price, dataFee = 0n, authorizations] = await Promise.all([
+    reader.gasBalance(account),
+    reader.gasPrice(),
+    reader.dataFeePerGas?.(),
+    Promise.all(tokens.map((token) => reader.authorization(provider, account, token))),
+  ]);
+
+  const used: bigint = gasOfDay * (price + dataFee);
+  const perAnswer: bigint = getRequiredGasBalance(1, price, gas.maxFeePerGasWei, dataFee);
+  return {
+    balance,
+    reserve: 0n,
+    dailyCost: used > perAnswer ? used : perAnswer,
+    authorizations,
+    now: clock.now() / 1_000,
+  };
 }
 
 function readyChecks(
@@ -347,9 +381,13 @@ function readyChecks(
       return { ok, detail: ok ? "bonds can be locked" : `${provider} has too little available balance for a bond` };
     },
     gas: async () => {
-      const [balance, price] = await Promise.all([reader.gasBalance(address), reader.gasPrice()]);
+      const [balance, price, dataFee] = await Promise.all([
+        reader.gasBalance(address),
+        reader.gasPrice(),
+        reader.dataFeePerGas?.(),
+      ]);
       const { quoted, asked, proven, expiring } = domain.status().questions;
-      const needed = getRequiredGasBalance(quoted + asked + proven + expiring + 1, price, gas.maxFeePerGasWei);
+      const needed = getRequiredGasBalance(quoted + asked + proven + expiring + 1, price, gas.maxFeePerGasWei, dataFee);
       funds.gas(balance, needed);
       const money = (wei: bigint): string => formatGasMoney(chainId, wei);
       const detail = `${money(balance)}, and the open queries and one more need ${money(needed)}`;

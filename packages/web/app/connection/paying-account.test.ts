@@ -14,7 +14,8 @@ function marketWith(wei: Map<string, bigint>, free: Map<string, bigint>): Market
     request: async () => assert.fail("nothing is sent"),
     getTransactionCount: async () => 0,
     getBalance: async ({ address }: { address: string }) => wei.get(address) ?? 0n,
-    estimateFeesPerGas: async () => ({ maxFeePerGas: 1n }),
+    getGasPrice: async () => 1n,
+    getCode: async () => undefined,
     readContract: async ({ args }: { args: readonly string[] }) => [free.get(args[1] ?? "") ?? 0n, 0n],
   };
   const account = privateKeyToAccount(`0x${"11".repeat(32)}`);

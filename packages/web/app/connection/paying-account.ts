@@ -1,3 +1,4 @@
+import { readGasPrice } from "@quorate/chain";
 import { hasPrivateSignatures, requirePrivateSignatures } from "@quorate/core";
 import { getAccount, type MarketClient } from "@quorate/sdk";
 import {
@@ -113,7 +114,7 @@ export async function findPayingAccounts(
     for (const version of [VERSION, RELEASED_VERSION]) keys.push(...(await findUsedKeys(client, version)));
   }
 
-  const { maxFeePerGas } = await client.public.estimateFeesPerGas();
+  const gasPrice = await readGasPrice(client.public);
   const found: FoundAccount[] = [];
   for (const key of new Set(keys)) {
     const { address: account } = privateKeyToAccount(key);
@@ -123,7 +124,7 @@ export async function findPayingAccounts(
     );
 
     const paid = all.filter(({ free }) => free > 0n);
-    found.push(...(paid.length === 0 && wei > WORTH_GAS * maxFeePerGas ? all.slice(0, 1) : paid));
+    found.push(...(paid.length === 0 && wei > WORTH_GAS * gasPrice ? all.slice(0, 1) : paid));
   }
   return found;
 }

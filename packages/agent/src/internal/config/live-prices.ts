@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Address, type Logger, Pulse, pause } from "@quorate/core";
 import { loadPolicyFile } from "@quorate/service";
-import type { ChainReader } from "../runtime/chain-reader.ts";
+import { type ChainReader, readFullGasPrice } from "../runtime/chain-reader.ts";
 import { chargesForGas } from "./gas-pricing.ts";
 import { type Policy, policySchema } from "./policy.ts";
 
@@ -49,8 +49,7 @@ export class LivePrices {
       let waitMs = POLL_MS;
       try {
         if (chargesForGas(this.policy)) {
-          const [execution, data = 0n] = await Promise.all([reader.gasPrice(), reader.dataFeePerGas?.()]);
-          this.noteGasPrice(execution + data);
+          this.noteGasPrice(await readFullGasPrice(reader));
           waitMs = GAS_POLL_MS;
         }
       } catch (error) {

@@ -13,7 +13,7 @@ import type { Agent } from "../agent.ts";
 import type { ReadConfig } from "../config/read-config.ts";
 import { getRequiredGasBalance, LEAVING } from "../offers/judge-request.ts";
 import { listKnownProviders } from "../planning/judge-panel.ts";
-import type { ChainReader } from "../runtime/chain-reader.ts";
+import { type ChainReader, readFullGasPrice } from "../runtime/chain-reader.ts";
 import type { LocalSandbox } from "../runtime/local-sandbox.ts";
 import type { Figures } from "../status-page/figures.ts";
 import { renderStatusPage } from "../status-page/render.ts";
@@ -134,7 +134,7 @@ export async function serveHealth(
         return foreignJobs === 0 ? { ok: true } : { ok: false, detail };
       },
       gas: async () => {
-        const [balance, price] = await withCause(Promise.all([reader.gasBalance(account), reader.gasPrice()]));
+        const [balance, price] = await withCause(Promise.all([reader.gasBalance(account), readFullGasPrice(reader)]));
         const needed = getRequiredGasBalance(policy, 1, 0, price);
         funds.gas(balance, needed);
         const detail = `${account} has ${money(balance)}, and each job reserves ${money(needed)}`;

@@ -95,6 +95,7 @@ export function escrowBound(request: Request): bigint {
  *
  * @param jobs Jobs that are open or may be opened.
  * @param callbackGas Their total callback gas. Whoever settles pays for the callback, and that may be us every time.
+ * @param gasPrice In wei, with a rollup's data fee.
  */
 export function getRequiredGasBalance({ gas }: Policy, jobs: number, callbackGas: number, gasPrice: bigint): bigint {
   return gas.reserveWei + (BigInt(jobs) * BigInt(gas.perJob) + upTo(BigInt(callbackGas) * 64n, 63n)) * gasPrice;
@@ -136,7 +137,8 @@ export function judgeRequest(
         `${request.quorum - 1} of them`,
     );
   const { packageBytes } = facts;
-  const tokens = applyGasPrice(policy, facts.gasPrice + (facts.dataFeePerGas ?? 0n));
+  const gasPrice = facts.gasPrice + (facts.dataFeePerGas ?? 0n);
+  const tokens = applyGasPrice(policy, gasPrice);
   const terms = { ...policy, tokens, engines: facts.engineSupported ? policy.engines : [] };
   const { price = 0n, objections } = evaluateProviderTerms(terms, { ...request, requirements, packageBytes }, format);
   reasons.push(...objections.map(({ code, message }) => ({ code, message })));
@@ -175,7 +177,7 @@ export function judgeRequest(
     );
 
   const gasJobs = facts.openJobs + facts.liveOffers + 1;
-  const gasNeeded = getRequiredGasBalance(policy, gasJobs, facts.callbackGas + request.callbackGas, facts.gasPrice);
+  const gasNeeded = getRequiredGasBalance(policy, gasJobs, facts.callbackGas + request.callbackGas, gasPrice);
   if (facts.gasBalance < gasNeeded)
     against(
       "GAS_RESERVE",

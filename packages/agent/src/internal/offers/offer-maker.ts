@@ -1,5 +1,4 @@
 import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
-import { chargesForGas } from "../config/gas-pricing.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
 import type { OrderRequests } from "../orders/order-requests.ts";
@@ -126,7 +125,6 @@ export class OfferMaker {
       relays,
       sandbox,
       known: policy.requesters.allow,
-      chargesForGas: chargesForGas(policy),
       isNewest,
       signal,
     });

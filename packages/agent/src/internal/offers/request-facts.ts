@@ -79,8 +79,6 @@ export async function collectRequestFacts(input: {
   readonly sandbox: Pick<SandboxPort, "supports">;
   /** The policy's `requesters.allow`. Offers to them reserve funds. */
   readonly known: readonly Address[];
-  /** Whether a price depends on the data fee. */
-  readonly chargesForGas?: boolean;
   /** Whether this is the requester's newest request. */
   readonly isNewest?: boolean;
   /** For an order's job, its consumer. */
@@ -119,7 +117,7 @@ export async function collectRequestFacts(input: {
     isOwnKey ? undefined : reader.authorization(provider, account, token),
     fetchPackageSize(input.relays, request, input.signal),
     reader.wasOpened?.(jobId) ?? false,
-    input.chargesForGas ? reader.dataFeePerGas?.() : undefined,
+    reader.dataFeePerGas?.(),
   ]);
 
   // Requests are free and offers lock nothing, so unused offers to unknown requesters don't reserve funds.

@@ -7,6 +7,7 @@ import type { AgentState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { liveOffers, openJobs, sumCallbackGas } from "../offers/request-facts.ts";
 import type { AgentPorts, OrderPorts } from "../runtime/agent-ports.ts";
+import { readFullGasPrice } from "../runtime/chain-reader.ts";
 
 /** The outbox has 16 transactions in flight, and the rest are for votes. */
 const MAX_PENDING = 4;
@@ -44,7 +45,7 @@ export async function sendThroughOutbox(
       throw toContractError(error);
     }),
     reader.gasBalance(outbox.address),
-    reader.gasPrice(),
+    readFullGasPrice(reader),
   ]);
 
   while (listPendingCalls(ports).length >= MAX_PENDING) await pause(QUEUE_POLL_MS, signal);

@@ -3,6 +3,7 @@ import { getJobFacts, type JobState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";
 import type { PerformPorts } from "../performing/perform-ports.ts";
+import { readFullGasPrice } from "../runtime/chain-reader.ts";
 import { judgePanel } from "./judge-panel.ts";
 
 /** Checks an opened job's panel, and whether there is enough time and gas for the job. */
@@ -65,7 +66,7 @@ async function judgeGas(
   { reader, signer, policy, provider, state }: PerformPorts,
   jobId: Hex,
 ): Promise<string | undefined> {
-  const money = await Promise.all([reader.gasBalance(signer.address), reader.gasPrice()]).catch(() => undefined);
+  const money = await Promise.all([reader.gasBalance(signer.address), readFullGasPrice(reader)]).catch(() => undefined);
   if (money === undefined) return undefined;
   const [balance, price] = money;
   // Jobs that are being evaluated concurrently only count once they're accepted.

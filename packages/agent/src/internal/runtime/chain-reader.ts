@@ -1,5 +1,12 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { agreeing, decodeMarketLog, jobEventOf, type MarketEvent, type RawLog, readRollupFee } from "@quorate/chain";
+import {
+  agreeing,
+  decodeMarketLog,
+  jobEventOf,
+  type MarketEvent,
+  type RawLog,
+  readDataFeePerGas,
+} from "@quorate/chain";
 import type { Address, Hex, JobEvent, MarketDomain, Request } from "@quorate/core";
 import { createPublicClient, custom, erc20Abi, type PublicClient } from "viem";
 
@@ -38,11 +45,6 @@ export type Authorization = { readonly maxBond: bigint; readonly minCommitWindow
 
 /** Every job message needs an authorization lookup. A cached one is no more stale than a slow endpoint's answer. */
 const AUTHORIZATION_CACHE_MS = 500;
-
-/** A typical settlement. */
-const SETTLEMENT = { bytes: 1_800n, gas: 200_000n };
-/** Data fees follow L1's blocks, and reading them takes several calls. */
-const DATA_FEE_CACHE_MS = 30_000;
 
 /** `QuarantineState.Returnable` of `contracts/types/Standing.sol`. */
 const RETURNABLE = 2;
@@ -85,7 +87,6 @@ export function createChainReader(
     );
     return { maxBond, minCommitWindow, validUntil };
   };
-  let dataFee: bigint | undefined;
   const recent = new Map<string, Promise<Authorization>>();
   return {
     free: async (token, owner) => {
@@ -144,19 +145,14 @@ export function createChainReader(
     },
     gasBalance: (account) => ask((client) => client.getBalance({ address: account })),
     gasPrice: () => first((client) => client.getGasPrice()),
-    dataFeePerGas: async () => {
-      if (dataFee !== undefined) return dataFee;
-
-      const fee = await first((client) => readRollupFee(client, SETTLEMENT));
-      dataFee = (fee ?? 0n) / SETTLEMENT.gas;
-      // A chain that isn't a rollup needn't be asked again.
-      if (fee !== undefined)
-        setTimeout(() => {
-          dataFee = undefined;
-        }, DATA_FEE_CACHE_MS).unref();
-      return dataFee;
-    },
+    dataFeePerGas: () => first((client) => readDataFeePerGas(client)),
   };
+}
+
+/** `readGasPrice` through an agent's endpoints: wei per gas, with a rollup's data fee. */
+export async function readFullGasPrice(reader: Pick<ChainReader, "gasPrice" | "dataFeePerGas">): Promise<bigint> {
+  const [execution, data = 0n] = await Promise.all([reader.gasPrice(), reader.dataFeePerGas?.()]);
+  return execution + data;
 }
 
 /** `Phase.None` of the contract. */

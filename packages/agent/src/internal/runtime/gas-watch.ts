@@ -1,46 +1,45 @@
 import type { DatabaseSync } from "node:sqlite";
-import { type Address, type Clock, type Logger, pause } from "@quorate/core";
-import { readOutbox } from "@quorate/service";
-import { formatEther } from "viem";
+import type { Address, Clock, Logger } from "@quorate/core";
+import { type Runway, readOutbox, watchRunway } from "@quorate/service";
+import { isAddressEqual } from "viem";
 import type { Policy } from "../config/policy.ts";
-import type { ChainReader } from "./chain-reader.ts";
-
-/** Interval between checks of the gas balance. */
-const POLL_MS = 3_600_000;
+import { type ChainReader, readFullGasPrice } from "./chain-reader.ts";
 
 /**
  * Estimates a day's gas cost in wei at the current price: the previous day's usage, but at least one job.
  *
  * @param gasOfDay Gas used in the last day.
- * @param gasPrice In wei.
+ * @param gasPrice In wei, with a rollup's data fee.
  */
 export function estimateDailyGasCost({ gas }: Pick<Policy, "gas">, gasOfDay: bigint, gasPrice: bigint): bigint {
   const perJob = BigInt(gas.perJob);
   return (gasOfDay > perJob ? gasOfDay : perJob) * gasPrice;
 }
 
-/** Warns before the gas account runs out of funds. Runs until aborted. */
+/** Warns weeks before the agent's gas or authorization runs out. Runs until aborted. */
 export async function watchGas(
   ports: {
-    readonly reader: Pick<ChainReader, "gasBalance" | "gasPrice">;
+    readonly reader: Pick<ChainReader, "gasBalance" | "gasPrice" | "dataFeePerGas" | "authorization">;
     readonly db: DatabaseSync;
     readonly account: Address;
-    readonly policy: Pick<Policy, "gas">;
+    readonly provider: Address;
+    readonly policy: Pick<Policy, "gas" | "tokens">;
     readonly clock: Clock;
     readonly logger: Logger;
   },
   signal: AbortSignal,
 ): Promise<void> {
-  const { reader, db, account, policy, clock, logger } = ports;
-  while (!signal.aborted) {
-    try {
-      const [balance, price] = await Promise.all([reader.gasBalance(account), reader.gasPrice()]);
-      const needed = estimateDailyGasCost(policy, readOutbox(db, clock.now()).gasOfDay, price);
-      if (balance < policy.gas.reserveWei + needed)
-        logger.warn("gas_runs_low", { account, balance: formatEther(balance), neededForADay: formatEther(needed) });
-    } catch (error) {
-      logger.debug("gas_not_read", { error });
-    }
-    await pause(POLL_MS, signal).catch(() => {});
-  }
+  const { reader, db, account, provider, policy, clock, logger } = ports;
+  const tokens = isAddressEqual(provider, account) ? [] : (Object.keys(policy.tokens) as Address[]);
+
+  const read = async (): Promise<Runway> => {
+    const [balance, price, authorizations] = await Promise.all([
+      reader.gasBalance(account),
+      readFullGasPrice(reader),
+      Promise.all(tokens.map((token) => reader.authorization(provider, account, token))),
+    ]);
+    const dailyCost = estimateDailyGasCost(policy, readOutbox(db, clock.now()).gasOfDay, price);
+    return { balance, reserve: policy.gas.reserveWei, dailyCost, authorizations, now: clock.now() / 1_000 };
+  };
+  await watchRunway({ account, role: "provider", read, logger }, signal);
 }

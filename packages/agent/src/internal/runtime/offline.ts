@@ -9,7 +9,6 @@ import type { PlacedOrder } from "@quorate/sdk/orders";
 import { type GasCost, isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
-import { chargesForGas } from "../config/gas-pricing.ts";
 import { parseConfig } from "../config/read-config.ts";
 import { decodeEntry } from "../journal/journal-entry.ts";
 import { replay } from "../journal/reduce.ts";
@@ -248,7 +247,6 @@ export async function judgeOnce(
     relays: createRelayClient({ urls: relays, domain, signal }),
     sandbox: { supports },
     known: policy.requesters.allow,
-    chargesForGas: chargesForGas(policy),
     signal,
   });
 

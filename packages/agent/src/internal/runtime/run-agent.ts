@@ -238,7 +238,10 @@ async function lead(
             ),
           );
 
-    const gas = watchGas({ reader, db, account: account.address, policy, clock, logger }, inner);
+    const gas = watchGas(
+      { reader, db, provider: config.provider, account: account.address, policy, clock, logger },
+      inner,
+    );
     const reloading = prices.run(inner);
 
     await agent.run(inner);

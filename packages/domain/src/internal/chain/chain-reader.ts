@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { type RawLog, revertData, withTimeout } from "@quorate/chain";
+import { type RawLog, readDataFeePerGas, revertData, withTimeout } from "@quorate/chain";
 import type { Address, Hex, MarketDomain } from "@quorate/core";
 import { recoverSigner } from "@quorate/core";
 import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk";
@@ -75,6 +75,8 @@ export type ChainReader = {
   gasBalance(account: Address): Promise<bigint>;
   /** Current gas price in wei. */
   gasPrice(): Promise<bigint>;
+  /** A rollup's L1 data fee, in wei per unit of gas. Zero if omitted. */
+  dataFeePerGas?(): Promise<bigint>;
 };
 
 /** How long to wait for the other endpoints after the first response. */
@@ -100,6 +102,10 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
   const readConfirmedBalance = async (question: (client: PublicClient) => Promise<bigint>): Promise<bigint> => {
     const amounts = (await poll(question)).toSorted(ascending);
     return amounts[Math.ceil(amounts.length / 2) - 1] as bigint;
+  };
+  const readMedian = async (question: (client: PublicClient) => Promise<bigint>): Promise<bigint> => {
+    const prices = (await poll(question)).toSorted(ascending);
+    return prices[Math.floor(prices.length / 2)] as bigint;
   };
   return {
     dataset: async (dataset) => {
@@ -173,10 +179,8 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       return readMajority((client) => client.verifyHash({ address: account, hash: digest, signature }));
     },
     gasBalance: (account) => readConfirmedBalance((client) => client.getBalance({ address: account })),
-    gasPrice: async () => {
-      const prices = (await poll((client) => client.getGasPrice())).toSorted(ascending);
-      return prices[Math.floor(prices.length / 2)] as bigint;
-    },
+    gasPrice: () => readMedian((client) => client.getGasPrice()),
+    dataFeePerGas: () => readMedian((client) => readDataFeePerGas(client)),
   };
 }
 

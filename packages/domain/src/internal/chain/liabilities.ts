@@ -13,6 +13,8 @@ export type Balances = {
   readonly gasBalance: bigint;
   /** In wei. */
   readonly gasPrice: bigint;
+  /** A rollup's L1 data fee, in wei per unit of gas. */
+  readonly dataFee?: bigint | undefined;
 };
 
 /** Gas reserved per answer: its cost at Glamsterdam's prices, plus the outbox's margin. */
@@ -24,7 +26,7 @@ export type LiabilityPorts = {
   readonly provider: Address;
   /** Account that pays for the gas. */
   readonly agent: Address;
-  readonly reader: Pick<ChainReader, "free" | "reserve" | "gasBalance" | "gasPrice">;
+  readonly reader: Pick<ChainReader, "free" | "reserve" | "gasBalance" | "gasPrice" | "dataFeePerGas">;
   readonly isLeaving?: (() => boolean) | undefined;
   readonly questions: Pick<Questions, "sumBonds" | "openCount">;
 };
@@ -53,16 +55,17 @@ export function createLiabilities({
 }: LiabilityPorts): Liabilities {
   return {
     async readBalances(token) {
-      const [free, reserve, gasBalance, gasPrice] = await Promise.all([
+      const [free, reserve, gasBalance, gasPrice, dataFee] = await Promise.all([
         reader.free(token, provider),
         isAddressEqual(agent, provider) ? 0n : reader.reserve(provider, agent, token),
         reader.gasBalance(agent),
         reader.gasPrice(),
+        reader.dataFeePerGas?.(),
       ]);
       // The reserve is unavailable, since the market rejects quotes that would use it.
-      return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice };
+      return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice, dataFee };
     },
-    assertCovered({ free, gasBalance, gasPrice }, { token, bond }) {
+    assertCovered({ free, gasBalance, gasPrice, dataFee }, { token, bond }) {
       if (isLeaving?.())
         throw refusal("PROVIDER_LEAVING", "The provider is leaving the market, and locks no more bonds.");
 
@@ -75,7 +78,7 @@ export function createLiabilities({
       const { maxFeePerGasWei } = policy.gas;
       if (gasPrice > maxFeePerGasWei)
         throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy allows, so the provider can't answer now.");
-      if (gasBalance < getRequiredGasBalance(questions.openCount() + 1, gasPrice, maxFeePerGasWei))
+      if (gasBalance < getRequiredGasBalance(questions.openCount() + 1, gasPrice, maxFeePerGasWei, dataFee))
         throw refusal("GAS_SHORT", "The agent's account cannot pay for the answers to all open queries and one more.");
     },
   };
@@ -85,8 +88,9 @@ export function createLiabilities({
  * The wei needed for a number of answers. Transactions allow for twice the gas price, and nodes require that balance.
  *
  * @param cap The maximum fee per gas, in wei.
+ * @param dataFee A rollup's L1 data fee per gas, which the cap doesn't limit.
  */
-export function getRequiredGasBalance(answers: number, gasPrice: bigint, cap: bigint): bigint {
+export function getRequiredGasBalance(answers: number, gasPrice: bigint, cap: bigint, dataFee = 0n): bigint {
   const price = 2n * gasPrice < cap ? 2n * gasPrice : cap;
-  return BigInt(answers) * ANSWER_GAS * price;
+  return BigInt(answers) * ANSWER_GAS * (price + dataFee);
 }

@@ -1,3 +1,4 @@
+import { readGasPrice } from "@quorate/chain";
 import { type ReactNode, useState } from "react";
 import type { Address } from "viem";
 import {
@@ -14,7 +15,7 @@ import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, ErrorNote, Note, Wait } from "../../ui/index.ts";
 
 /** For a withdrawal and what follows, twice over. */
-const GAS = 500_000n;
+const GAS = 600_000n;
 
 /** Money in accounts that paid for runs, if this browser has forgotten them. */
 export function RunMoney({
@@ -35,10 +36,10 @@ export function RunMoney({
   };
   const takeBack = async ({ key, token }: FoundAccount): Promise<void> => {
     const payer = getPayingClient(jobs, key);
-    const { maxFeePerGas } = await jobs.public.estimateFeesPerGas();
+    const gasPrice = await readGasPrice(jobs.public);
     const address = payer.wallet?.account?.address ?? account.address;
     const { emptyAccount, fundAccount } = await import("../../connection/funding.ts");
-    await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * maxFeePerGas, nothingIsPending: true });
+    await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * gasPrice, nothingIsPending: true });
     await emptyAccount(payer, { token, to: account.address });
     await look();
   };

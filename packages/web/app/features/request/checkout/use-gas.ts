@@ -1,4 +1,4 @@
-import { readRollupFee } from "@quorate/chain";
+import { readGasPrice } from "@quorate/chain";
 import { useQuery } from "@tanstack/react-query";
 import { formatEther } from "viem";
 import { useSession } from "../../../connection/index.ts";
@@ -22,11 +22,7 @@ export function useGasEstimate({ seats, spares, shadows }: Quote["options"], job
     async queryFn() {
       const gas = estimateOpeningGas(providers);
       const bytes = estimateOpeningBytes(providers);
-      const [price, rollupFee = 0n] = await Promise.all([
-        publicClient.getGasPrice(),
-        readRollupFee(publicClient, { gas, bytes }),
-      ]);
-      return gas * price + rollupFee;
+      return gas * (await readGasPrice(publicClient, { gas, bytes }));
     },
   });
   if (wei === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { readGasPrice } from "@quorate/chain";
 import { useQuery } from "@tanstack/react-query";
 import type { Address } from "viem";
 import { useSession } from "../../../connection/index.ts";
@@ -17,11 +18,11 @@ export function useNeedsPayingAccount(): (jobs: number) => boolean {
     queryKey: ["affordable jobs", networkKey, account?.address],
     enabled: isSponsored,
     queryFn: async () => {
-      const [wei, { maxFeePerGas }] = await Promise.all([
+      const [wei, gasPrice] = await Promise.all([
         publicClient.getBalance({ address: account?.address as Address }),
-        publicClient.estimateFeesPerGas(),
+        readGasPrice(publicClient),
       ]);
-      return wei / (GAS_PER_JOB * maxFeePerGas + 1n);
+      return wei / (GAS_PER_JOB * gasPrice + 1n);
     },
   });
   return (jobs) =>

@@ -1,3 +1,4 @@
+import { readGasPrice } from "@quorate/chain";
 import { getFunds, type MarketClient } from "@quorate/sdk";
 import { estimateCost, type JobClient } from "@quorate/sdk/jobs";
 import {
@@ -137,7 +138,7 @@ export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
 async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
   const { token } = run.wishes;
   const { jobs, maxCost, maxTotal } = estimateRest(run);
-  const { maxFeePerGas } = await wallet.public.estimateFeesPerGas();
+  const gasPrice = await readGasPrice(wallet.public);
   const funds = await getFunds(wallet, { token, account: run.owner });
 
   const { fundAccount } = await import("../../../connection/funding.ts");
@@ -145,7 +146,7 @@ async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, ma
     account: payer.wallet?.account?.address ?? run.owner,
     token,
     amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
-    gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),
+    gas: GAS_PER_JOB * gasPrice * BigInt(jobs),
     // After a reload, an earlier prompt may still be open. Only a press repeats it, and a surplus comes back at the end.
     nothingIsPending: mayAsk,
     signal,
