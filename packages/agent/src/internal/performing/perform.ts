@@ -2,6 +2,7 @@ import type { Hex } from "@quorate/core";
 import { judge } from "../planning/accepting.ts";
 import type { Effect } from "../planning/effect.ts";
 import { type AnswerPhase, report, timeoutReport } from "./answer.ts";
+import { OwnMessages } from "./own-messages.ts";
 import type { PerformPorts } from "./perform-ports.ts";
 import {
   deliver,
@@ -21,18 +22,20 @@ import { answer, fixSet, fixVote } from "./voting.ts";
  */
 export function createPerformer(ports: PerformPorts): (effect: Effect, signal: AbortSignal) => Promise<void> {
   const phases = new Map<Hex, AnswerPhase>();
+  const published = new OwnMessages(ports);
   return async (effect, signal) => {
     const job = ports.state().jobs.get(effect.jobId);
     if (job === undefined) return;
     switch (effect.type) {
       case "publish-offer":
+        published.markKnown(job.jobId);
         return publishOffer(ports, job, effect.validUntil, signal);
       case "judge-panel":
         return judge(ports, job, effect.place);
       case "follow-messages":
         return followMessages(ports, job.jobId, signal);
       case "answer":
-        return answer(ports, job, effect, phases, signal);
+        return answer(ports, job, effect, phases, published, signal);
       case "recall-vote": {
         const stored = ports.guard.get(job.jobId);
         const found = stored ?? effect.answers.find((known) => ports.guard.recognizes(job.jobId, known, effect.seen));
@@ -40,7 +43,8 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
       }
       case "report": {
         const { code, detail } = timeoutReport[phases.get(job.jobId) ?? "unwrapping"];
-        return fixVote(ports, job.jobId, report(code, detail), effect.seen);
+        const seen = await published.read(job.jobId, effect.place, "report", signal);
+        return fixVote(ports, job.jobId, report(code, detail), seen);
       }
       case "publish-commitment":
         return publishCommitment(ports, job, effect.place, effect.validUntil, signal);
@@ -51,6 +55,7 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
       case "publish-set-signature":
         return publishSetSignature(ports, job, effect.place, effect.validUntil, signal);
       case "transact":
+        if (effect.call.name === "decline") await published.read(job.jobId, effect.call.place, "decline", signal);
         return transact(ports, job, effect);
       case "watch-transaction":
         return watchTransaction(ports, effect, signal);
@@ -65,6 +70,7 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
         return ports.record({ kind: "keys-deleted", jobId: job.jobId }, () => ports.store.deleteSeed(job.jobId));
       case "close":
         phases.delete(job.jobId);
+        published.forget(job.jobId);
         return ports.record({ kind: "job-closed", jobId: job.jobId, why: effect.why }, () => {
           ports.store.deleteSeed(job.jobId);
           ports.store.deleteResult(job.jobId);

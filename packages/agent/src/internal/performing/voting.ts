@@ -15,6 +15,7 @@ import { getOfferKeyPair } from "../offers/offer-key.ts";
 import { UNKNOWN_OFFER } from "../planning/accepting.ts";
 import type { Effect } from "../planning/effect.ts";
 import { type AnswerPhase, type ComputedAnswer, computeAnswer } from "./answer.ts";
+import type { OwnMessages } from "./own-messages.ts";
 import type { PerformPorts } from "./perform-ports.ts";
 import { assertFixed, assertFixedSet, type FixedVote } from "./vote-guard.ts";
 
@@ -24,6 +25,7 @@ export async function answer(
   job: JobState,
   effect: Extract<Effect, { type: "answer" }>,
   phases: Map<Hex, AnswerPhase>,
+  published: OwnMessages,
   signal: AbortSignal,
 ): Promise<void> {
   const { jobId } = job;
@@ -59,7 +61,9 @@ export async function answer(
   });
 
   signal.throwIfAborted();
-  fixVote(ports, jobId, computed, effect.seen);
+  const isReport = computed.outcome === Outcome.Report;
+  const seen = isReport ? await published.read(jobId, effect.place, "report", signal) : effect.seen;
+  fixVote(ports, jobId, computed, seen);
 }
 
 /** Writes the result, then the vote, then the journal. After a crash in between, the vote is found in the guard. */

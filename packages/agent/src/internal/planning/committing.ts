@@ -82,7 +82,8 @@ export function reportTime(startedAt: number, commitWindow: number): number {
   return startedAt + Math.floor((commitWindow * 3) / 4);
 }
 
-function listOwnCommitments({ facts, job, own }: JobView): Hex[] {
+/** This provider's commitments that are on chain or at a relay. */
+export function listOwnCommitments({ facts, job, own }: Pick<JobView, "facts" | "job" | "own">): Hex[] {
   const placed = facts.commitments.filter(({ place }) => place === own).map(({ commitment }) => commitment);
   const carried = job.peers.commitments[own]?.commitment;
   const signed = (job.peers.sets[own] ?? []).flatMap(({ commitments }) => commitments[own] ?? []);
