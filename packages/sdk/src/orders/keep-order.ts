@@ -104,6 +104,8 @@ class OrderKeeper {
   #prepared: PreparedOrder | undefined;
   /** Whether the program is invalid or declined. The order is then only ended. */
   #isDeclined = false;
+  /** Repeats the question that `decline` last refused. Its answer can change, for example with the price of gas. */
+  #askAgain: (() => string | undefined) | undefined;
   /** The attempts since the order's state last changed. */
   readonly #attempts = new Map<KeeperStep, { readonly count: number; readonly notBefore: number }>();
   /** The attempts so far that ran the program or announced a job. They cost CPU time and gas. */
@@ -116,6 +118,11 @@ class OrderKeeper {
 
     this.#context = {
       ...context,
+      decline: (...question) => {
+        const reason = context.decline?.(...question);
+        this.#askAgain = reason === undefined ? undefined : () => this.#context.decline?.(...question);
+        return reason;
+      },
       onEvent: (event) => {
         if (event.type === "ran" || (event.type === "sent" && event.step === "announce")) this.#costs += 1;
         context.onEvent?.(event);
@@ -143,7 +150,8 @@ class OrderKeeper {
         }
 
         if (hasOrderEnded(state.status)) return state;
-        task = this.#pickTask(await this.#listTasks(state, head.timestamp), head.timestamp);
+        const review = this.#reviewDecline(head.timestamp);
+        task = this.#pickTask([...(await this.#listTasks(state, head.timestamp)), ...review], head.timestamp);
         readFailures = 0;
       } catch (error) {
         this.#report(error, "prepare");
@@ -172,6 +180,14 @@ class OrderKeeper {
 
   #wait(until: number, { number: seenBlock }: BlockHead, signal: AbortSignal): Promise<void> {
     return this.#context.wait?.({ until, seenBlock }, signal) ?? pause(POLL_MS, signal);
+  }
+
+  /** Takes back a decline whose reason has passed. Otherwise, returns when to look again. */
+  #reviewDecline(now: number): readonly Task[] {
+    if (this.#askAgain === undefined) return [];
+
+    this.#isDeclined = this.#askAgain() !== undefined;
+    return this.#isDeclined ? [{ step: "prepare", at: now + this.#context.order.terms.turn }] : [];
   }
 
   /** Everything that this keeper could do in the order's state, the most useful first. */

@@ -71,7 +71,8 @@ export type KeepOrderOptions = {
    */
   readonly onError?: ((error: unknown, step: KeeperStep) => void) | undefined;
   /**
-   * Asked before a program's shared files are fetched, and again with its local result.
+   * Asked before a program's shared files are fetched, and again with its local result. If `onError` lets the call go
+   * on after a refusal, it's asked again at least once a turn.
    *
    * @returns Why the order isn't worth keeping, or undefined if it is.
    */

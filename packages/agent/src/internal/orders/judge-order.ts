@@ -36,6 +36,8 @@ const INCLUDED_GAS = 1_000_000n;
 const GAS_PER_BYTE = 40;
 /** A keeper's own transactions for an order, without the callback and the result. */
 const KEEPER_GAS = 500_000n;
+/** Ending an expired order, without the callback. */
+const ENDING_GAS = 100_000n;
 
 /**
  * Returns why the policy doesn't keep an order, if it doesn't.
@@ -51,12 +53,10 @@ export function judgeOrder(
   gasPrice = 0n,
 ): string | undefined {
   const { token, providers, quorum, keeperFee, callbackGas } = order.terms;
-  const { requesters, keeper, panel } = policy;
+  const { keeper, panel } = policy;
 
-  const consumer = order.consumer.toLowerCase() as Address;
-  if (requesters.deny.includes(consumer)) return `consumer ${consumer} is denied`;
-  if (requesters.mode === "allow" && !requesters.allow.includes(consumer))
-    return `consumer ${consumer} is not on the allow list`;
+  const refusal = judgeConsumer(policy, order);
+  if (refusal !== undefined) return refusal;
 
   const limits = getKeeperLimits(policy, token);
   if (limits === undefined) return `token ${token} is not accepted`;
@@ -66,11 +66,7 @@ export function judgeOrder(
 
   const gas = BigInt(callbackGas + GAS_PER_BYTE * resultBytes);
   const flatFee = gas > INCLUDED_GAS ? (limits.minFee * gas) / INCLUDED_GAS : limits.minFee;
-  // The coin rate prices the gas, unless the policy sets a minimum fee of its own.
-  const key = token.toLowerCase() as Address;
-  const hasOwnMinFee = keeper?.tokens[key]?.minFee !== undefined;
-  const coinRate = hasOwnMinFee ? undefined : policy.tokens[key]?.coinRate;
-  const minFee = flatFee + convertGasCost((KEEPER_GAS + gas) * gasPrice, coinRate ?? 0n);
+  const minFee = flatFee + convertGasCost((KEEPER_GAS + gas) * gasPrice, getKeeperCoinRate(policy, token));
   if (keeperFee < minFee) return `its fee is ${keeperFee}, and the minimum is ${minFee}`;
 
   const known = listKnownProviders(policy, provider);
@@ -79,6 +75,43 @@ export function judgeOrder(
     return `the policy knows ${knownCount} of its other providers, so unknown ones could make every job fail`;
 
   return undefined;
+}
+
+/**
+ * What ending a declined order would do to this keeper, which gets half of its fee for that.
+ *
+ * @returns `refused` if that doesn't pay for the callback, whose gas the consumer can use, and `loss` if it doesn't pay
+ *   for the rest.
+ */
+export function judgeEnding(policy: Policy, order: Order, gasPrice = 0n): "paid" | "loss" | "refused" {
+  if (judgeConsumer(policy, order) !== undefined) return "refused";
+
+  const { terms } = order;
+  const limits = getKeeperLimits(policy, terms.token);
+  if (limits === undefined || terms.callbackGas > (policy.keeper?.maxCallbackGas ?? 0)) return "refused";
+
+  const coinRate = getKeeperCoinRate(policy, terms.token);
+  const covers = (gas: bigint): boolean => {
+    const cost = coinRate === 0n ? (limits.minFee * gas) / INCLUDED_GAS : convertGasCost(gas * gasPrice, coinRate);
+    return cost <= terms.keeperFee / 2n;
+  };
+
+  if (!covers(BigInt(terms.callbackGas))) return "refused";
+  return covers(BigInt(terms.callbackGas) + ENDING_GAS) ? "paid" : "loss";
+}
+
+function judgeConsumer({ requesters }: Policy, order: Order): string | undefined {
+  const consumer = order.consumer.toLowerCase() as Address;
+  if (requesters.deny.includes(consumer)) return `consumer ${consumer} is denied`;
+
+  const isServed = requesters.mode === "any" || requesters.allow.includes(consumer);
+  return isServed ? undefined : `consumer ${consumer} is not on the allow list`;
+}
+
+/** The coin rate prices the gas, unless the policy sets a minimum fee of its own. */
+function getKeeperCoinRate({ keeper, tokens }: Policy, token: Address): bigint {
+  const key = token.toLowerCase() as Address;
+  return keeper?.tokens[key]?.minFee === undefined ? (tokens[key]?.coinRate ?? 0n) : 0n;
 }
 
 /** Returns why the agent doesn't run an order's package, if it doesn't. The limits are those for its own jobs. */

@@ -7,6 +7,9 @@ const schema = `
 CREATE TABLE IF NOT EXISTS kept_order (
   order_id TEXT PRIMARY KEY, block INTEGER NOT NULL, deadline INTEGER NOT NULL, log TEXT NOT NULL
 ) STRICT, WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS declined_order (
+  order_id TEXT PRIMARY KEY, block INTEGER NOT NULL, deadline INTEGER NOT NULL, log TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS keeper_risk (
   job_id TEXT PRIMARY KEY, order_id TEXT NOT NULL, token TEXT NOT NULL, amount TEXT NOT NULL, expiry INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
@@ -22,6 +25,10 @@ const DAY = 86_400;
 const ANNOUNCEMENTS = { perConsumer: 24, total: 96 };
 /** `OrderStatus.Waiting`: the job computed nothing, so its keeper pays for it. */
 const WAITING = 1;
+/** Anyone can list a provider in an order, so only the newest declined ones are remembered. */
+const MAX_DECLINED = 500;
+
+type OrderTable = "kept_order" | "declined_order";
 
 /** An order that the agent has picked up. */
 export type KeptOrder = PlacedOrder & {
@@ -49,9 +56,31 @@ export class KeeperStore {
     this.#db = db;
   }
 
-  add(orderId: Hex, deadline: number, { address, topics, data, blockNumber }: RawLog): void {
-    const log = JSON.stringify({ address, topics, data, blockNumber });
-    this.#db.prepare("INSERT OR REPLACE INTO kept_order VALUES (?, ?, ?, ?)").run(orderId, blockNumber, deadline, log);
+  add(orderId: Hex, deadline: number, log: RawLog): void {
+    this.#insert("kept_order", orderId, deadline, log);
+  }
+
+  /** Remembers an order to judge again. It isn't work under way, so it holds up no provider that leaves. */
+  addDeclined(orderId: Hex, deadline: number, log: RawLog): void {
+    this.#insert("declined_order", orderId, deadline, log);
+
+    const newest = "SELECT order_id FROM declined_order ORDER BY block DESC LIMIT ?";
+    this.#db.prepare(`DELETE FROM declined_order WHERE order_id NOT IN (${newest})`).run(MAX_DECLINED);
+  }
+
+  listDeclined(): readonly KeptOrder[] {
+    return listOrders(this.#db, "declined_order");
+  }
+
+  /** Moves a declined order to those under way. */
+  keepDeclined(orderId: Hex): void {
+    this.#db.prepare("INSERT INTO kept_order SELECT * FROM declined_order WHERE order_id = ?").run(orderId);
+    this.#db.prepare("DELETE FROM declined_order WHERE order_id = ?").run(orderId);
+  }
+
+  removeDeclined(orderId: Hex, jobOrders: Address): void {
+    const remove = this.#db.prepare("DELETE FROM declined_order WHERE order_id = ? AND log ->> 'address' = ?");
+    remove.run(orderId, jobOrders);
   }
 
   has(orderId: Hex): boolean {
@@ -64,6 +93,7 @@ export class KeeperStore {
 
   /** Removes the orders that a reorg has undone, and returns their IDs. */
   rollBack(toBlock: number): readonly Hex[] {
+    this.#db.prepare("DELETE FROM declined_order WHERE block > ?").run(toBlock);
     const rows = this.#db.prepare("DELETE FROM kept_order WHERE block > ? RETURNING order_id").all(toBlock);
     return rows.map((row) => row.order_id as Hex);
   }
@@ -123,6 +153,11 @@ export class KeeperStore {
     this.#db.prepare(`DELETE FROM keeper_announcement WHERE id IN (${latest})`).run(orderId);
   }
 
+  #insert(table: OrderTable, orderId: Hex, deadline: number, { address, topics, data, blockNumber }: RawLog): void {
+    const log = JSON.stringify({ address, topics, data, blockNumber });
+    this.#db.prepare(`INSERT OR REPLACE INTO ${table} VALUES (?, ?, ?, ?)`).run(orderId, blockNumber, deadline, log);
+  }
+
   #requirePace(limit: number, now: number, consumer?: Address): void {
     const { count, last } = this.#db
       .prepare("SELECT count(*) count, max(at) last FROM keeper_announcement WHERE consumer = coalesce(?, consumer)")
@@ -144,8 +179,12 @@ export class KeeperStore {
 /** Lists the orders in a keeper's database, oldest first. It needn't be writable, or have the table. */
 export function listKeptOrders(db: DatabaseSync): readonly KeptOrder[] {
   if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'kept_order'").get() === undefined) return [];
+  return listOrders(db, "kept_order");
+}
+
+function listOrders(db: DatabaseSync, table: OrderTable): readonly KeptOrder[] {
   return db
-    .prepare("SELECT log, deadline FROM kept_order ORDER BY block")
+    .prepare(`SELECT log, deadline FROM ${table} ORDER BY block`)
     .all()
     .flatMap(({ log, deadline }) => {
       const stored: RawLog = JSON.parse(log as string);

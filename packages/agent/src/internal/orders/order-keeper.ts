@@ -25,11 +25,12 @@ import {
   toPlacedOrder,
 } from "@quorate/sdk/orders";
 import { formatUnits, isAddressEqual } from "viem";
+import { chargesForGas } from "../config/gas-pricing.ts";
 import type { AgentState } from "../journal/state.ts";
 import { judgePanel, listKnownProviders } from "../planning/judge-panel.ts";
 import type { AgentPorts, OrderPorts } from "../runtime/agent-ports.ts";
 import type { KeeperStatus } from "../runtime/agent-status.ts";
-import { getKeeperLimits, getMaxLoss, judgeOrder, judgeOrderPackage } from "./judge-order.ts";
+import { getKeeperLimits, getMaxLoss, judgeEnding, judgeOrder, judgeOrderPackage } from "./judge-order.ts";
 import { listPendingCalls, sendThroughOutbox } from "./keeper-sender.ts";
 import { KeeperStore, type KeptOrder } from "./keeper-store.ts";
 import { isListed } from "./order-requests.ts";
@@ -37,6 +38,9 @@ import type { SparePlaces } from "./spare-places.ts";
 
 /** An event of `JobOrders`, with its log and its block's timestamp. */
 export type SeenOrderEvent = { readonly event: OrderEvent; readonly log: RawLog; readonly at: number };
+
+/** How often declined orders are judged again, in seconds of chain time. */
+const REVIEW_INTERVAL_S = 30;
 
 /** The work on one order. */
 type Task = {
@@ -64,6 +68,7 @@ export class OrderKeeper {
   readonly #sent: Record<string, number> = {};
   readonly #failures: Record<string, number> = {};
   #signal: AbortSignal | undefined;
+  #reviewedAt = 0;
 
   constructor(ports: AgentPorts & OrderPorts, places: SparePlaces, getState: () => AgentState) {
     this.#ports = ports;
@@ -88,14 +93,18 @@ export class OrderKeeper {
   }
 
   /** Runs inside the follower's transaction, so that no order is lost in a crash. */
-  handleBatch({ rollback }: Batch, events: readonly SeenOrderEvent[]): void {
+  handleBatch({ rollback, blocks, caughtUp }: Batch, events: readonly SeenOrderEvent[]): void {
     const undone = rollback === undefined ? [] : this.#store.rollBack(rollback.toBlock);
     const added = events.flatMap(({ event, log, at }) => {
       this.#store.updateRisk(event, at);
       if (event.eventName === "OrderOpened" && isAddressEqual(event.args.keeper, this.#ports.outbox.address))
         this.#store.removeAnnouncement(event.args.orderId);
+      if (event.eventName === "OrderDelivered" || event.eventName === "OrderFailed")
+        this.#store.removeDeclined(event.args.orderId, log.address);
       return (event.eventName === "OrderPlaced" && this.#pickUp(log, event.args.deadline)) || [];
     });
+    if (caughtUp) added.push(...this.#reviewDeclined(blocks.at(-1)?.timestamp ?? this.#now()));
+
     afterCommit(this.#ports.db, () => {
       for (const orderId of undone) {
         this.#tasks.get(orderId)?.stop.abort(new Error("a reorg has undone the order"));
@@ -124,20 +133,69 @@ export class OrderKeeper {
   }
 
   #pickUp(log: RawLog, deadline: number): KeptOrder | undefined {
-    const { policy, provider, logger } = this.#ports;
+    const { provider, logger } = this.#ports;
     if (this.#ports.isLeaving?.()) return undefined;
 
     const placed = toPlacedOrder(log);
     if (placed === undefined || !isListed(placed.order.terms, provider)) return undefined;
     const { orderId, order } = placed;
     // The same order in the other contract must not replace one that holds a stake.
-    const reason = this.#store.has(orderId)
-      ? "an order with its ID is under way"
-      : judgeOrder(policy, provider, order, 0, this.#ports.prices?.gasPrice);
+    const reason = this.#store.has(orderId) ? "an order with its ID is under way" : this.#judge(order);
     logger.info(reason === undefined ? "order_picked_up" : "order_declined", { orderId, reason });
-    if (reason !== undefined) return undefined;
+    if (reason !== undefined) {
+      this.#store.addDeclined(orderId, deadline, log);
+      return undefined;
+    }
+
     this.#store.add(orderId, deadline, log);
     return { ...placed, deadline, jobOrders: log.address };
+  }
+
+  #judge(order: KeptOrder["order"]): string | undefined {
+    const { policy, provider, prices } = this.#ports;
+    if (this.#awaitsGasPrice()) return "the price of gas isn't known yet";
+    return judgeOrder(policy, provider, order, 0, prices?.gasPrice);
+  }
+
+  #awaitsGasPrice(): boolean {
+    const { policy, prices } = this.#ports;
+    return prices !== undefined && prices.gasPrice === undefined && chargesForGas(policy);
+  }
+
+  /** Picks up the declined orders that the policy accepts by now, and expired ones in order to refund them. */
+  #reviewDeclined(now: number): readonly KeptOrder[] {
+    if (now < this.#reviewedAt + REVIEW_INTERVAL_S || this.#awaitsGasPrice() || this.#ports.isLeaving?.()) return [];
+    this.#reviewedAt = now;
+
+    const picked: KeptOrder[] = [];
+    for (const declined of this.#store.listDeclined()) {
+      const { orderId, order, deadline } = declined;
+      if (this.#store.has(orderId)) continue;
+
+      const isWanted = now < deadline ? this.#judge(order) === undefined : this.#admitEnding(declined, now);
+      if (!isWanted) continue;
+
+      this.#store.keepDeclined(orderId);
+      this.#ports.logger.info("order_picked_up", { orderId });
+      picked.push(declined);
+    }
+    return picked;
+  }
+
+  /** An ending at a loss counts against the same daily limit as an announcement that leads to no job. */
+  #admitEnding({ orderId, order }: KeptOrder, now: number): boolean {
+    const { policy, prices } = this.#ports;
+    const ending = judgeEnding(policy, order, prices?.gasPrice);
+    if (ending !== "loss") return ending === "paid";
+
+    const consumer = order.consumer.toLowerCase() as Address;
+    try {
+      this.#store.addAnnouncement(orderId, consumer, policy.requesters.allow.includes(consumer), now);
+      return true;
+    } catch (error) {
+      if (isQuorateError(error, "KEEPER_ANNOUNCEMENT_LIMIT")) return false;
+      throw error;
+    }
   }
 
   #start(kept: KeptOrder): void {
@@ -225,7 +283,10 @@ export class OrderKeeper {
           this.#ports.prices?.gasPrice,
         ) ?? judgeOrderPackage(policy, sandbox, order, pkg),
       confirm: (proposal) => this.#confirm(orderId, task, proposal),
-      onEvent: (event) => this.#noteEvent(orderId, task, event),
+      onEvent: (event) => {
+        this.#noteEvent(orderId, task, event);
+        if (event.type === "state" && event.state.status === "job-ok") this.#dropIfUnpaid(kept, task);
+      },
       onError: (error, step) => this.#noteError(kept, task, error, step),
       wait: async ({ until, seenBlock }, inner) => {
         await waitUntil(task, inner, () => task.isStale || task.changedIn > seenBlock || this.#now() >= until);
@@ -274,6 +335,16 @@ export class OrderKeeper {
     if (event.type !== "sent") return;
     this.#sent[event.step] = (this.#sent[event.step] ?? 0) + 1;
     logger.info("order_step_sent", { orderId, step: event.step, hash: event.hash });
+  }
+
+  /** Ending an order whose result is withheld pays nothing, so a declined consumer would get its callback for free. */
+  #dropIfUnpaid({ orderId, order, deadline }: KeptOrder, task: Task): void {
+    const { policy, provider, prices } = this.#ports;
+    const isDeclined = judgeOrder(policy, provider, order, 0, prices?.gasPrice) !== undefined;
+    if (task.ownJob !== undefined || this.#now() < deadline || !isDeclined) return;
+
+    this.#store.remove(orderId);
+    task.stop.abort(new Error("ending the order would pay nothing"));
   }
 
   #noteError({ orderId, deadline }: KeptOrder, task: Task, error: unknown, step: KeeperStep): void {

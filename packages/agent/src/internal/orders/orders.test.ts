@@ -9,7 +9,7 @@ import { policySchema } from "../config/policy.ts";
 import { type AgentState, emptyState, type JobState } from "../journal/state.ts";
 import { liveOffers } from "../offers/request-facts.ts";
 import type { OrderPorts } from "../runtime/agent-ports.ts";
-import { judgeOrder, judgeOrderPackage } from "./judge-order.ts";
+import { judgeEnding, judgeOrder, judgeOrderPackage } from "./judge-order.ts";
 import { type SenderPorts, sendThroughOutbox } from "./keeper-sender.ts";
 import { KeeperStore } from "./keeper-store.ts";
 import { OrderRequests } from "./order-requests.ts";
@@ -263,4 +263,13 @@ describe("votes come first", () => {
     await assert.rejects(send(900_000n, 4), { name: "AbortError" });
     assert.equal(admit.mock.callCount(), 1, "a call that isn't sent doesn't count");
   });
+});
+
+it("a keeper ends a declined order only if half of its fee pays for the callback", () => {
+  const tokens = { [token]: { prices: { base: "100" }, bond: { most: "1000" }, coinRate: "1000000" } };
+  const judge = (keeperFee: bigint, changes = {}) =>
+    judgeEnding(buildPolicy({ tokens, ...changes }), buildOrder({ keeperFee }), 10n ** 9n);
+
+  assert.deepEqual([judge(999n), judge(1_000n), judge(1_200n)], ["refused", "loss", "paid"]);
+  assert.equal(judge(1_200n, { requesters: { mode: "any", deny: [consumer] } }), "refused");
 });
