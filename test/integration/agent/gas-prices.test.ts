@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { policySchema } from "@quorate/agent";
 import { Flag } from "@quorate/core";
-import { suggestMaxPrice, suggestSettlementFee } from "@quorate/sdk/jobs";
+import { suggestMaxPrice, suggestNoResultFee, suggestSettlementFee } from "@quorate/sdk/jobs";
 import { convertGasCost } from "@quorate/service";
 import { until } from "@quorate/testkit";
 import { numberToHex, parseGwei } from "viem";
@@ -14,7 +14,7 @@ import { longWindows, patiently, TestMarket } from "./market.ts";
 
 const COIN_RATE = 3_000_000_000n;
 
-test("at 20 gwei, agents refuse a job for 1 dollar, and a default job pays for its gas", async () => {
+test("at 20 gwei, agents refuse a job for 1 dollar, and a default job pays for its gas with or without a result", async () => {
   await using market = await TestMarket.start();
   await using stack = new AsyncDisposableStack();
   const { anvil, token } = market;
@@ -70,4 +70,49 @@ test("at 20 gwei, agents refuse a job for 1 dollar, and a default job pays for i
     totalGas += gas;
   }
   assert.ok(5_000_000n < totalGas && totalGas <= carrierFee, `settling cost ${totalGas}, for a fee of ${carrierFee}`);
+
+  const readWorth = async (address: (typeof addresses)[number]): Promise<bigint> =>
+    (await market.balance(address)).free + convertGasCost(await anvil.public.getBalance({ address }), COIN_RATE);
+  const worth = await Promise.all(addresses.map(readWorth));
+  const calloutBps = suggestNoResultFee([{ terms }], { token, priceCeiling, carrierFee });
+  const spoiled = await market.request({ ...longWindows, priceCeiling, carrierFee, calloutBps, flags: 0 });
+  await market.open(spoiled, providers, { keyFor: () => new Uint8Array(32) });
+  await market.settled(spoiled.jobId);
+
+  const gains = (await Promise.all(addresses.map(readWorth))).map((now, index) => now - (worth[index] ?? 0n));
+  assert.ok(
+    gains.every((gain) => gain >= 0n),
+    `without a result, they gained ${gains}`,
+  );
+
+  await market.request({ priceCeiling: 10n * priceCeiling, carrierFee, callback: token, callbackGas: 1_000_000 });
+  for (const agent of agents) {
+    const listCodes = () => agent.status().refusals?.recent.flatMap(({ reasons }) => reasons.map(({ code }) => code));
+    await until(() => listCodes()?.includes("SETTLEMENT_FEE_TOO_LOW"), { timeoutMs: 60_000 });
+  }
+});
+
+test("a decline costs the requester more than the provider, and counts against the daily limit", async () => {
+  await using market = await TestMarket.start();
+  const [own, other] = [await market.provider(), await market.provider()];
+  const tokens = { [market.token]: { prices: { base: "1000" }, bond: { most: "10000000" }, coinRate: "1000000" } };
+  const policy = {
+    tokens,
+    panel: { unknown: "accept", deny: [other.account.address] },
+    gas: { maxDailyLoss: 100_000 },
+  };
+  await using local = startLocalAgent(market, own, { policy });
+
+  const job = await market.request({ ...longWindows, seats: 2, quorum: 2 });
+  await market.offerByHand(job, other);
+  await market.open(job, [own, other]);
+
+  const findRefusal = async () => {
+    await market.request();
+    const reasons = local.agent.status().refusals?.recent.flatMap((refusal) => refusal.reasons);
+    return reasons?.find(({ code }) => code === "GAS_LOSS_LIMIT");
+  };
+  const { message } = await until(findRefusal, { timeoutMs: 60_000, everyMs: 1_000 });
+  // Opening the smallest job takes 118,863 gas.
+  assert.ok(Number(/left (\d+) gas/.exec(message)?.[1]) < 100_000, message);
 });

@@ -11,6 +11,7 @@ import type { AgentState, ReducerSettings } from "./journal/state.ts";
 import { createAgentStore } from "./journal/store.ts";
 import { type Explanation, explainJob } from "./monitoring/explain.ts";
 import { authenticateCancellation } from "./offers/cancellations.ts";
+import { GasLedger } from "./offers/gas-losses.ts";
 import { OfferMaker } from "./offers/offer-maker.ts";
 import { RefusalLog } from "./offers/refusals.ts";
 import { createRequestQueue, type RequestQueue, type WouldTake } from "./offers/request-queue.ts";
@@ -56,6 +57,7 @@ class ProviderAgent implements Agent {
   readonly #settings: ReducerSettings;
   readonly #store;
   readonly #guard;
+  readonly #ledger: GasLedger;
   readonly #requests: RequestQueue;
   readonly #polling: PollingPolicy;
   readonly #stats: JobStats;
@@ -90,6 +92,7 @@ class ProviderAgent implements Agent {
     };
 
     this.#store = createAgentStore(ports.db);
+    this.#ledger = new GasLedger(ports.db, provider, ports.signer.address);
     this.#guard = createVoteGuard(ports.votesDb, {
       provider,
       domain,
@@ -117,6 +120,7 @@ class ProviderAgent implements Agent {
 
     const offers = new OfferMaker(ports, this.#store, {
       orders: this.#orders,
+      ledger: this.#ledger,
       getState,
       getStallReason: () => this.#stallReason,
       polling: this.#polling,
@@ -271,6 +275,7 @@ class ProviderAgent implements Agent {
     this.#store.transaction(() => {
       also?.();
       this.#store.append([stamped]);
+      this.#ledger.note(stamped);
       // Effects may record another entry right away, which must not happen inside this transaction.
       afterCommit(this.#ports.db, () => {
         if (stamped.kind === "keys-deleted") this.#stats.countIncome(stamped.jobId);
@@ -337,6 +342,7 @@ class ProviderAgent implements Agent {
     }
 
     this.#store.append(entries);
+    for (const entry of entries) this.#ledger.note(entry);
     this.#keeper?.handleBatch(batch, ordered);
 
     afterCommit(this.#ports.db, () => {

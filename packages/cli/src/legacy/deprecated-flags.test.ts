@@ -23,7 +23,7 @@ const JOB = "job run a.js --price 1";
 
 for (const [current, deprecated, key, value, defaultValue] of [
   [`${JOB} --settlement-fee 2`, "--carrier-fee 2", "carrierFee", "2", undefined],
-  [`${JOB} --no-result-fee 20`, "--callout 20", "callout", "20", "10"],
+  [`${JOB} --no-result-fee 20`, "--callout 20", "callout", "20", undefined],
   ["devnet start --no-demo", "--no-stories", "demo", false, true],
 ] as const) {
   test(`${deprecated} is an alias in "${current}"`, async () => {

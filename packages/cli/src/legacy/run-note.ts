@@ -66,6 +66,7 @@ function hashCommand({ chainId, market, requester, pkg, options, label, public: 
     "commitWindow revealWindow offerWindow";
   const jobOptions = {
     ...Object.fromEntries(first.split(" ").map((name) => [name, options[name as keyof JobOptions]])),
+    calloutBps: options.calloutBps ?? 1_000,
     acceptProbation: options.acceptProbation === true,
     setVotes: options.setVotes === true,
     callback: options.callback,

@@ -1,5 +1,6 @@
 import type { Address } from "viem";
 import type { Requirements, RunLimits } from "../packaging/manifest.ts";
+import { shareOf } from "../parsing/amounts.ts";
 import type { Request } from "./job.ts";
 
 /** Prices of one token, base units. Each part is rounded up. */
@@ -88,6 +89,8 @@ export type AskedTerms = Pick<Request, "token" | "calloutBps" | "commitWindow" |
     readonly requirements: Requirements;
     /** Size of the encrypted package, when it is known. */
     readonly packageBytes?: number | undefined;
+    /** Accepts any settlement fee: it isn't chosen yet, or `JobOrders` fixes it along with the callback. */
+    readonly skipsFeeCheck?: boolean | undefined;
   };
 
 /** A job parameter that can be changed to fit a provider's terms. */
@@ -132,25 +135,59 @@ export function priceOf(prices: Prices, requirements: Requirements, packageBytes
 }
 
 /** Gas of the two transactions that a provider may have to send for a whole panel. */
-const COMMIT_GAS = { fixed: 40_000, perPlace: 10_000 };
+const COMMIT_GAS = { fixed: 55_000, perVote: 12_500, perSpare: 2_500 };
 const SETTLE_GAS = { fixed: 50_000, perPlace: 40_000 };
+/** The least that opening a job costs its requester. */
+const OPEN_GAS = { fixed: 70_000, perSeat: 23_000 };
 
-/**
- * Prices a job's gas in base units.
- *
- * @returns What settling costs, and what a provider adds to its price. Any provider may be the one that settles, so
- *   each charges for committing, and for the part of settling that the settlement fee doesn't cover.
- */
+/** What a job's gas costs, in base units. */
+type JobGas = {
+  readonly commitment: bigint;
+  /** With the callback. */
+  readonly settlement: bigint;
+  /**
+   * What a provider's own pay has to cover. Any provider may be the one that settles, so that's committing, and the part
+   * of settling that the settlement fee doesn't cover.
+   */
+  readonly charge: bigint;
+};
+
+/** Prices a job's gas in base units. */
 export function priceJobGas(
   perMegagas: bigint,
   { seats = 3, spares = 0, shadows = 0, callbackGas = 0, carrierFee = 0n }: GasFactors,
-): { readonly settlement: bigint; readonly charge: bigint } {
-  const places = seats + spares + shadows;
-  const getCost = (gas: number): bigint => divideRoundingUp(BigInt(gas) * perMegagas, 1_000_000n);
+): JobGas {
+  const votes = seats + shadows;
+  const commitGas = COMMIT_GAS.fixed + COMMIT_GAS.perVote * votes + COMMIT_GAS.perSpare * spares;
+  const settleGas = SETTLE_GAS.fixed + SETTLE_GAS.perPlace * (votes + spares) + callbackGas;
 
-  const commitment = getCost(COMMIT_GAS.fixed + COMMIT_GAS.perPlace * places);
-  const settlement = getCost(SETTLE_GAS.fixed + SETTLE_GAS.perPlace * places + callbackGas);
-  return { settlement, charge: commitment + getExcess(settlement, carrierFee) };
+  const commitment = priceGas(perMegagas, commitGas);
+  const settlement = priceGas(perMegagas, settleGas);
+  return { commitment, settlement, charge: commitment + getExcess(settlement, carrierFee) };
+}
+
+function priceGas(perMegagas: bigint, gas: number): bigint {
+  return divideRoundingUp(BigInt(gas) * perMegagas, 1_000_000n);
+}
+
+/** The no-result fee is at most half of the price, and has to be able to pay for committing after gas rose a quarter. */
+function addGasToPrice(work: bigint, { commitment, charge }: JobGas): bigint {
+  const floor = divideRoundingUp(5n * commitment, 2n);
+  return work + charge > floor ? work + charge : floor;
+}
+
+/**
+ * The settlement fee is the only pay that a requester can't take from a provider by spoiling its key. So it has to cover
+ * a callback, whose gas the requester can use. Otherwise, it only has to make that ending cost the requester more.
+ */
+function getMinSettlementFee(perMegagas: bigint, price: bigint, asked: AskedTerms): bigint {
+  const { seats = 3, callbackGas = 0, calloutBps } = asked;
+  const { commitment, settlement } = priceJobGas(perMegagas, asked);
+  if (callbackGas > 0) return settlement;
+
+  // At least one other provider gets a no-result fee.
+  const requesterCost = priceGas(perMegagas, OPEN_GAS.fixed + OPEN_GAS.perSeat * seats) + shareOf(price, calloutBps);
+  return divideRoundingUp(getExcess(commitment + settlement, requesterCost), 2n);
 }
 
 function getExcess(amount: bigint, covered: bigint): bigint {
@@ -202,11 +239,13 @@ export function evaluateProviderTerms(
     return { objections };
   }
 
-  const { priceCeiling, bond } = asked;
+  const { priceCeiling, bond, carrierFee } = asked;
   const listed = priceOf(token.prices, asked.requirements, asked.packageBytes ?? terms.limits.packageBytes);
   const work = getExcess(listed, token.gas?.included ?? 0n);
-  const gas = token.gas === undefined ? 0n : priceJobGas(token.gas.perMegagas, asked).charge;
-  const price = work + gas;
+  const { perMegagas = 0n } = token.gas ?? {};
+  const price = addGasToPrice(work, priceJobGas(perMegagas, asked));
+  const gas = price - work;
+  const minFee = getMinSettlementFee(perMegagas, price, asked);
 
   if (priceCeiling !== undefined && price > priceCeiling) {
     const code = work > priceCeiling ? "PRICE_ABOVE_CEILING" : "GAS_NOT_COVERED";
@@ -217,6 +256,11 @@ export function evaluateProviderTerms(
       // Gas may rise before the next attempt.
       least: price + gas / 4n,
     });
+  } else if (carrierFee !== undefined && carrierFee < minFee && !asked.skipsFeeCheck) {
+    against(
+      "SETTLEMENT_FEE_TOO_LOW",
+      `the settlement fee is ${format(carrierFee)}, the minimum is ${format(minFee)} at today's gas price`,
+    );
   }
 
   const { least, most } = token.bond;

@@ -63,7 +63,7 @@ export {
   suggestMaxPrice,
 } from "./pricing/prices.ts";
 export { readJobCosts } from "./pricing/read-job-costs.ts";
-export { suggestSettlementFee } from "./pricing/settlement-fee.ts";
+export { suggestNoResultFee, suggestSettlementFee } from "./pricing/settlement-fee.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   isUnpaid,

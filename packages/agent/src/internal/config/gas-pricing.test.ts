@@ -22,14 +22,14 @@ test("a price covers committing, and the part of settling that the fee doesn't",
   const getPrice = (changes: Partial<Request>) =>
     evaluateProviderTerms(terms, { ...request, ...changes, requirements }).price;
 
-  assert.equal(getPrice({}), 18_400_000n);
-  assert.equal(getPrice({ carrierFee: 10_000_000n }), 8_400_000n);
-  assert.equal(getPrice({ carrierFee: 99_000_000n }), 5_800_000n);
-  assert.equal(getPrice({ seats: 4, callbackGas: 100_000 }), 27_400_000n);
+  assert.equal(getPrice({}), 19_300_000n);
+  assert.equal(getPrice({ carrierFee: 5_000_000n }), 14_300_000n);
+  assert.equal(getPrice({ carrierFee: 99_000_000n }), 14_250_000n, "half of it pays for committing");
+  assert.equal(getPrice({ seats: 4, callbackGas: 100_000 }), 28_450_000n);
 });
 
 test("clients that only read the base price see a default job's gas in it", () => {
-  assert.equal(Object.values(terms.tokens)[0]?.prices.base, 18_400_000n);
+  assert.equal(Object.values(terms.tokens)[0]?.prices.base, 19_300_000n);
 });
 
 test("a policy without a coin rate ignores gas", () => {

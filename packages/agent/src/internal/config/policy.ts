@@ -87,6 +87,8 @@ export type Policy = Omit<ProviderTerms, "tokens"> & {
     readonly reserveWei: bigint;
     /** Maximum fee per gas that the agent pays. */
     readonly maxFeePerGasWei: bigint;
+    /** Unpaid gas in 24 hours after which a known requester, or all strangers, get no offers. Default: 5,000,000. */
+    readonly maxDailyLoss?: number | undefined;
   };
   /** Whether and for how much the agent runs the jobs that smart contracts order. */
   readonly keeper?: {
@@ -219,6 +221,7 @@ export const policySchema: z.ZodType<Policy> = z
         perJob: z.number().int().positive().default(1_000_000),
         reserveWei: amount.default(0n),
         maxFeePerGasWei: amount.default(200_000_000_000n),
+        maxDailyLoss: z.number().int().min(0).optional(),
       })
       .prefault({}),
     keeper: z

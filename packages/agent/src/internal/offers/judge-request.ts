@@ -5,9 +5,11 @@ import {
   Flag,
   longestLock,
   MAX_PLACES,
+  priceJobGas,
   type Request,
   type Requirements,
   Role,
+  shareOf,
   type Terms,
   ZERO_ADDRESS,
 } from "@quorate/core";
@@ -15,6 +17,7 @@ import { formatEther } from "viem";
 import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { Policy } from "../config/policy.ts";
 import { listKnownProviders, type Reason } from "../planning/judge-panel.ts";
+import { type GasLosses, judgeGasLosses } from "./gas-losses.ts";
 
 /** The state of the chain and the sandbox when a request is evaluated. */
 export type RequestFacts = {
@@ -46,6 +49,8 @@ export type RequestFacts = {
   readonly gasPrice: bigint;
   /** A rollup's L1 data fee, in wei per unit of gas. Zero if omitted. */
   readonly dataFeePerGas?: bigint | undefined;
+  /** The last day's unpaid gas by requester. None if omitted. */
+  readonly gasLosses?: GasLosses | undefined;
   /** Open jobs that include this provider. Each still needs gas. */
   readonly openJobs: number;
   /** Total callback gas of those jobs and of live offers. */
@@ -140,8 +145,16 @@ export function judgeRequest(
   const gasPrice = facts.gasPrice + (facts.dataFeePerGas ?? 0n);
   const tokens = applyGasPrice(policy, gasPrice);
   const terms = { ...policy, tokens, engines: facts.engineSupported ? policy.engines : [] };
-  const { price = 0n, objections } = evaluateProviderTerms(terms, { ...request, requirements, packageBytes }, format);
+  const isOrdered = facts.consumer !== undefined;
+  const asked = { ...request, requirements, packageBytes, skipsFeeCheck: isOrdered };
+  const { price = 0n, objections } = evaluateProviderTerms(terms, asked, format);
   reasons.push(...objections.map(({ code, message }) => ({ code, message })));
+
+  const { perMegagas = 0n } = tokens[request.token.toLowerCase() as Address]?.gas ?? {};
+  const isCovered = shareOf(price, request.calloutBps) >= priceJobGas(perMegagas, request).charge;
+  // An order's consumer can't choose the fees.
+  const loss = facts.gasLosses && judgeGasLosses(policy, facts.gasLosses, requester, isCovered || isOrdered);
+  if (loss !== undefined) reasons.push(loss);
 
   if (facts.wasOpened)
     against("JOB_ALREADY_OPENED", "the job was opened before, and its request can't be opened again");

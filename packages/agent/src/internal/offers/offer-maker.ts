@@ -1,4 +1,6 @@
-import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { isLocalChain } from "@quorate/chain";
+import { type Address, type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
 import type { OrderRequests } from "../orders/order-requests.ts";
@@ -7,6 +9,7 @@ import { findBacklogProblem } from "../planning/accepting.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import type { PollingPolicy } from "../runtime/polling-policy.ts";
 import { releaseCanceledOffers } from "./cancellations.ts";
+import { type GasLedger, readGasLosses } from "./gas-losses.ts";
 import { judgeRequest, LEAVING, type RequestJudgement } from "./judge-request.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
@@ -19,6 +22,7 @@ const UNBOUNDED: bigint = 2n ** 256n;
 export type OfferHost = {
   readonly orders?: OrderRequests | undefined;
   readonly polling: Pick<PollingPolicy, "catchUp" | "estimateChainTime" | "isBehind">;
+  readonly ledger: GasLedger;
   getState(): AgentState;
   /** Why finality has stalled, if it has. */
   getStallReason(): string | undefined;
@@ -30,6 +34,8 @@ export class OfferMaker {
   readonly #ports: AgentPorts;
   readonly #store: AgentStore;
   readonly #host: OfferHost;
+  /** At the last evaluation, in wei with a rollup's data fee. */
+  #gasPrice = 0n;
 
   constructor(ports: AgentPorts, store: AgentStore, host: OfferHost) {
     this.#ports = ports;
@@ -130,8 +136,11 @@ export class OfferMaker {
     });
     if (this.#ports.isLeaving?.()) return { takes: false, reasons: [LEAVING] };
 
-    this.#ports.prices?.noteGasPrice(facts.gasPrice + (facts.dataFeePerGas ?? 0n));
-    return judgeRequest(policy, request, requirements, facts, this.#ports.getFormat?.(request.token));
+    this.#gasPrice = facts.gasPrice + (facts.dataFeePerGas ?? 0n);
+    this.#ports.prices?.noteGasPrice(this.#gasPrice);
+
+    const gasLosses = readGasLosses(this.#ports.db, facts.now);
+    return judgeRequest(policy, request, requirements, { ...facts, gasLosses }, this.#ports.getFormat?.(request.token));
   }
 
   /** Whether the request needs no new offer right now. */
@@ -167,6 +176,7 @@ export class OfferMaker {
     const { secret, logger } = this.#ports;
     const { price, roles, expiry } = judgement;
     this.#store.transaction(() => {
+      this.#trackGas(jobId, request);
       this.#store.saveSeed(jobId, crypto.getRandomValues(new Uint8Array(32)));
       const seed = this.#store.getSeed(jobId) as Uint8Array;
       const encryptionKey = getOfferKeyPair(secret, seed, jobId).publicKey;
@@ -179,5 +189,19 @@ export class OfferMaker {
       });
     });
     logger.info("offer_fixed", { jobId, price, roles, expiry });
+  }
+
+  #trackGas(jobId: Hex, request: Request): void {
+    const { policy, domain } = this.#ports;
+    const { gas } = applyGasPrice(policy, this.#gasPrice)[request.token.toLowerCase() as Address] ?? {};
+    const isGasFree = gas === undefined ? isLocalChain(domain.chainId) : gas.perMegagas === 0n;
+    if (isGasFree) return;
+
+    this.#host.ledger.noteOffer({
+      jobId,
+      requester: this.#host.orders?.getConsumer(request) ?? request.requester,
+      perMegagas: gas?.perMegagas ?? 0n,
+      settlementFee: request.carrierFee,
+    });
   }
 }

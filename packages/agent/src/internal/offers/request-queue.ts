@@ -51,6 +51,8 @@ const temporaryReasons: ReadonlySet<string> = new Set([
   "REQUESTER_UNFUNDED",
   "GAS_RESERVE",
   "GAS_NOT_COVERED",
+  "GAS_LOSS_LIMIT",
+  "SETTLEMENT_FEE_TOO_LOW",
   "AGENT_NOT_AUTHORIZED",
   "FACTS_UNAVAILABLE",
   "FINALITY_STANDS_STILL",

@@ -22,6 +22,7 @@ import {
   sumEarnings,
 } from "../monitoring/earnings.ts";
 import { type Explanation, explainJob } from "../monitoring/explain.ts";
+import { readGasLosses } from "../offers/gas-losses.ts";
 import { judgeRequest, LEAVING } from "../offers/judge-request.ts";
 import { collectRequestFacts } from "../offers/request-facts.ts";
 import { findStaticProblem, type WouldTake } from "../offers/request-queue.ts";
@@ -250,7 +251,10 @@ export async function judgeOnce(
     signal,
   });
 
-  const judgement = judgeRequest(policy, request, requirements, facts, format);
+  const hasJournal = existsSync(join(dataDir, "agent.db"));
+  const gasLosses = hasJournal ? withJournal(dataDir, (db) => readGasLosses(db, now)) : undefined;
+
+  const judgement = judgeRequest(policy, request, requirements, { ...facts, gasLosses }, format);
   const { price, expiry = 0 } = state.jobs.get(jobIdOf(request, domain))?.offer ?? {};
   const liveOffer = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
   if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...liveOffer };

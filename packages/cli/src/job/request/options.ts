@@ -59,8 +59,8 @@ export function withRequestOptions(
   );
   const noResultFee = new Option(
     "--no-result-fee <percent>",
-    "share of the price that a provider gets if the job ends without a result",
-  ).default(String(JOB_DEFAULTS.calloutBps / 100));
+    "share of the price that a provider gets if the job ends without a result (default: 10, or up to 50 to cover gas)",
+  );
   // `job map --resume` reads options from disk under these keys.
   addRenamedOption(command, settlementFee, "--carrier-fee", "carrierFee");
   addRenamedOption(command, noResultFee, "--callout", "callout");

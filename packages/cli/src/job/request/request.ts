@@ -23,7 +23,7 @@ export type RequestOptions = ProgramOptions &
     readonly quorum?: string;
     readonly spares: string;
     readonly shadows: string;
-    readonly callout: string;
+    readonly callout?: string;
     readonly standby: string;
     readonly commitWindow?: string;
     readonly revealWindow: string;
@@ -89,7 +89,9 @@ export function parseJobOptions(
     ...(options.quorum === undefined ? {} : { quorum: count("quorum", options.quorum) }),
     spares: count("spares", options.spares),
     shadows: count("shadows", options.shadows),
-    calloutBps: parsePercent(options.callout, "--no-result-fee", JOB_LIMITS.calloutBps.max / 100),
+    ...(options.callout !== undefined && {
+      calloutBps: parsePercent(options.callout, "--no-result-fee", JOB_LIMITS.calloutBps.max / 100),
+    }),
     standbyBps: parsePercent(options.standby, "--standby", JOB_LIMITS.standbyBps.max / 100),
     commitWindow: parseCommitWindow(options, wallTimeMs),
     revealWindow: parseDuration(options.revealWindow, "--reveal-window"),

@@ -76,9 +76,15 @@ export async function findChangedTerm(
   const options = resolveJobOptions(getRequestOptions(record.request));
   const found: Values = { ...options, public: await isPublicJob(record.request, record) };
 
-  // By default these two follow the price and gas.
-  const { bond = options.bond, carrierFee = options.carrierFee } = terms.options;
-  const asked: Values = { ...resolveRunTerms(terms).options, bond, carrierFee, public: terms.public === true };
+  // By default these follow the price and gas.
+  const { bond = options.bond, carrierFee = options.carrierFee, calloutBps = options.calloutBps } = terms.options;
+  const asked: Values = {
+    ...resolveRunTerms(terms).options,
+    bond,
+    carrierFee,
+    calloutBps,
+    public: terms.public === true,
+  };
 
   const changed = (Object.keys(RULES) as Term[]).find((name) => !isMet(RULES[name], found[name], asked[name], mode));
   return changed && `${changed}: ${found[changed] ?? "none"}, not ${asked[changed] ?? "none"}`;

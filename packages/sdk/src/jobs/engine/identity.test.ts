@@ -10,9 +10,14 @@ import { identifyJob, type JobIdentity } from "./identity.ts";
 const client = { client: { chainId: 1, market: testAddress(1) }, contract: { address: testAddress(2) } } as JobClient;
 const terms = { token: testAddress(3), priceCeiling: 5n } as ResolvedJobOptions;
 
-function identify(engine: Engine): JobIdentity {
+function identify(engine: Engine, calloutBps = 1_000): JobIdentity {
   const manifest = buildManifest({ engine });
-  return identifyJob(client, { manifest, files: new Map([[manifest.program, Uint8Array.of(1)]]) }, terms, {});
+  return identifyJob(
+    client,
+    { manifest, files: new Map([[manifest.program, Uint8Array.of(1)]]) },
+    { ...terms, calloutBps },
+    {},
+  );
 }
 
 test("a run keeps its key and fingerprint in every version of its engine", () => {
@@ -23,4 +28,9 @@ test("a run keeps its key and fingerprint in every version of its engine", () =>
     assert.equal(fingerprints[0], released.fingerprints[0]);
     for (const prefix of released.keyPrefixes) assert.ok(keyPrefixes.includes(prefix), engine.version);
   }
+});
+
+test("a no-result fee that has followed gas doesn't make another run", () => {
+  const { engine } = buildManifest();
+  assert.equal(identify(engine, 5_000).keyPrefixes[0], identify(engine).keyPrefixes[0]);
 });

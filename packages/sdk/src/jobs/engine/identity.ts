@@ -15,6 +15,9 @@ import type { RunState } from "./state.ts";
 /** These stand for every version, because saved fingerprints include them. Never change them. */
 const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
 
+/** Stands for every no-result fee in a run's key. Never change it. */
+const HASHED_CALLOUT_BPS = 1_000;
+
 /** Saved fingerprints hash these by position. Never change the list: a new term gets a rule in `changed-terms.ts`. */
 const HASHED_TERMS = [
   "token",
@@ -61,9 +64,13 @@ export function identifyJob(
   const fingerprints: [string, ...string[]] = [hash(terms, packageHash)];
   if (version !== HASHED_VERSIONS[name]) fingerprints.push(hash(terms, sha256(encodePackage(pkg))));
 
+  // The no-result fee follows gas too. Releases kept it in their keys.
+  const unpriced = hash({ ...withoutPrice(terms), calloutBps: HASHED_CALLOUT_BPS }, packageHash);
+  const released = terms.calloutBps === HASHED_CALLOUT_BPS ? [] : [hash(withoutPrice(terms), packageHash)];
+
   return {
     fingerprints,
-    keyPrefixes: [toPrefix(hash(withoutPrice(terms), packageHash)), ...fingerprints.map(toPrefix)],
+    keyPrefixes: [toPrefix(unpriced), ...[...released, ...fingerprints].map(toPrefix)],
   };
 }
 

@@ -1,10 +1,10 @@
-import { isQuorateError } from "@quorate/core";
+import { isQuorateError, type Request } from "@quorate/core";
 import type { JobClient } from "../client.ts";
 import type { RunState } from "../engine/state.ts";
 import { fitsTotal } from "../pricing/budget.ts";
 import { estimateJob } from "../pricing/estimate.ts";
 import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
-import { suggestSettlementFee } from "../pricing/settlement-fee.ts";
+import { suggestNoResultFee, suggestSettlementFee } from "../pricing/settlement-fee.ts";
 import { listTrusted, requireTakers } from "../pricing/takers.ts";
 import type { RunOptions, RunParameters } from "../types.ts";
 import type { Draft } from "./types.ts";
@@ -26,8 +26,7 @@ export function withGivenPrice<Terms extends DraftTerms>(draft: Terms): Terms & 
 }
 
 /**
- * Fills in the price, and raises the default settlement fee to what settling costs if `maxTotal` has room. Otherwise
- * providers add the difference to their prices.
+ * Fills in the price, and the fees that follow gas.
  *
  * @throws Without a price: RetryableError `PRICE_UNKNOWN`, `RELAYS_UNREACHABLE`; FatalError `TERMS_NOT_TAKEN`
  */
@@ -39,16 +38,27 @@ export async function priceRun(client: JobClient, draft: DraftTerms, work: Work,
   const priceCeiling =
     draft.options.priceCeiling ?? earlier?.priceCeiling ?? (await suggestPrice(client, draft, pkg, call));
   const terms = { ...draft, package: pkg, options: { ...draft.options, priceCeiling } };
+  const agreed = earlier?.priceCeiling === priceCeiling ? earlier : undefined;
+  return addNoResultFee(client, await addSettlementFee(client, terms, jobs, agreed), agreed);
+}
+
+/** Raises the default to what settling costs if `maxTotal` has room. Otherwise providers add the rest to their prices. */
+async function addSettlementFee(client: JobClient, terms: RunTerms, jobs: number, agreed?: Request): Promise<RunTerms> {
   if (terms.options.carrierFee !== undefined) return terms;
 
   const { carrierFee: minimum, ...options } = resolveRunTerms(terms).options;
-  const carrierFee =
-    earlier?.priceCeiling === priceCeiling
-      ? earlier.carrierFee
-      : suggestSettlementFee(await listTrusted(client), options);
+  const carrierFee = agreed?.carrierFee ?? suggestSettlementFee(await listTrusted(client), options);
 
   const isRaised = carrierFee > minimum && fitsTotal({ ...options, carrierFee }, { jobs, maxTotal: terms.maxTotal });
   return isRaised ? { ...terms, options: { ...terms.options, carrierFee } } : terms;
+}
+
+async function addNoResultFee(client: JobClient, terms: RunTerms, agreed?: Request): Promise<RunTerms> {
+  if (terms.options.calloutBps !== undefined) return terms;
+
+  const { calloutBps: minimum, ...options } = resolveRunTerms(terms).options;
+  const calloutBps = agreed?.calloutBps ?? suggestNoResultFee(await listTrusted(client), options);
+  return calloutBps > minimum ? { ...terms, options: { ...terms.options, calloutBps } } : terms;
 }
 
 async function suggestPrice(client: JobClient, draft: DraftTerms, pkg: Work["pkg"], call: Call): Promise<bigint> {

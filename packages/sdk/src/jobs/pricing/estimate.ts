@@ -10,7 +10,7 @@ import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from
 import type { RunParameters } from "../types.ts";
 import { fitsTotal } from "./budget.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
-import { suggestSettlementFee } from "./settlement-fee.ts";
+import { suggestNoResultFee, suggestSettlementFee } from "./settlement-fee.ts";
 
 /** Parameters of {@link estimateJob}. Those of `runJob` fit. */
 export type EstimateParameters = Omit<RunTerms, "options" | "package"> &
@@ -109,7 +109,8 @@ export function estimateWithProviders(
 
   const { carrierFee: _fee, ...plain } = resolve(priceCeiling);
   const raised = { ...plain, carrierFee: parameters.options.carrierFee ?? suggestSettlementFee(trusted, plain) };
-  const options = fitsTotal(raised, parameters) ? raised : resolve(priceCeiling);
+  const { calloutBps: _share, ...priced } = fitsTotal(raised, parameters) ? raised : resolve(priceCeiling);
+  const options = { ...priced, calloutBps: parameters.options.calloutBps ?? suggestNoResultFee(trusted, priced) };
 
   const comparison = compare(options);
   const cost = estimateCost(listPrices(comparison, policy, preferred), { ...parameters, options });

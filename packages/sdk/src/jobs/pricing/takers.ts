@@ -33,7 +33,8 @@ export async function compareWithTrusted(
 ): Promise<TermsComparison> {
   const trusted = await listTrusted(client);
   const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
-  return compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes });
+  const isOrdered = client.contract !== undefined;
+  return compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes, isOrdered });
 }
 
 /**

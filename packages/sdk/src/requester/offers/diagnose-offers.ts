@@ -81,7 +81,8 @@ export async function diagnoseOffers(
 
   const online = filterTrusted(known, context.policy).filter(({ isOnline }) => isOnline);
   // The package size is no longer known, but it's the smallest part of a price.
-  const comparison = compareTerms(online, { wishes: request, requirements, packageBytes: 0 });
+  const job = { wishes: request, requirements, packageBytes: 0, isOrdered: context.contract !== undefined };
+  const comparison = compareTerms(online, job);
   const mismatch =
     diagnoseProviders(known.length, comparison, requirements) ?? diagnoseTerms(comparison, request, format, describe);
   if (mismatch !== undefined) found.push(mismatch);

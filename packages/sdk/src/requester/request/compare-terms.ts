@@ -17,6 +17,8 @@ export type PlannedJob = {
   readonly requirements: Requirements;
   /** The size of the encrypted package. */
   readonly packageBytes: number;
+  /** Whether it's an order's job, whose settlement fee the contract fixes. */
+  readonly isOrdered?: boolean | undefined;
 };
 
 /** How one provider's published terms apply to a job. */
@@ -85,7 +87,8 @@ function applyTerms(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   const { priceCeiling } = options;
   const request = resolveJobOptions({ ...options, priceCeiling: priceCeiling ?? 0n });
   const bond = priceCeiling === undefined ? options.bond : request.bond;
-  const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes };
+  const skipsFeeCheck = options.carrierFee === undefined || job.isOrdered;
+  const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes, skipsFeeCheck };
 
   const { profile, terms } = provider;
   if (terms !== undefined) return { provider, ...evaluateProviderTerms(terms, asked) };
@@ -121,7 +124,10 @@ function planChanges(answers: readonly TermsAnswer[], needed: number, job: Plann
   const changes = new Map<TermsFigure, number | bigint>();
   for (let round = 0; round < ROUNDS; round++) {
     const changed = withChanges(job, changes);
-    const objections = easiest.flatMap((provider) => applyTerms(provider, changed).objections);
+    const objections = easiest
+      .flatMap((provider) => applyTerms(provider, changed).objections)
+      // The default settlement fee rises with the price.
+      .filter(({ code }) => code !== "SETTLEMENT_FEE_TOO_LOW");
     if (objections.length === 0) return [...changes].map(([figure, to]) => ({ figure, to }));
     // Lower limits mean a lower price.
     const beforePrice = objections.filter(({ figure }) => figure !== "priceCeiling");
@@ -173,6 +179,7 @@ function withChanges(job: PlannedJob, changes: ReadonlyMap<TermsFigure, number |
   const limits = { ...requirements.limits, ...changed };
   if (isFuelDerived(requirements)) limits.fuel = fuelFor(limits.wallTimeMs);
   return {
+    ...job,
     wishes: { ...job.wishes, ...changed },
     requirements: { ...requirements, limits },
     packageBytes: changed.packageBytes ?? packageBytes,

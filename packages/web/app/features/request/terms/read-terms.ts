@@ -8,6 +8,7 @@ import {
   type ResolvedJobOptions,
   resolveJobOptions,
   suggestMaxPrice,
+  suggestNoResultFee,
   suggestSettlementFee,
 } from "@quorate/sdk/jobs";
 import { amountText, type Unit } from "../../../lib/format.ts";
@@ -55,11 +56,13 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
   if (priceCeiling === 0n) problems.priceCeiling ??= `Enter a price above 0 ${symbol}.`;
 
   const { seats, spares, shadows } = size;
-  const carrierFee = suggestSettlementFee(context.selected ?? [], { token, priceCeiling, seats, spares, shadows });
+  const job = { token, priceCeiling, seats, spares, shadows };
+  const carrierFee = suggestSettlementFee(context.selected ?? [], job);
   const defaults = resolveJobOptions({
     token,
     priceCeiling,
     carrierFee,
+    calloutBps: suggestNoResultFee(context.selected ?? [], { ...job, carrierFee }),
     ...getDefaultWindows(context.wallTimeMs, windows),
   });
   // These default to a share of the maximum price, so they stay empty until there is one.
