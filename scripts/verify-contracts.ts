@@ -13,7 +13,7 @@ Attacks against weakened contracts, invariants and fuzz at length, the contracts
 parts at a time. Takes hours on two cores. What held is not run again until something changes that it depends on, so that a run that
 was ended goes on where it was.
 
-  --only <part>   one of attacks, invariants, fuzz, differential, formal, coverage, mutation, orders; may be repeated
+  --only <part>   one of attacks, invariants, fuzz, differential, formal, coverage, mutation, orders, directory; may be repeated
   --contract <name>
                   only the checks of one contract beside the markets, such as RewardDistributor: its tests, its properties and
                   invariants at length, and every mutant of it. Takes minutes; may be repeated
@@ -23,15 +23,28 @@ was ended goes on where it was.
   --help          print this
 
 Each part is a script with its own --help: scripts/verify/<part>.ts, test/differential/differential.ts, or
-scripts/verify/contract.ts for orders.`;
+scripts/verify/contract.ts for orders and directory.`;
 
 /** In the order of the summary line. */
-const PARTS = ["attacks", "invariants", "fuzz", "differential", "formal", "coverage", "mutation", "orders"];
+const PARTS = [
+  "attacks",
+  "invariants",
+  "fuzz",
+  "differential",
+  "formal",
+  "coverage",
+  "mutation",
+  "orders",
+  "directory",
+];
 /** The slowest start first. */
 const LONGEST = ["invariants", "fuzz", "differential", "attacks"];
 
-/** Every mutant of the order contracts. Their other checks belong to the other parts. */
-const ORDER_MUTANTS = "^(JobOrders|OrderConsumer)/(tests|mutants)$";
+/** The parts that run every mutant of some contracts. Their other checks belong to the other parts. */
+const MUTANTS: Readonly<Record<string, string>> = {
+  orders: "^(JobOrders|OrderConsumer)/(tests|mutants)$",
+  directory: "^MarketDirectory/(tests|mutants)$",
+};
 
 const scriptFor = (part: string): string =>
   `${part === "differential" ? "test/differential" : "scripts/verify"}/${part}.ts`;
@@ -68,7 +81,7 @@ const fallen: string[] = [];
 const work = async (): Promise<void> => {
   for (let name = wanted.shift(); name !== undefined; name = wanted.shift()) {
     console.error(`${name}: begins`);
-    const pieces = contract === undefined ? name === "orders" && ORDER_MUTANTS : `^${name}/`;
+    const pieces = contract === undefined ? MUTANTS[name] : `^${name}/`;
     const script = pieces ? [scriptFor("contract"), pieces] : [scriptFor(name)];
     const { held, line } = await run([...script, ...(again ? ["--again"] : [])]);
     console.error(`${held ? "✔" : "✘"} ${name}: ${line || "did not come to its end"}`);

@@ -18,7 +18,7 @@ type SolidityNode = {
 type Declaration = SolidityNode & { readonly file: string; readonly source: Buffer };
 
 /** These come first on the page. The interfaces that they inherit or call follow. */
-const MAIN = ["IJobMarket", "IQueryMarket", "IJobOrders", "IJobOrdersV2", "DrawRegistry"];
+const MAIN = ["IJobMarket", "IQueryMarket", "IJobOrders", "IJobOrdersV2", "DrawRegistry", "MarketDirectory"];
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   functions: ["FunctionDefinition", "VariableDeclaration"],
   events: ["EventDefinition"],
@@ -125,7 +125,7 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
 
 /** The sources that the reference covers, by path. */
 export function readContracts(): Readonly<Record<string, string>> {
-  const files = globSync("contracts/{DrawRegistry,interfaces/*,types/*}.sol", { cwd: root }).sort();
+  const files = globSync("contracts/{DrawRegistry,MarketDirectory,interfaces/*,types/*}.sol", { cwd: root }).sort();
   return Object.fromEntries(files.map((file) => [file, readFileSync(join(root, file), "utf8")]));
 }
 

@@ -13,6 +13,7 @@ const PUBLISHED = [
   "contracts/JobMarket",
   "contracts/QueryMarket",
   "contracts/DrawRegistry",
+  "contracts/MarketDirectory",
   "contracts/JobOrders",
   "contracts/examples/BatchAuction",
   "contracts/examples/MortgageDesk",

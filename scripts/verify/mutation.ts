@@ -161,7 +161,10 @@ export function countKills(
 
 /** The markets' files. `contract.ts` plants every mutant of the draw registry and of orders. */
 const mutatedFiles = (): readonly string[] =>
-  globSync("contracts/{,base/,types/}*.sol", { cwd: root, exclude: ["**/DrawRegistry.sol", "**/*Order*.sol"] }).sort();
+  globSync("contracts/{,base/,types/}*.sol", {
+    cwd: root,
+    exclude: ["**/{DrawRegistry,MarketDirectory}.sol", "**/*Order*.sol"],
+  }).sort();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
 const readRecord = (): MutationRecord => JSON.parse(read(RECORD));
@@ -204,7 +207,7 @@ markets or one of those tests change, including whatever the test imports or dep
 then reruns the affected mutants and the survivors.
 
 These figures don't cover the other contracts. \`scripts/verify/contract.ts\` is a separate run, of every mutant of one
-contract. \`npm run verify:contracts\` includes it for \`JobOrders\` and \`OrderConsumer\`. For \`DrawRegistry\`,
+contract. \`npm run verify:contracts\` includes it for \`JobOrders\`, \`OrderConsumer\` and \`MarketDirectory\`. For \`DrawRegistry\`,
 \`BatchAuction\`, \`ResultPayout\` or \`RewardDistributor\`, add \`-- --contract NAME\`. The remaining examples and the
 generated verifiers aren't mutated.
 
