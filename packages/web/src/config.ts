@@ -67,6 +67,8 @@ export type NetworkConfig = {
   readonly tokens: readonly TokenConfig[];
   /** Base URLs of the relays. */
   readonly relays: readonly string[];
+  /** The market's servers when this was written. If present, the app follows the market's directory on the chain. */
+  readonly listedServers?: readonly string[] | undefined;
   /** Providers that started the market. Listing them here doesn't make a visitor trust them. */
   readonly foundingProviders?:
     | readonly {
@@ -123,6 +125,7 @@ export const networkSchema: z.ZodType<NetworkConfig, unknown> = z.strictObject({
     .min(1)
     .max(32),
   relays: z.array(urlSetting).max(16).default([]),
+  listedServers: z.array(z.string()).optional(),
   foundingProviders: foundingProvidersSetting.optional(),
   beaconRelays: z.array(urlSetting).min(1).max(16).optional(),
   domains: z.array(urlSetting).max(32).default([]),

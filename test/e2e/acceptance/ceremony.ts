@@ -13,6 +13,7 @@ import { mainOf, readConfig } from "../../../scripts/circuits/config.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { small } from "../../integration/circuits/small.ts";
 import type { User } from "../support/user.ts";
+import { voteForKeys } from "./new-keys.ts";
 import { openTerminal, type Terminal } from "./terminal.ts";
 
 const NAMES = ["Fennel Farm", "Sorrel: Street\nand sons", "Ümit"];
@@ -55,6 +56,7 @@ export async function runCeremony(
     });
   assert.deepEqual([await verify([1n, 0n, 1n, 0n]), await verify([1n, 1n, 1n, 0n])], [true, false]);
 
+  await voteForKeys(user, rpc[0] as string, join(user.folder, "ceremony", "keys"));
   await rejectTampering(terminal);
 }
 

@@ -35,7 +35,7 @@ export async function launchAndJoin(host: Terminal, member: Terminal, rpc: strin
 
 /** A member's trust changes only when they confirm a list, and their own decisions stand. */
 async function changeFounders(host: Terminal, member: Terminal): Promise<void> {
-  const [kept, removed, denied] = [testAddress(1), testAddress(2), testAddress(3)];
+  const [kept, removed, denied] = [await addAccount(host, "kept"), testAddress(2), await addAccount(host, "denied")];
   const listAllowed = (): string[] =>
     JSON.parse(member.read("state/trust.json")).allow.map(({ organization }: { organization: string }) => organization);
 
@@ -48,8 +48,18 @@ async function changeFounders(host: Terminal, member: Terminal): Promise<void> {
   await member.run("quorate trust founders");
   assert.deepEqual(listAllowed(), ["Kept", "Removed"]);
 
-  await host.run(`quorate network admit --remove ${removed} --yes`);
+  assert.match(await host.run("quorate network adopt"), /votes of 2 of the 3 founding/);
+  const { proposal } = JSON.parse(
+    await host.run(`quorate network admit --remove ${removed} --account kept --yes --json`),
+  );
+  assert.match(await host.run(`quorate network vote ${proposal} --account denied --yes`), /is adopted/);
   assert.match(await member.run("quorate trust founders 2>&1", 2), /no longer.*Removed.*haven't seen this list/s);
   await member.run("quorate trust founders");
   assert.deepEqual(listAllowed(), ["Kept"]);
+}
+
+/** Adds a key beside the launcher's, and returns its address. */
+export async function addAccount({ run }: Terminal, name: string): Promise<string> {
+  await run("quorate account use deployer");
+  return JSON.parse(await run(`quorate account new ${name} --json`)).address;
 }

@@ -9,7 +9,7 @@ import { deploy } from "../support/holders.ts";
 import type { Chain } from "./chain.ts";
 import { type Member, runJson } from "./member.ts";
 
-const DEFINITION = {
+export const DEFINITION: object = {
   version: 1,
   name: "payroll",
   history: false,

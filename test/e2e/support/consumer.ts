@@ -1,5 +1,6 @@
 // A contract that orders jobs, for tests of the `order` commands.
 import assert from "node:assert/strict";
+import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
 import {
   type Address,
   concat,
@@ -12,7 +13,6 @@ import {
   publicActions,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { CREATE2_PROXY } from "../../../packages/sdk/src/draws/deploy-draw-registry.ts";
 import { readSources, runCompiler } from "../../../scripts/verify/solidity.ts";
 
 const SOURCE = "test/e2e/support/PausableConsumer.sol";

@@ -26,11 +26,11 @@ import {
   type VerifyDrawParameters,
   verifyDraw,
 } from "@quorate/sdk";
+import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { assertCode } from "@quorate/testkit";
 import { type Address, createPublicClient, createWalletClient, custom, type PublicClient, sha256 } from "viem";
 import { serveTestBeacon, signTestRound } from "../../../packages/devnet/src/beacon.ts";
-import { CREATE2_PROXY } from "../../../packages/sdk/src/draws/deploy-draw-registry.ts";
 import { getNameKey } from "../../../packages/sdk/src/draws/draw-name.ts";
 import { getDrawDigest } from "../../../packages/sdk/src/draws/registry.ts";
 import { startChain } from "./fixture.ts";

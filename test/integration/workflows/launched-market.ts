@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { FoundingProvider, NetworkFile } from "@quorate/sdk";
 import { type Directory, formatLink, signDeployment, signStatement } from "@quorate/sdk/internal/directory";
+import { bytesToHex } from "viem";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { joinMarket, PASSPHRASE } from "../cli/scripted-market.ts";
@@ -18,11 +19,12 @@ type Server = { readonly url: string; stop(): void };
 export type LaunchedMarket = {
   readonly link: string;
   readonly firstServer: Server;
-  admitServer(): Promise<void>;
+  /** Starts the server of account 7, a member, and signs its entry. */
+  admitServer(): Promise<Server>;
   nameFounders(founders: readonly FoundingProvider[]): Promise<void>;
   redeploy(changes: Partial<NetworkFile>): Promise<void>;
   /** Returns the state folder of a new member, whose network is called `test`. */
-  join(): Promise<string>;
+  join(account?: number): Promise<string>;
 };
 
 export async function listen(t: TestContext, handler: RequestListener): Promise<Server> {
@@ -70,14 +72,18 @@ export async function launch(
     link: formatLink(firstServer.url, deployment),
     firstServer,
     nameFounders,
-    admitServer: async () => void (await startServer(member)),
+    admitServer: () => startServer(member),
     async redeploy(changes) {
       const changed = { ...body, network: { ...network, ...changes } };
       directory = { ...directory, deployment: await signDeployment(changed, async () => launcher, deployment) };
     },
-    async join() {
+    async join(account = 1) {
+      const privateKey = bytesToHex(market.chain.account(account).getHdKey().privateKey as Uint8Array);
       const home = await temporaryFolder(t);
-      await joinMarket({ ...market, network: { ...market.network, ...settings, relays: [firstServer.url] } }, home);
+      await joinMarket(
+        { ...market, privateKey, network: { ...market.network, ...settings, relays: [firstServer.url] } },
+        home,
+      );
       writeFileSync(join(home, "passphrase"), PASSPHRASE, { mode: 0o600 });
       mkdirSync(join(home, "markets", "test"), { recursive: true });
       writeFileSync(join(home, "markets", "test", "directory.json"), JSON.stringify(directory));

@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
+import { createSafeOption } from "../account/safe-option.ts";
 import { action, lazyAction } from "../framework/action.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -137,10 +138,27 @@ export function networkCommand(command: Command): void {
   command
     .command("admit")
     .argument("[member...]", 'addresses, or "NAME=ADDRESS" for a founder (default: all who have joined, after asking)')
-    .description("as the launcher, sign the list of founders. On a testnet, also give the members gas")
+    .description("vote to add or remove founders and members. On a testnet, also give the members gas")
     .option("--remove <address...>", "members to take off the list")
     .option("-y, --yes", "don't ask about the members that you name")
+    .addOption(createSafeOption())
     .action(lazyAction(async () => (await import("../launch/admit.ts")).admit));
+
+  command
+    .command("vote")
+    .argument("[id]", "the proposal to vote for (default: list the open ones)")
+    .description("as a founder, vote for a change of the founders, members or query keys")
+    .option("--ceremony <folder>", "the ceremony of the proposal's keys. Without a proposal, propose its keys")
+    .option("--withdraw", "take back your open vote")
+    .option("-y, --yes", "vote without asking first")
+    .addOption(createSafeOption())
+    .action(lazyAction(async () => (await import("../launch/vote.ts")).vote));
+
+  command
+    .command("adopt")
+    .description("as the launcher of a 0.3.0 market, list it on its chain and hand it over to its founders")
+    .option("-y, --yes", "don't ask first")
+    .action(lazyAction(async () => (await import("../launch/adopt.ts")).adopt));
 
   command
     .command("check")

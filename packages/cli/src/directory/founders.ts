@@ -1,9 +1,9 @@
-// The launcher only proposes the founding providers. They count for a member once that member has confirmed them.
+// A market's founding providers count for a member once that member has confirmed them.
 
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
-import { REFRESH_TIMEOUT_MS } from "@quorate/sdk/internal/directory";
+import { getRoster, REFRESH_TIMEOUT_MS } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { listNetworkTokens } from "../chain/token.ts";
@@ -16,9 +16,10 @@ import { readTrust, writeTrust } from "../state/trust-file.ts";
 import { findDirectory, readDirectory, readMembership, updateMembership } from "./store.ts";
 import { syncDirectory } from "./sync.ts";
 
-/** The launcher's list, if it isn't the one that this member has confirmed. */
+/** The market's list, if it isn't the one that this member has confirmed. */
 export function findProposedFounders(context: Context): readonly FoundingProvider[] | undefined {
-  const proposed = findDirectory(context)?.roster?.founders;
+  const directory = findDirectory(context);
+  const proposed = directory && getRoster(directory)?.founders;
   const { foundingProviders = [] } = reloadContext(context).network().network;
   return isDeepStrictEqual(proposed, foundingProviders) ? undefined : proposed;
 }
@@ -36,7 +37,7 @@ export async function refreshMarket(context: Context, mayAsk: boolean): Promise<
 export async function confirmFounders(context: Context, mayAsk = true): Promise<void> {
   const { output, signal } = context;
   const proposed = findProposedFounders(context);
-  const sequence = readDirectory(context).roster?.sequence;
+  const sequence = getRoster(readDirectory(context))?.sequence;
   if (proposed === undefined || sequence === readMembership(context).declined) return;
 
   showFounders(context, proposed);
@@ -56,10 +57,10 @@ export async function confirmFounders(context: Context, mayAsk = true): Promise<
 
 function showFounders(context: Context, proposed: readonly FoundingProvider[]): void {
   const { output } = context;
-  output.step("The launcher names these founding providers. Anyone can choose a name, so check the addresses:");
+  output.step("The market names these founding providers. Anyone can choose a name, so check the addresses:");
   for (const { provider, name } of proposed) output.step(`  ${provider}  ${name}`);
   for (const { provider, name } of listDropped(context, proposed)) output.step(`  no longer ${provider}  ${name}`);
-  updateMembership(context, { shown: readDirectory(context).roster?.sequence });
+  updateMembership(context, { shown: getRoster(readDirectory(context))?.sequence });
 }
 
 /**
@@ -82,7 +83,7 @@ export async function trustFounders(context: Context): Promise<void> {
     );
   }
 
-  if (proposed !== undefined && readDirectory(context).roster?.sequence !== readMembership(context).shown) {
+  if (proposed !== undefined && getRoster(readDirectory(context))?.sequence !== readMembership(context).shown) {
     showFounders(context, proposed);
     throw new FatalError("USAGE_TRUST", "You haven't seen this list before. To confirm it, run this command again.");
   }

@@ -4,7 +4,7 @@ import { type Context, reloadContext } from "../framework/context.ts";
 import { readTrust } from "../state/trust-file.ts";
 import { confirmFounders } from "./founders.ts";
 import { findDirectory, readDirectory, readMembership } from "./store.ts";
-import { addStatements } from "./sync.ts";
+import { addStatements, connectDirectory, saveListing } from "./sync.ts";
 
 /**
  * The selected network and the trust list, which the SDK keeps up to date in a joined market.
@@ -20,6 +20,7 @@ export async function openMarket(typed: Context, showsFounders = false): Promise
   const context = reloadContext(typed, { network: name });
   let hasShown = false;
   const onRefresh = async (latest: Directory): Promise<void> => {
+    saveListing(context, latest.listing);
     await addStatements(context, latest);
     if (showsFounders && !hasShown) await confirmFounders(typed, options.yes !== true);
     hasShown = true;
@@ -33,6 +34,7 @@ export async function openMarket(typed: Context, showsFounders = false): Promise
       founders: "narrow",
       declined: readMembership(context).declined,
     }),
+    client: connectDirectory(context),
     // The SDK's own folder may belong to another user's backend.
     store: openDirectoryStore({ home, directory: join(home, "markets", name) }),
     warn: (message) => output.warn(message),

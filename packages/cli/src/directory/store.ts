@@ -22,7 +22,7 @@ export type Membership = {
   readonly declined?: number | undefined;
   /** The sequence of the last roster that the user was shown. */
   readonly shown?: number | undefined;
-  /** Accounts that this launcher took off the roster. */
+  /** Accounts that this member took off the roster, or voted to. */
   readonly removed?: readonly Address[] | undefined;
 };
 

@@ -1,25 +1,32 @@
-// Exchanges a market's directory with its servers.
+// Updates a member's copy of the directory from the chain, and exchanges signed entries with the servers.
 import { isDeepStrictEqual } from "node:util";
-import { pause } from "@quorate/core";
-import { limitSignal } from "@quorate/sdk/internal";
+import { isQuorateError } from "@quorate/core";
+import type { MarketClient } from "@quorate/sdk";
+import { addNewerKeys, limitSignal } from "@quorate/sdk/internal";
 import {
+  createDirectoryReader,
   DIRECTORY_PATH,
   type Directory,
   type Entry,
   fetchDirectory,
   findEntry,
   followServers,
+  getNetworkFile,
+  hasNewKeys,
+  type Listing,
   mergeStatements,
+  NEW_KEYS,
+  pickLater,
   type Statements,
   selectNews,
   signStatement,
+  updateListing,
 } from "@quorate/sdk/internal/directory";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { writeConfig } from "../state/config.ts";
 import { readDirectory, readMembership, updateMembership, writeDirectory } from "./store.ts";
 
 const TIMEOUT_MS = 10_000;
-const SYNC_EVERY_MS = 10_000;
 
 /** Saves the statements that are valid and new, and updates the network's relays to the members' servers. */
 export async function addStatements(context: Context, statements: Statements): Promise<void> {
@@ -28,26 +35,68 @@ export async function addStatements(context: Context, statements: Statements): P
 
   // Read again, since others may have written while the signatures were checked.
   const before = readDirectory(context);
-  const after = mergeStatements(before, news);
-  // The relays come first: after a crash between the two, the statements are still news.
-  updateRelays(reloadContext(context), before, after);
-  writeDirectory(context, after);
+  save(context, before, mergeStatements(before, news));
 }
 
-function updateRelays({ home, config, network: select }: Context, before: Directory, after: Directory): void {
-  const { name, network } = select();
-  const relays = followServers(network.relays, before, after);
-  if (isDeepStrictEqual(relays, network.relays)) return;
+/** Saves a listing from this member's own reading of the chain, with its servers and query keys. */
+export function saveListing(context: Context, listing: Listing | undefined): void {
+  const before = readDirectory(context);
+  if (pickLater(before.listing, listing) !== before.listing) save(context, before, { ...before, listing });
+}
 
-  writeConfig(home, { ...config, networks: { ...config.networks, [name]: { ...network, relays } } });
+/** The network comes first: after a crash between the two writes, the change is still news. */
+function save(stale: Context, before: Directory, after: Directory): void {
+  const context = reloadContext(stale);
+  const { home, config, output } = context;
+  const { name, network: saved } = context.network();
+
+  const isRekeyed = hasNewKeys(before, after);
+  const keyed = isRekeyed ? addNewerKeys(saved, getNetworkFile(after)) : saved;
+  const network = { ...keyed, relays: followServers(saved.relays, before, after) };
+  if (!isDeepStrictEqual(network, saved))
+    writeConfig(home, { ...config, networks: { ...config.networks, [name]: network } });
+  writeDirectory(context, after);
+
+  if (isRekeyed) output.warn(NEW_KEYS);
+}
+
+/** A client for the directory contract. Unlike the command's own, it never prints, and costs no call to create. */
+export function connectDirectory(context: Context): MarketClient {
+  const { network } = context.network();
+  return { ...createDirectoryReader(network), chainId: network.chainId, market: network.market };
+}
+
+/** Saves the chain's news. */
+export async function syncListing(context: Context): Promise<void> {
+  const { output, signal } = context;
+  const current = reloadContext(context);
+
+  // If servers asked each other, none would be the first to take a change.
+  const witnesses = readMembership(context).server === undefined ? current.network().network.relays : [];
+  const warn = (message: string): void => output.warn(message);
+  const options = { known: readDirectory(context).listing, witnesses, waits: true, warn, signal };
+  saveListing(context, await updateListing(connectDirectory(current), options));
 }
 
 /**
- * Takes every server's news, and gives it the roster and this member's entry if it lacks them.
+ * Gets the news of the chain and of the servers.
+ *
+ * @returns What {@link syncEntries} does.
+ */
+export async function syncDirectory(context: Context, timeoutMs?: number): Promise<number> {
+  await syncListing(context).catch((error: unknown) => {
+    if (context.signal.aborted || !isQuorateError(error)) throw error;
+    context.output.warn(`The market's news can't be read. ${error.message}`);
+  });
+  return await syncEntries(context, timeoutMs);
+}
+
+/**
+ * Takes every server's signed statements, and gives it the launcher's roster and this member's entry if it lacks them.
  *
  * @returns How many servers are up to date with those two.
  */
-export async function syncDirectory(context: Context, timeoutMs: number = TIMEOUT_MS): Promise<number> {
+export async function syncEntries(context: Context, timeoutMs: number = TIMEOUT_MS): Promise<number> {
   const { relays } = reloadContext(context).network().network;
   const outcomes = await Promise.all(relays.map((server) => syncWith(context, server, timeoutMs)));
   context.signal.throwIfAborted();
@@ -78,23 +127,6 @@ async function syncWith(context: Context, server: string, timeoutMs: number): Pr
   }).catch(() => undefined);
   await response?.body?.cancel();
   return response?.ok === true;
-}
-
-/** Syncs until the context's signal aborts. It never fails, since a server has to outlive a bad file. */
-export async function followDirectory(context: Context, onSynced: () => Promise<void>): Promise<void> {
-  const { signal, output } = context;
-  let problem: string | undefined;
-  while (!signal.aborted) {
-    try {
-      await syncDirectory(context);
-      await onSynced();
-    } catch (error) {
-      const { message } = error as Error;
-      if (!signal.aborted && message !== problem) output.warn(`The market's news can't be applied. ${message}`);
-      problem = message;
-    }
-    await pause(SYNC_EVERY_MS, signal).catch(() => {});
-  }
 }
 
 /** Changes this member's entry, which the next sync publishes. It needs the account's key only if something is new. */

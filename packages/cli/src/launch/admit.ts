@@ -1,44 +1,78 @@
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError, nameKey } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import {
   type Directory,
   type Entry,
   findEntry,
+  getRoster,
   listStrangers,
   MAX_MEMBERS,
   type Roster,
-  signStatement,
 } from "@quorate/sdk/internal/directory";
 import { getAddress, isAddressEqual } from "viem";
 import { adoptFounders } from "../directory/founders.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
-import { addStatements, syncDirectory } from "../directory/sync.ts";
+import { syncDirectory, syncEntries } from "../directory/sync.ts";
 import type { Context } from "../framework/context.ts";
 import { parseAddress } from "../input/units.ts";
 import { confirm } from "../job/request/panel.ts";
+import { signRoster } from "../legacy/sign-roster.ts";
 import { describeFounders, parseFounders } from "../network/founders.ts";
 import { canAsk } from "../network/plan.ts";
+import { requireLauncher } from "./adopt.ts";
+import { castVote, readBase, requireVoter, type Tally } from "./ballot.ts";
 import { fundMembers } from "./fund-members.ts";
-import { requireLauncher } from "./launch.ts";
 import { hasTestMoney } from "./test-money.ts";
 
 export type AdmitOptions = { readonly remove?: readonly string[]; readonly yes?: boolean };
 
 export type Candidate = Pick<Entry, "signer" | "name" | "roles" | "server" | "dataProviderUrl"> & {
-  /** Whether the launcher typed the name. */
+  /** Whether the voter typed the name. */
   readonly isNamed?: boolean;
 };
 
 type Lists = Pick<Roster, "founders" | "members">;
 
-/** `quorate network admit`: signs and publishes the founders' list. On a testnet, it also gives the members gas. */
+/** `quorate network admit`: votes to change the founders and members. On a testnet, it also gives the members gas. */
 export async function admit(context: Context, named: readonly string[], options: AdmitOptions): Promise<void> {
-  const { output } = context;
   readDirectory(context);
-  requireLauncher(context);
   await syncDirectory(context);
 
-  const directory = readDirectory(context);
+  const base = readDirectory(context).listing && (await readBase(context));
+  if (base === undefined) requireLauncher(context);
+  else requireVoter(context, base.listing);
+
+  const { lists, isChanged } = await chooseLists(
+    context,
+    { ...readDirectory(context), listing: base?.listing },
+    named,
+    options,
+  );
+  const tally =
+    base === undefined
+      ? await decideAlone(context, isChanged ? lists : undefined)
+      : await castVote(context, base, isChanged ? { ...base.roster, ...lists } : base.roster);
+  if (tally === undefined) return;
+
+  const isFunded = hasTestMoney(context.network().network.chainId);
+  const { unfunded, advice } = isFunded ? await fundMembers(context, lists) : { unfunded: [], advice: [] };
+
+  const { lines, ...outcome } = tally;
+  const adopted = [
+    ...describeFounders({ foundingProviders: lists.founders }),
+    `Admitted members: ${lists.members.length}. Each confirms the founders when joining, or in quorate network check.`,
+  ];
+  context.output.result({ ...lists, ...outcome, unfunded }, [...(tally.isAdopted ? adopted : []), ...lines, ...advice]);
+}
+
+/** Shows the change, and has it confirmed. */
+async function chooseLists(
+  context: Context,
+  directory: Directory,
+  named: readonly string[],
+  options: AdmitOptions,
+): Promise<{ readonly lists: Lists; readonly isChanged: boolean }> {
+  const { output } = context;
   const removed = (options.remove ?? []).map((text) => parseAddress(text, "--remove"));
   const isExplicit = named.length + removed.length > 0;
   const { removed: former = [] } = readMembership(context);
@@ -48,34 +82,44 @@ export async function admit(context: Context, named: readonly string[], options:
   for (const candidate of candidates) output.step(describeCandidate(candidate));
   for (const account of removed) output.step(`${account}  is removed`);
 
-  const lists = changeLists(directory.roster ?? { founders: [], members: [] }, candidates, removed);
-  if (candidates.length + removed.length > 0) {
-    await confirmLists(context, isExplicit, options);
-    const roster = await signStatement(directory.deployment, await context.messageSigner(), lists, directory.roster);
-    await addStatements(context, { roster, entries: [] });
-    adoptFounders(context, lists.founders);
-    updateMembership(context, { removed: [...former, ...removed].filter((each) => !lists.members.includes(each)) });
-  } else {
+  // Founders who name the same accounts vote for the same list, in whatever order they type them.
+  const voters = directory.listing?.voters.length ?? 0;
+  const ordered = voters > 1 ? candidates.toSorted((a, b) => Number(BigInt(a.signer) - BigInt(b.signer))) : candidates;
+  const lists = changeLists(getRoster(directory) ?? { founders: [], members: [] }, ordered, removed);
+  if (candidates.length + removed.length === 0) {
     output.step("nobody new has joined");
+    return { lists, isChanged: false };
   }
 
-  if ((await syncDirectory(context)) === 0)
-    output.warn("No server has the list yet. Start yours, and run this command again.");
-  const isFunded = hasTestMoney(context.network().network.chainId);
-  const { unfunded, advice } = isFunded ? await fundMembers(context, lists) : { unfunded: [], advice: [] };
+  const organizations = new Set(lists.founders.map(({ name }) => name)).size;
+  if (voters > 1 && organizations === 0)
+    throw new FatalError("USAGE_NETWORK", "A market needs a founder, or nobody could vote. Nothing was changed.");
+  if (voters === 1 && organizations >= 3)
+    output.warn("From now on, only a majority of these founders can change the list, even to correct an address.");
 
-  output.result({ ...lists, unfunded }, [
-    ...describeFounders({ foundingProviders: lists.founders }),
-    `Admitted members: ${lists.members.length}. Each confirms the founders when joining, or in quorate network check.`,
-    ...advice,
-  ]);
+  await confirmLists(context, isExplicit, options);
+  updateMembership(context, { removed: [...former, ...removed].filter((each) => !lists.members.includes(each)) });
+  return { lists, isChanged: true };
+}
+
+/** For a market that isn't listed on its chain. */
+async function decideAlone(context: Context, lists: Lists | undefined): Promise<Omit<Tally, "proposal">> {
+  if (lists !== undefined) {
+    await signRoster(context, lists);
+    adoptFounders(context, lists.founders);
+  }
+
+  if ((await syncEntries(context)) === 0)
+    context.output.warn("No server has the list yet. Start yours, and run this command again.");
+  const advice = `The market depends on your key. To hand it over to its founders: ${context.next("network adopt")}`;
+  return { isAdopted: true, lines: [advice] };
 }
 
 /** Strangers, and members who have become providers. Whoever was removed has to be named. */
 function listCandidates(directory: Directory, removed: readonly Address[]): readonly Candidate[] {
   const strangers = listStrangers(directory);
   const isFounder = (account: Address): boolean =>
-    directory.roster?.founders.some(({ provider }) => isAddressEqual(provider, account)) === true;
+    getRoster(directory)?.founders.some(({ provider }) => isAddressEqual(provider, account)) === true;
   const wanted = directory.entries.filter(({ signer }) => !removed.includes(getAddress(signer)));
   return wanted.filter(
     (entry) => strangers.includes(entry) || (entry.roles.includes("provider") && !isFounder(entry.signer)),
@@ -126,10 +170,12 @@ export function changeLists(before: Lists, candidates: readonly Candidate[], rem
     members.add(signer);
     if (!roles.includes("provider") || (founders.has(signer) && !isNamed)) continue;
 
-    const isTaken = [...founders.values()].some((other) => other.toLowerCase() === name?.toLowerCase());
-    if (name === undefined || (isTaken && !isNamed))
+    // The contract gives each spelling a vote, so an organization keeps one.
+    const [, taken] =
+      [...founders].find(([account, other]) => account !== signer && nameKey(other) === nameKey(name ?? "")) ?? [];
+    if (name === undefined || (taken !== undefined && !isNamed))
       throw refuse(`${signer} has no name of its own, and may be an impostor. Name whom you admit, as "NAME=ADDRESS".`);
-    founders.set(signer, name);
+    founders.set(signer, taken ?? name);
   }
 
   if (members.size > MAX_MEMBERS)
@@ -148,5 +194,5 @@ async function confirmLists(context: Context, isExplicit: boolean, { yes }: Admi
 
   const gas = hasTestMoney(context.network().network.chainId) ? ", and send test gas to those who have none" : "";
   const refusal = `Nothing was changed. To admit only some: ${context.next("network admit ADDRESS…")}`;
-  await confirm(context, `Check these addresses with their owners. Sign the list${gas}?`, refusal, {});
+  await confirm(context, `Check these addresses with their owners. Approve the list${gas}?`, refusal, {});
 }

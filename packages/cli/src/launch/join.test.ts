@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
+import { json } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import {
   type Deployment,
@@ -33,7 +34,21 @@ const older = await sign([oldHash]);
 const newer = await sign([oldHash, newHash], older);
 
 async function serve(t: TestContext, deployment: Deployment, entries: readonly Entry[] = []): Promise<string> {
-  const server = createServer((_, response) => response.end(JSON.stringify({ version: 1, deployment, entries })));
+  return await listen(t, (_, response) => response.end(JSON.stringify({ version: 1, deployment, entries })));
+}
+
+/** An endpoint of a chain without the directory contract. */
+function serveChain(t: TestContext): Promise<string> {
+  type Call = { id: number; method: string };
+  const answer = ({ id, method }: Call) => ({ jsonrpc: "2.0", id, result: method === "eth_chainId" ? "0x7a69" : "0x" });
+  return listen(t, async (request, response) => {
+    const body = (await json(request)) as Call | Call[];
+    response.end(JSON.stringify(Array.isArray(body) ? body.map(answer) : answer(body)));
+  });
+}
+
+async function listen(t: TestContext, listener: RequestListener): Promise<string> {
+  const server = createServer(listener);
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -48,7 +63,7 @@ async function createMember(t: TestContext, deployment?: Deployment): Promise<Co
   const load = (): Context => createContext({ home, json: true }, output, t.signal);
 
   const verifier = [oldHash, newHash].map((hash) => `scorecard=${hash}`);
-  await addNetwork(load(), "own", { rpc: ["http://127.0.0.1:9"], chainId: "31337", market, fromBlock: "1", verifier });
+  await addNetwork(load(), "own", { rpc: [await serveChain(t)], chainId: "31337", market, fromBlock: "1", verifier });
   if (deployment !== undefined) writeDirectory(load(), { version: 1, deployment, entries: [] });
   return load();
 }

@@ -1,26 +1,34 @@
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
-import { parseNetworkFile } from "@quorate/sdk";
+import type { NetworkFile } from "@quorate/sdk";
 import {
+  createDirectoryReader,
   type Deployment,
   type Directory,
   fetchDeployments,
   findReplacement,
+  followServers,
   getFingerprint,
+  getListedSettings,
+  getNetworkFile,
+  isSameMarket,
   listUrls,
   parseLink,
   resolveLink,
 } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
+import { connect as connectChain } from "../chain/rpc-clients.ts";
 import { findDataProviderSettings } from "../data-provider/settings.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
-import { addStatements, syncDirectory } from "../directory/sync.ts";
+import { addStatements, syncEntries } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { confirm } from "../job/request/panel.ts";
 import { describeKeys } from "../network/ceremony.ts";
+import { requireUrls } from "../network/file.ts";
 import { canAsk, getChainName, splitUrls } from "../network/plan.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
+import { KEY_SETTINGS } from "./describe-roster.ts";
 import { requireOwnStateFolder } from "./own-folder.ts";
 import { checkRoleOptions, type RoleOptions, takeRole } from "./roles.ts";
 
@@ -31,18 +39,60 @@ export async function join(typed: Context, link: string, options: JoinOptions): 
   const { server } = parseLink(link);
   checkRoleOptions(options);
 
-  const offered = await resolveLink(link, typed.signal);
-  const { deployment } = offered;
-  await refuseReplaced(typed, server, offered);
+  const { directory: offered, relays, rpc } = await findMarket(typed, link, options);
+  const { deployment, listing } = offered;
+  if (listing === undefined) await refuseReplaced(typed, server, offered);
 
-  const context = await addMarket(typed, server, deployment, options);
+  const context = await addMarket(typed, offered, { ...options, file: server, rpc, relays });
   const known = findDirectory(context);
-  writeDirectory(context, { version: 1, entries: [], ...known, deployment });
+  writeDirectory(context, { version: 1, entries: [], ...known, deployment, listing });
   await addStatements(context, offered);
-  await syncDirectory(context);
-  if (known !== undefined && known.deployment.sequence < deployment.sequence) showNextSteps(context, options);
+  await syncEntries(context);
+  if (known !== undefined && isChanged(known, offered)) showNextSteps(context, options);
 
   await takeRole(reloadContext(context), options);
+}
+
+/** Resolves a link through the member's endpoints, and asks for those unless they're given or saved. */
+async function findMarket(
+  context: Context,
+  link: string,
+  options: JoinOptions,
+): Promise<Awaited<ReturnType<typeof resolveLink>> & { readonly rpc: readonly string[] }> {
+  const { output, signal, config } = context;
+  let { rpc } = options;
+
+  const connect = async (file?: NetworkFile): Promise<ReturnType<typeof createDirectoryReader>> => {
+    const name = file === undefined ? findJoined(context, link) : findSaved(context, file);
+    const saved = name === undefined ? undefined : config.networks[name];
+    const question = `Your own RPC URLs for ${file ? getChainName(file) : "the market's chain"}, ideally two or three`;
+    rpc ??= saved?.rpc ?? splitUrls(await ask(context, question, "--rpc"));
+    requireUrls(rpc, "--rpc");
+
+    // An endpoint of another chain would say that the market isn't listed.
+    if (file !== undefined) await connectChain({ ...file, ...saved, rpc }, context);
+    const agreement = Number(options.agreement) || saved?.agreement;
+    return createDirectoryReader({ rpc, rpcLimits: saved?.rpcLimits, agreement });
+  };
+
+  const resolved = await resolveLink(link, { connect, warn: (message) => output.warn(message), signal });
+  return { ...resolved, rpc: rpc ?? [] };
+}
+
+function findSaved({ config, options }: Context, file: NetworkFile): string | undefined {
+  const names = Object.entries(config.networks).flatMap(([name, network]) => (isSameMarket(network, file) ? name : []));
+  return names.find((name) => name === options.network) ?? names[0];
+}
+
+function findJoined(context: Context, link: string): string | undefined {
+  return Object.keys(context.config.networks).find((network) => {
+    const directory = findDirectory(reloadContext(context, { network }));
+    return directory !== undefined && getFingerprint(directory.deployment) === parseLink(link).fingerprint;
+  });
+}
+
+function isChanged(known: Directory, offered: Directory): boolean {
+  return !isDeepStrictEqual(getNetworkFile(known), getNetworkFile(offered));
 }
 
 /** A newcomer knows no deployment to compare with, but the market's other servers do. */
@@ -69,20 +119,17 @@ function showNextSteps(context: Context, options: JoinOptions): void {
 /** Saves the network, once the member's own endpoints have confirmed its contracts. */
 async function addMarket(
   typed: Context,
-  server: string,
-  deployment: Deployment,
-  options: JoinOptions,
+  offered: Directory,
+  options: JoinOptions & { readonly file: string; readonly rpc: readonly string[]; readonly relays: readonly string[] },
 ): Promise<Context> {
   const { output, config } = typed;
+  const { deployment } = offered;
   // Whatever a deployment claims, endpoints and founders are the member's choice.
-  const { rpc: _rpc, foundingProviders: _founders, ...file } = parseNetworkFile(deployment.network);
-  const isThisMarket = ([, { chainId, market }]: [string, typeof file]): boolean =>
-    chainId === file.chainId && isAddressEqual(market, file.market);
-  const [knownName] = Object.entries(config.networks).find(isThisMarket) ?? [];
+  const file = getListedSettings(getNetworkFile(offered));
 
-  const name = typed.options.network ?? knownName ?? deployment.name;
+  const name = typed.options.network ?? findSaved(typed, file) ?? deployment.name;
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
-  if (saved !== undefined && !isThisMarket([name, saved]))
+  if (saved !== undefined && !isSameMarket(saved, file))
     throw new FatalError(
       "USAGE_NETWORK",
       `Your network "${name}" is another market. Name this one with --network NAME.`,
@@ -90,38 +137,47 @@ async function addMarket(
   requireOwnStateFolder(typed, name);
 
   output.step(`market ${file.market} on ${getChainName(file)}, launched by ${deployment.launcher}`);
-  if (saved !== undefined) await confirmChange(reloadContext(typed, { network: name }), deployment, options);
+  const former = saved && reloadContext(typed, { network: name });
+  if (former !== undefined) await confirmChange(former, offered, options);
 
-  const question = `Your own RPC URLs for ${getChainName(file)}, ideally two or three`;
-  const rpc = options.rpc ?? saved?.rpc ?? splitUrls(await ask(typed, question, "--rpc"));
-  const relays = [...new Set([...(saved?.relays ?? []), server])];
-  await addNetwork(typed, name, { file: server, content: { ...file, relays }, rpc, agreement: options.agreement });
+  const { rpc, agreement } = options;
+  const known = former && findDirectory(former);
+  const kept = known && offered.listing ? followServers(saved?.relays ?? [], known, offered) : (saved?.relays ?? []);
+  // Without a listing, the other servers follow from the signed entries.
+  const relays = [...new Set([...kept, ...(offered.listing ? options.relays : [options.file])])];
+  await addNetwork(typed, name, { file: options.file, content: { ...file, relays }, rpc, agreement });
 
   const isDefault = reloadContext(typed).config.network === name;
   return reloadContext(typed, isDefault ? {} : { network: name });
 }
 
-/** Only the known launcher can replace a deployment, and only with a newer one. */
-async function confirmChange(context: Context, deployment: Deployment, options: JoinOptions): Promise<void> {
+/** Only the known launcher can replace a deployment, and only with a newer one, until the market is listed. */
+function requireSuccessor(name: string, { deployment: known, listing }: Directory, deployment: Deployment): void {
+  const refuse = (problem: string, advice = ""): FatalError =>
+    new FatalError("USAGE_NETWORK", `${problem} Nothing was changed. ${advice}`.trimEnd());
+
+  if (listing !== undefined)
+    throw refuse("Your RPC endpoints don't show the market's listing.", "Check that they're up to date.");
+  if (getFingerprint(known) === getFingerprint(deployment)) return;
+  if (!isAddressEqual(known.launcher, deployment.launcher))
+    throw refuse(`Your network "${name}" was launched by ${known.launcher}, but this link names another account.`);
+  if (deployment.sequence <= known.sequence)
+    throw refuse(
+      `This link is older than the one that you joined "${name}" with.`,
+      "Its server's operator has to join with the current link.",
+    );
+}
+
+async function confirmChange(context: Context, offered: Directory, options: JoinOptions): Promise<void> {
   const { name, network } = context.network();
-  const known = findDirectory(context)?.deployment;
-  if (known !== undefined && getFingerprint(known) === getFingerprint(deployment)) return;
-  if (known !== undefined && !isAddressEqual(known.launcher, deployment.launcher))
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `Your network "${name}" was launched by ${known.launcher}, but this link names another account. Nothing was changed.`,
-    );
-  if (known !== undefined && deployment.sequence <= known.sequence)
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `This link is older than the one that you joined "${name}" with. Nothing was changed. ` +
-        "Its server's operator has to join with the current link.",
-    );
+  const known = findDirectory(context);
+  if (known !== undefined && offered.listing === undefined) requireSuccessor(name, known, offered.deployment);
+  if (known !== undefined && !isChanged(known, offered)) return;
 
   // A network that was added by hand has no known launcher, and no sequence to compare.
-  const file = parseNetworkFile(deployment.network);
-  const fields = ["verifiers", "verificationKeys", "verifierAddresses"] as const;
-  const needsPerson = known === undefined && fields.some((field) => !isDeepStrictEqual(file[field], network[field]));
+  const file = getNetworkFile(offered);
+  const needsPerson =
+    known === undefined && KEY_SETTINGS.some((field) => !isDeepStrictEqual(file[field], network[field]));
   const yes = options.yes === true && !needsPerson;
 
   const change = `This link replaces the contracts, tokens and verification keys of your network "${name}".`;

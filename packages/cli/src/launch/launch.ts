@@ -1,19 +1,10 @@
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { formatGasMoney, readGasPrice } from "@quorate/chain";
-import { FatalError, isLoopbackUrl, shellWord } from "@quorate/core";
-import {
-  type Deployment,
-  formatLink,
-  isCreator,
-  parseOrigin,
-  signDeployment,
-  signStatement,
-} from "@quorate/sdk/internal/directory";
-import { isAddressEqual } from "viem";
-import { listNetworkTokens } from "../chain/token.ts";
-import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
-import { addStatements } from "../directory/sync.ts";
+import { isLoopbackUrl, shellWord } from "@quorate/core";
+import { formatLink, parseOrigin } from "@quorate/sdk/internal/directory";
+import { findDirectory, readDirectory, readMembership } from "../directory/store.ts";
+import { syncListing } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { roundUp } from "../input/units.ts";
 import { chooseKeys, describeKeys } from "../network/ceremony.ts";
@@ -22,9 +13,12 @@ import { buildNetworkFile } from "../network/file.ts";
 import { type DeployOptions, getChainName, makePlan } from "../network/plan.ts";
 import { parseNetworkName } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
+import { requireLauncher } from "./adopt.ts";
+import { requireVoter } from "./ballot.ts";
 import { describeComposeUp, getComposeFolder, writeCompose } from "./compose.ts";
 import { requireOwnStateFolder } from "./own-folder.ts";
 import { choosePublicRpc } from "./public-rpc.ts";
+import { countListingBytes, publishDeployment } from "./publish-deployment.ts";
 import { DEFAULT_SERVER, setUpServer } from "./serve.ts";
 import { getMemberGas, getTestTokenCode, hasTestMoney, waitForGas } from "./test-money.ts";
 
@@ -32,11 +26,8 @@ export type LaunchOptions = Omit<DeployOptions, "relay" | "foundingProvider" | "
   readonly url?: string;
 };
 
-/** Three providers, a data provider and a requester. */
-const USUAL_MEMBERS = 5n;
-
-/** How many of an account's transactions a lagging endpoint may have missed. */
-const NONCE_MARGIN = 100;
+/** Four providers, a data provider and a requester. */
+const USUAL_MEMBERS = 6n;
 
 /** `quorate launch`: deploys a market and prepares its first server. A rerun does whatever is missing. */
 export async function launch(typed: Context, named: string, options: LaunchOptions): Promise<void> {
@@ -44,14 +35,14 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
   requireOwnStateFolder(typed, name);
   const existing = Object.hasOwn(typed.config.networks, name) ? reloadContext(typed, { network: name }) : undefined;
   const saved = existing && readMembership(existing);
-  if (existing !== undefined) requireLauncher(existing);
+  if (existing !== undefined) await prepareRerun(existing, options);
 
   const answer =
     options.url ?? saved?.server ?? (await ask(typed, "Public URL of your server", "--url", DEFAULT_SERVER));
   const url = parseOrigin(answer, "--url");
-  const relay = [...new Set([...(existing?.network().network.relays ?? []), url])];
+  const relay = [...new Set([...(existing ? reloadContext(existing).network().network.relays : []), url])];
   const answers = { ...options, relay, startRelay: "", ceremony: "" };
-  const plan = await makePlan(typed, name, answers, (chainId) =>
+  const plan = await makePlan(reloadContext(typed), name, answers, (chainId) =>
     hasTestMoney(chainId) ? getTestTokenCode() : undefined,
   );
   const publicRpc = choosePublicRpc(plan.draft, options.publicRpc ?? saved?.web?.publicRpc);
@@ -61,17 +52,24 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
   if (ceremony?.folder !== undefined)
     await (await import("../ceremony/verify.ts")).verifyCeremony(typed, ceremony.folder, "refuse");
   const onShortfall = typed.output.json ? undefined : askForGas;
-  await deployMarket(typed, { ...plan, ceremony }, { yes: options.yes, onShortfall });
+  await deployMarket(
+    typed,
+    { ...plan, ceremony },
+    { yes: options.yes, onShortfall, extraBytes: countListingBytes(ceremony) },
+  );
 
   const context = reloadContext(typed, { network: name });
   const former = findDirectory(context)?.deployment;
-  const deployment = await createDirectory(context);
+  const deployment = await publishDeployment(context, url, options);
   await setUpServer(context, { url, publicRpc });
 
   const link = formatLink(url, deployment);
   const isChanged = former !== undefined && formatLink(saved?.server ?? url, former) !== link;
+  const isListed = readDirectory(context).listing !== undefined;
   if (isChanged)
-    context.output.warn("The link has changed. Restart your server, and have members join again with the new one.");
+    context.output.warn(
+      `The link has changed. Restart your server${isListed ? "" : ", and have members join again with the new one"}.`,
+    );
 
   const compose = getComposeFolder(context);
   const hasSameEndpoints = isDeepStrictEqual(
@@ -96,15 +94,13 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
   ]);
 }
 
-/** @throws FatalError `USAGE_WRONG_KEY` if another account launched the selected network. */
-export function requireLauncher(context: Context): void {
-  const launcher = findDirectory(context)?.deployment.launcher;
-  if (launcher === undefined || isAddressEqual(launcher, context.address())) return;
-  throw new FatalError(
-    "USAGE_WRONG_KEY",
-    `Network "${context.network().name}" was launched by ${launcher}, and your key is ${context.address()}. ` +
-      "If that account is yours, name it with --account.",
-  );
+async function prepareRerun(context: Context, { ceremony }: LaunchOptions): Promise<void> {
+  requireLauncher(context);
+  if (findDirectory(context) === undefined) return;
+
+  await syncListing(context);
+  const { listing } = readDirectory(context);
+  if (listing !== undefined && ceremony !== undefined) requireVoter(context, listing);
 }
 
 async function askForGas(context: Context, shortfall: bigint): Promise<void> {
@@ -120,39 +116,4 @@ async function askForGas(context: Context, shortfall: bigint): Promise<void> {
     context.output.step(`with ${format(total)} from a faucet, you can also give ${USUAL_MEMBERS} members their gas`);
   }
   await waitForGas(context, balance + 1n);
-}
-
-async function createDirectory(context: Context): Promise<Deployment> {
-  const { name, network } = context.network();
-  const { foundingProviders: founders = [] } = network;
-  const tokens = listNetworkTokens(network);
-  const pinned = buildNetworkFile({ ...network, tokens, relays: [], foundingProviders: undefined }, undefined);
-
-  const known = findDirectory(context);
-  const nonce = known?.deployment.nonce ?? (await findMarketNonce(context));
-  const body = { name, launcher: context.address(), nonce, network: JSON.parse(JSON.stringify(pinned)) };
-  const deployment = await signDeployment(body, () => context.messageSigner(), known?.deployment);
-  writeDirectory(context, { version: 1, entries: [], ...known, deployment });
-
-  // A market from `network deploy` may have founders already.
-  if (known?.roster === undefined && founders.length > 0) {
-    const lists = { founders, members: founders.map(({ provider }) => provider) };
-    const roster = await signStatement(deployment, await context.messageSigner(), lists, undefined);
-    await addStatements(context, { roster, entries: [] });
-  }
-  return deployment;
-}
-
-/** Searches, since a pruned endpoint has forgotten the transaction. */
-async function findMarketNonce(context: Context): Promise<number> {
-  const { market } = context.network().network;
-  const address = context.address();
-  const count = await (await context.publicClient()).getTransactionCount({ address });
-  for (let nonce = count + NONCE_MARGIN; nonce >= 0; nonce--) if (isCreator(address, nonce, market)) return nonce;
-
-  throw new FatalError(
-    "USAGE_WRONG_KEY",
-    `Your key ${address} didn't deploy the market ${market}, so members would refuse its link. ` +
-      "Name the account that did with --account.",
-  );
 }

@@ -1,14 +1,14 @@
 import { isLoopbackUrl } from "@quorate/core";
-import { formatLink, listMembers, parseOrigin } from "@quorate/sdk/internal/directory";
+import { formatLink, listAdmitted, listUrls, parseOrigin } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { runRelay } from "../commands/relay.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { syncDirectory, updateEntry } from "../directory/sync.ts";
+import { announceServer } from "../directory/transact.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parsePort } from "../input/ports.ts";
 import { buildWebConfig, requireUrls } from "../network/file.ts";
-import { fetchKeyFiles } from "../network/key-files.ts";
 import type { WebOptions } from "../network/options.ts";
 import { ask } from "../server/guided-setup.ts";
 import { readRelaySettings, relaySettingsFile } from "../server/relay-settings.ts";
@@ -35,10 +35,6 @@ export async function serve(context: Context, options: ServeOptions): Promise<vo
     await syncDirectory(context);
     await setUpServer(reloadContext(context), { ...options, url });
   }
-  await fetchKeyFiles(context, context.network().network.relays).catch((error: Error) => {
-    context.signal.throwIfAborted();
-    output.warn(`Your server has no proving keys to hand out. ${error.message}`);
-  });
 
   const link = formatLink(url, deployment);
   await runRelay(reloadContext(context), {}, (listening) => {
@@ -46,9 +42,7 @@ export async function serve(context: Context, options: ServeOptions): Promise<vo
       `Serving the relay and the web app at ${listening}. Press Ctrl-C to stop.`,
       ...(url.startsWith("https:") ? [`Your TLS proxy has to pass ${url} on to it.`] : []),
       `Members join with: quorate join ${link}`,
-      isAdmitted(context)
-        ? "Those who have joined start using it by themselves."
-        : "Those who have joined use it once the launcher admits you, or once they join again with this link.",
+      describeUse(context, url),
     ]);
   });
 }
@@ -73,6 +67,7 @@ export async function setUpServer(context: Context, options: ServeOptions & { re
   await updateEntry(context, { server: url });
   safeWriteFile(relaySettingsFile(context.home), `${JSON.stringify({ ...known, ...listener, ...chosen }, null, 2)}\n`);
   updateMembership(context, { server: url, web });
+  await announceServer(context, url);
 }
 
 /** An HTTPS URL belongs to a proxy in front. Any other is the server's own. */
@@ -85,7 +80,12 @@ function getListener(url: string, known: Readonly<Record<string, unknown>>): obj
   return { host, port: Number(port || 80), trustProxy: 0 };
 }
 
-function isAdmitted(context: Context): boolean {
+function describeUse(context: Context, url: string): string {
+  const directory = readDirectory(context);
+  if (listUrls(directory, "server", [url]).includes(url)) return "Those who have joined start using it by themselves.";
+
   const { account } = readMembership(context);
-  return listMembers(readDirectory(context)).some(({ signer }) => account && isAddressEqual(signer, account));
+  return listAdmitted(directory).some((member) => account && isAddressEqual(member, account))
+    ? `The chain doesn't show it yet. Members find it once this has listed it: ${context.next(`serve --url ${url}`)}`
+    : "Those who have joined use it once you're admitted, or once they join again with this link.";
 }

@@ -1,18 +1,25 @@
 // What a market's server adds to its relay: the directory, the network file, the proving keys and the web app.
 import { randomBytes } from "node:crypto";
 import type { RequestListener } from "node:http";
-import { DIRECTORY_PATH, updateSchema } from "@quorate/sdk/internal/directory";
+import {
+  DIRECTORY_PATH,
+  getNetworkFile,
+  getRoster,
+  SERVER_POLL_MS,
+  updateSchema,
+} from "@quorate/sdk/internal/directory";
 import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service";
 import express, { type ErrorRequestHandler, type RequestHandler } from "express";
+import { followDirectory } from "../directory/follow.ts";
 import { readDirectory, readMembership } from "../directory/store.ts";
-import { addStatements, followDirectory } from "../directory/sync.ts";
+import { addStatements } from "../directory/sync.ts";
 import { type Context, createContext, reloadContext } from "../framework/context.ts";
 import { buildNetworkFile, buildWebConfig, loadWeb } from "../network/file.ts";
-import { listKeyFiles } from "../network/key-files.ts";
+import { fetchKeyFiles, listKeyFiles } from "../network/key-files.ts";
 
 export type Site = {
   middleware(relay: RequestListener): RequestListener;
-  /** Keeps up with the other servers until the command is stopped. */
+  /** Keeps up with the market until the command is stopped. */
   follow(): Promise<void>;
 };
 
@@ -25,7 +32,22 @@ export async function createSite(typed: Context, trustProxy: number): Promise<Si
   // The default network may change while the server runs.
   const context = reloadContext(typed, { network: typed.network().name });
   const { createWebHandler, parseSiteConfig } = await loadWeb();
-  const keys = await listKeyFiles(context);
+  let keys: ReadonlyMap<string, string> = new Map();
+  let keysOf: string | undefined;
+  const updateKeys = async (): Promise<void> => {
+    const published = getPublished(context);
+    const { relays, verifiers = {} } = published.network().network;
+    if (JSON.stringify(verifiers) === keysOf) return;
+
+    await fetchKeyFiles(published, relays);
+    keys = await listKeyFiles(published);
+    keysOf = JSON.stringify(verifiers);
+  };
+  await updateKeys().catch((error: Error) => {
+    context.signal.throwIfAborted();
+    context.output.warn(`Your server has no proving keys to hand out. ${error.message}`);
+  });
+
   const load = async () => {
     const { config, ...files } = await readFiles(context);
     return { ...files, config: parseSiteConfig(config) };
@@ -59,29 +81,35 @@ export async function createSite(typed: Context, trustProxy: number): Promise<Si
   app.use(hideError);
 
   return {
-    follow: () => followDirectory(context, reload),
+    follow: () => followDirectory(context, () => reload().then(updateKeys), SERVER_POLL_MS),
     middleware: (relay) => (request, response) =>
       (RELAY_PATHS.test(request.url ?? "") ? relay : app)(request, response),
   };
 }
 
-/** The files name the launcher's founders, whom each reader confirms for themselves. */
 async function readFiles(context: Context): Promise<Readonly<Record<"directory" | "network" | "config", object>>> {
+  const { web = {} } = readMembership(context);
+  const published = getPublished(context);
+
+  const config = await buildWebConfig(published, web);
+  const network = buildNetworkFile(published.network().network, web.publicRpc);
+  return { directory: readDirectory(context), config, network };
+}
+
+/** Visitors get the market's founders and keys, whatever the operator has confirmed or proposed. */
+function getPublished(context: Context): Context {
   const directory = readDirectory(context);
-  const { server, web = {} } = readMembership(context);
+  const { server } = readMembership(context);
   const { name, network: own } = reloadContext(context).network();
 
+  const { verifiers, verifierAddresses, verificationKeys } = directory.listing ? getNetworkFile(directory) : own;
   const relays = [...new Set([...(server === undefined ? [] : [server]), ...own.relays])];
-  const network = { ...own, relays, foundingProviders: directory.roster?.founders };
+  const foundingProviders = getRoster(directory)?.founders;
+  const network = { ...own, verifiers, verifierAddresses, verificationKeys, relays, foundingProviders };
 
   // The warnings were shown when the server was set up.
   const quiet = { ...context.output, warn: () => {} };
-  const published = {
-    ...createContext(context.options, quiet, context.signal, { name, network }),
-    reader: context.reader,
-  };
-  const config = await buildWebConfig(published, web);
-  return { directory, config, network: buildNetworkFile(network, web.publicRpc) };
+  return { ...createContext(context.options, quiet, context.signal, { name, network }), reader: context.reader };
 }
 
 function limit(perMinute: number): RequestHandler {

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { chainOf, estimateGasLimit, formatGasMoney, readGasPrice } from "@quorate/chain";
 import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
-import { DRAW_REGISTRY } from "@quorate/sdk";
+import { DRAW_REGISTRY, type NetworkFile } from "@quorate/sdk";
 import { formatEther, type Hex, isAddressEqual, size, zeroAddress } from "viem";
 import { listKeyNames } from "../account/key-files.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
@@ -67,6 +67,8 @@ export async function deploy(typed: Context, named: string | undefined, options:
 
 type PaymentOptions = {
   readonly yes?: boolean | undefined;
+  /** What the caller stores on the chain afterward, for the estimate. */
+  readonly extraBytes?: number;
   /** Waits for more gas, in place of failing or prompting. */
   readonly onShortfall?: ((context: Context, wei: bigint) => Promise<void>) | undefined;
 };
@@ -156,7 +158,7 @@ async function confirmCost(
 
   // Gas is estimated by size, because the query market can't be simulated before Poseidon is deployed.
   const sample = creationCodes.market();
-  const bytes = missing.reduce((sum, data) => sum + size(data), 0);
+  const bytes = missing.reduce((sum, data) => sum + size(data), payment.extraBytes ?? 0);
   const { estimate } = await read(estimateGasLimit(node, { account, data: sample }));
   const gas = (estimate * BigInt(bytes)) / BigInt(size(sample));
   const minTip = BigInt(chainOf(network.chainId)?.leastTipGwei ?? 0) * 10n ** 9n;
@@ -233,21 +235,30 @@ async function deployAll(
   // Test keys never replace a market's keys.
   if (ceremony.folder === undefined && draft.verifierAddresses !== undefined) return forJobs;
 
-  const poseidon = await deploy("hash function of queries", creationCodes.poseidon());
-  const queries = await deploy("query market", creationCodes.queryMarket(poseidon.address));
+  return await deployKeys(home, forJobs, { deploy }, ceremony);
+}
 
-  const verifierAddresses = { ...draft.verifierAddresses };
+/** Deploys a ceremony's verifiers, and the query market if the network has none. */
+export async function deployKeys<T extends NetworkFile>(
+  home: string,
+  network: T,
+  { deploy }: Pick<Deployments, "deploy">,
+  ceremony: Ceremony,
+): Promise<T> {
+  const forQueries = network.deployments?.queryMarket === undefined ? await addQueryMarket(network, deploy) : network;
+
+  const verifierAddresses = { ...network.verifierAddresses };
   for (const { circuit, bytecode } of ceremony.verifiers)
     verifierAddresses[circuit] = (await deploy(`verifier of ${circuit}`, bytecode)).address;
   if (ceremony.folder !== undefined) await keepKeyFiles(home, ceremony.folder);
 
-  return {
-    ...forJobs,
-    queryMarket: queries.address,
-    deployments: { ...deployments, queryMarket: queries.hash },
-    ...addKeys(draft, ceremony),
-    verifierAddresses,
-  };
+  return { ...forQueries, ...addKeys(network, ceremony), verifierAddresses };
+}
+
+async function addQueryMarket<T extends NetworkFile>(network: T, deploy: Deployments["deploy"]): Promise<T> {
+  const poseidon = await deploy("hash function of queries", creationCodes.poseidon());
+  const { address, hash } = await deploy("query market", creationCodes.queryMarket(poseidon.address));
+  return { ...network, queryMarket: address, deployments: { ...network.deployments, queryMarket: hash } };
 }
 
 /** Reports whether each relay in the file serves the market, and what is left to do. */

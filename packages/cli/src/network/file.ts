@@ -83,12 +83,15 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
     context.output.warn("Every visitor can read the paymaster's URL, including any API key in it. Cap its spending.");
   const directory = findDirectory(context);
   const dataProviders = directory && listUrls(directory, "dataProviderUrl", network.relays);
-  const domains = omitUndefined({ domains: dataProviders?.slice(0, MAX_DOMAINS) });
+  const members = omitUndefined({
+    domains: dataProviders?.slice(0, MAX_DOMAINS),
+    listedServers: directory?.listing?.servers,
+  });
   const sponsor = url === undefined ? {} : { paymaster: { url } };
   return {
     version: 1,
     networks: [
-      { name, rpc: publicRpc, confirmations: network.confirmations, ...shared, tokens, ...domains, ...sponsor },
+      { name, rpc: publicRpc, confirmations: network.confirmations, ...shared, tokens, ...members, ...sponsor },
     ],
     ...(projectId !== undefined && { walletConnect: { projectId } }),
     ...omitUndefined({ frameAncestors: frameAncestor }),

@@ -1,11 +1,12 @@
 // An agent reads its relays and known providers when it starts, so it restarts when they change.
 import { isDeepStrictEqual } from "node:util";
 import type { Agent, Policy } from "@quorate/agent";
+import { listAdmitted } from "@quorate/sdk/internal/directory";
 import { loadPolicyFile } from "@quorate/service";
 import { isAddressEqual } from "viem";
+import { followDirectory } from "../directory/follow.ts";
 import { findProposedFounders } from "../directory/founders.ts";
-import { findDirectory } from "../directory/store.ts";
-import { followDirectory } from "../directory/sync.ts";
+import { findDirectory, readDirectory } from "../directory/store.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { loadAgent } from "./agent-config.ts";
 import { policyFile, readProvider } from "./settings.ts";
@@ -13,7 +14,13 @@ import { policyFile, readProvider } from "./settings.ts";
 /** Runs an agent until the context's signal aborts. */
 type Run = (context: Context, onReady: (agent: Agent) => void) => Promise<void>;
 
-/** Runs an agent, and restarts it between jobs if the market has other servers, or the policy other known providers. */
+type Settings = {
+  readonly relays: readonly string[];
+  readonly members: readonly string[];
+  readonly panel: Policy["panel"];
+};
+
+/** Runs an agent, and restarts it between jobs if the market's servers or members change, or the policy's panel. */
 export async function runWithMarket(context: Context, run: Run): Promise<void> {
   if (findDirectory(context) === undefined) return await run(context, () => {});
 
@@ -50,9 +57,9 @@ async function runUntilChanged(started: Context, run: Run): Promise<boolean> {
   }
 }
 
-async function readSettings(context: Context): Promise<{ relays: readonly string[]; panel: Policy["panel"] }> {
+async function readSettings(context: Context): Promise<Settings> {
   const { panel } = await loadPolicyFile(policyFile(context.home), (await loadAgent()).policySchema);
-  return { relays: context.network().network.relays, panel };
+  return { relays: context.network().network.relays, members: listAdmitted(readDirectory(context)), panel };
 }
 
 /** A restart would run a job's program again, and so could miss its deadline. */

@@ -2,15 +2,16 @@
 import { nodeTransport } from "@quorate/chain";
 import type { PublicClient } from "viem";
 import { createNetworkClient } from "../connection/public-client.ts";
-import { resolveLink } from "../directory/deployment.ts";
-import { type Directory, followServers } from "../directory/directory.ts";
+import { type Directory, getNetworkFile, getRoster, listUrls } from "../directory/directory.ts";
 import { parseLink } from "../directory/link.ts";
+import { resolveLink } from "../directory/resolve-link.ts";
 import { loadDirectory } from "../directory/saved-directory.ts";
+import { replaceServers } from "../directory/urls.ts";
 import { describeUnconfirmed, verifyContracts } from "../directory/verify-contracts.ts";
 import type { RunStore } from "../jobs/storage/run-store.ts";
-import { type Network, parseNetworkFile } from "../network.ts";
+import type { Network, NetworkFile } from "../network.ts";
 import { completeNetwork } from "./find-network.ts";
-import { connectWallet, requireChain, type Wallet } from "./wallet.ts";
+import { connectDirectory, connectWallet, requireChain, type Wallet } from "./wallet.ts";
 
 type LinkOptions = {
   readonly rpc: readonly string[];
@@ -30,20 +31,30 @@ export async function joinByLink(
 ): Promise<{ readonly network: Network; readonly directory: Directory }> {
   const { server, fingerprint } = parseLink(link);
   const saved = await loadDirectory(store, fingerprint);
-  const directory = saved?.joined ?? (await resolveLink(link));
+  const connect = async (file?: NetworkFile) => {
+    // An endpoint of another chain would say that the market isn't listed.
+    if (file !== undefined) await listEndpoints({ ...completeNetwork(file), rpc }, wallet);
+    return await connectDirectory({ rpc }, wallet);
+  };
+  const { directory, relays } =
+    saved === undefined ? await resolveLink(link, { connect, warn }) : restoreLink(server, saved.joined);
 
   // Whatever a deployment claims, the endpoints are the member's choice.
   const network = {
-    ...completeNetwork(parseNetworkFile(directory.deployment.network)),
+    ...completeNetwork(getNetworkFile(directory)),
     rpc,
-    relays: followServers([server], { ...directory, entries: [] }, directory),
-    foundingProviders: directory.roster?.founders,
+    relays,
+    foundingProviders: getRoster(directory)?.founders,
   };
   if (saved !== undefined) return { network, directory };
 
   const doubt = describeUnconfirmed(network, await verifyContracts(network, await listEndpoints(network, wallet)));
   if (doubt !== undefined) warn(doubt);
   return { network, directory };
+}
+
+function restoreLink(server: string, directory: Directory): Awaited<ReturnType<typeof resolveLink>> {
+  return { directory, relays: replaceServers([server], [], listUrls(directory, "server", [server])) };
 }
 
 /** Each endpoint that responds, so that none can vouch for code that another disputes. */

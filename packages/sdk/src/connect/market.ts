@@ -6,7 +6,7 @@ import { findNetwork } from "./find-network.ts";
 import { findJoined } from "./joined-market.ts";
 import { joinByLink } from "./linked-market.ts";
 import { resolveTrust, type Trust } from "./trust.ts";
-import type { Wallet } from "./wallet.ts";
+import { connectDirectory, type Wallet } from "./wallet.ts";
 
 export type { Market };
 
@@ -32,7 +32,7 @@ export async function findMarket(options: MarketOptions): Promise<{ readonly mar
     const store = openDirectoryStore(options);
     const joined = await joinByLink(text, { ...options, rpc: rpc ?? [], store });
     const member = { ...joined, ...resolveTrust(options.trust, joined) };
-    return { market: await follow({ readMembership: () => member, store, warn }), home: options.home };
+    return { market: await follow(options.wallet, { readMembership: () => member, store, warn }), home: options.home };
   }
 
   const found = findNetwork(source, options.home);
@@ -49,11 +49,15 @@ export async function findMarket(options: MarketOptions): Promise<{ readonly mar
   if (joined === undefined) return { market: { network, trustPolicy: trust.trustPolicy }, home };
 
   const readMembership = trackFolder(home, text, { ...joined, ...trust, network });
-  return { market: await follow({ readMembership, store: openDirectoryStore({ ...options, home }), warn }), home };
+  const store = openDirectoryStore({ ...options, home });
+  return { market: await follow(options.wallet, { readMembership, store, warn }), home };
 }
 
-async function follow(options: Parameters<typeof followMarket>[0]): Promise<Market> {
-  const market = await followMarket(options);
+async function follow(wallet: Wallet, options: Omit<Parameters<typeof followMarket>[0], "client">): Promise<Market> {
+  const { network } = options.readMembership();
+  const client = { ...(await connectDirectory(network, wallet)), chainId: network.chainId, market: network.market };
+
+  const market = await followMarket({ ...options, client });
   await market.refresh();
   return market;
 }

@@ -1,9 +1,17 @@
 import { nodeTransport } from "@quorate/chain";
 import { FatalError, hasPrivateSignatures, markSignaturesPrivate, RetryableError } from "@quorate/core";
-import { createWalletClient, custom, type LocalAccount, type PublicClient, type WalletClient } from "viem";
+import {
+  createPublicClient,
+  createWalletClient,
+  custom,
+  type LocalAccount,
+  type PublicClient,
+  type WalletClient,
+} from "viem";
 import type { SigningWallet } from "../client.ts";
 import { failover } from "../connection/failover.ts";
 import { createNetworkClient } from "../connection/public-client.ts";
+import { createDirectoryReader } from "../directory/reader.ts";
 import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
 import { read } from "../internal/reading/read.ts";
 import type { Network } from "../network.ts";
@@ -34,11 +42,7 @@ export async function connectWallet(
     rpc.length > 0
       ? failover(rpc.map((url) => nodeTransport(url, { limits: rpcLimits, timeout: 15_000, retryCount: 2 })))
       : own && custom(own, { retryCount: 0 });
-  if (transport === undefined)
-    throw new FatalError(
-      "USAGE_NETWORK",
-      'The network lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).',
-    );
+  if (transport === undefined) throw endpointMissing();
 
   const publicClient = createNetworkClient(network, transport);
   requireChain("RPC endpoint", await getChainId(publicClient, "RPC endpoint"), chainId);
@@ -50,6 +54,26 @@ export async function connectWallet(
 
   const wallet = account === undefined ? own : createWalletClient({ account, chain: publicClient.chain, transport });
   return { publicClient, wallet: wallet as SigningWallet };
+}
+
+/**
+ * Connects to the endpoints that a market's directory is read from: the given ones, or else the wallet's.
+ *
+ * @throws FatalError `WALLET_MISSING`, `USAGE_NETWORK`
+ */
+export async function connectDirectory(
+  endpoints: Parameters<typeof createDirectoryReader>[0],
+  wallet: Wallet,
+): Promise<ReturnType<typeof createDirectoryReader>> {
+  if (endpoints.rpc.length > 0) return createDirectoryReader(endpoints);
+
+  const { own } = await inspectWallet(wallet);
+  if (own === undefined) throw endpointMissing();
+  return { public: createPublicClient({ transport: custom(own, { retryCount: 0 }) }) };
+}
+
+function endpointMissing(): FatalError {
+  return new FatalError("USAGE_NETWORK", 'The network lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).');
 }
 
 /** Finds a wallet's local account, and its own connection to a chain. It has at least one of them. */

@@ -1,11 +1,11 @@
 // What a newer directory changes for a member: its servers, verifiers and founders, and never its contracts.
 
+import { isDeepStrictEqual } from "node:util";
 import { type Address, isAddressEqual } from "viem";
-import { type Network, parseNetworkFile } from "../network.ts";
+import type { Network } from "../network.ts";
 import { addNewerKeys } from "../queries/replaced-verifier.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
-import { findReplacement, hasUnsafeKeys } from "./deployment.ts";
-import { addVerified, type Directory, followServers, listMembers } from "./directory.ts";
+import { type Directory, followServers, getNetworkFile, getRoster } from "./directory.ts";
 import { formatLink } from "./link.ts";
 
 /** What a member has chosen and confirmed. */
@@ -15,7 +15,7 @@ export type Membership = {
   readonly directory: Directory;
   readonly trustPolicy: TrustPolicy;
   /**
-   * What the launcher's list of founders does to `trustPolicy`.
+   * What the market's list of founders does to `trustPolicy`.
    *
    * - `follow`: it's the list of trusted providers.
    * - `narrow`: a removed founder is no longer trusted, and a new one waits for confirmation.
@@ -26,28 +26,26 @@ export type Membership = {
   readonly declined?: number | undefined;
 };
 
-/** Adds what is newer and correctly signed in an untrusted copy. Strangers' entries aren't worth verifying. */
-export async function mergeCopy(known: Directory, copy: Directory): Promise<Directory> {
-  const newer = await findReplacement(known.deployment, [{ server: "", deployment: copy.deployment }]);
-  const deployment = newer === undefined || hasUnsafeKeys(newer.deployment) ? known.deployment : newer.deployment;
+export const NEW_KEYS = "The founders have replaced the market's query keys, and new queries use the new ones.";
 
-  const withRoster = await addVerified({ ...known, deployment }, { roster: copy.roster, entries: [] });
-  return await addVerified(withRoster, { entries: listMembers({ ...withRoster, entries: copy.entries }) });
+export function hasNewKeys(before: Directory, after: Directory): boolean {
+  const getKeys = (directory: Directory): unknown => {
+    const { verifiers, verifierAddresses } = getNetworkFile(directory);
+    return { verifiers, verifierAddresses };
+  };
+  return !isDeepStrictEqual(getKeys(before), getKeys(after));
 }
 
 export function updateNetwork({ network, directory }: Membership, latest: Directory): Network {
-  const isRedeployed = latest.deployment.sequence > directory.deployment.sequence;
   return {
-    ...(isRedeployed ? addNewerKeys(network, parseNetworkFile(latest.deployment.network)) : network),
+    ...(hasNewKeys(directory, latest) ? addNewerKeys(network, getNetworkFile(latest)) : network),
     relays: followServers(network.relays, directory, latest),
-    foundingProviders: latest.roster?.founders ?? network.foundingProviders,
+    foundingProviders: getRoster(latest)?.founders ?? network.foundingProviders,
   };
 }
 
-export function updateTrust(
-  { network, trustPolicy, founders, declined }: Membership,
-  { roster }: Directory,
-): TrustPolicy {
+export function updateTrust({ network, trustPolicy, founders, declined }: Membership, latest: Directory): TrustPolicy {
+  const roster = getRoster(latest);
   if (founders === "ignore" || roster === undefined || roster.sequence === declined) return trustPolicy;
   if (founders === "follow")
     return { ...trustPolicy, allow: roster.founders.map(({ provider, name }) => ({ provider, organization: name })) };
@@ -61,17 +59,17 @@ export function describeNews(member: Membership, latest: Directory): readonly st
   const [before, after] = [member.trustPolicy.allow, updateTrust(member, latest).allow];
   const news = [
     ...listMissing(before, after).map(
-      ({ provider }) => `The launcher has removed the founding provider ${provider}, so it's no longer trusted.`,
+      ({ provider }) => `The market has removed the founding provider ${provider}, so it's no longer trusted.`,
     ),
     ...listMissing(after, before).map(
-      ({ provider }) =>
-        `The launcher has added the founding provider ${provider}, which may now run and read your jobs.`,
+      ({ provider }) => `The market has added the founding provider ${provider}, which may now run and read your jobs.`,
     ),
     ...listUnconfirmed(member, latest).map(
       ({ provider }) =>
-        `The launcher proposes the founding provider ${provider}. To review it, run: quorate trust founders`,
+        `The market has the new founding provider ${provider}. To review it, run: quorate trust founders`,
     ),
   ];
+  if (latest.listing !== undefined) return hasNewKeys(member.directory, latest) ? [...news, NEW_KEYS] : news;
   if (latest.deployment.sequence <= member.directory.deployment.sequence) return news;
 
   const link = formatLink(updateNetwork(member, latest).relays[0] as string, latest.deployment);
@@ -83,8 +81,9 @@ export function describeNews(member: Membership, latest: Directory): readonly st
 
 function listUnconfirmed(
   { network, trustPolicy, founders, declined }: Membership,
-  { roster }: Directory,
+  latest: Directory,
 ): readonly Listed[] {
+  const roster = getRoster(latest);
   if (founders !== "narrow" || roster === undefined || roster.sequence === declined) return [];
   return listMissing(roster.founders, [
     ...(network.foundingProviders ?? []),

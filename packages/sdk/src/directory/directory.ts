@@ -1,29 +1,33 @@
-// A market's directory: its deployment, its members' entries, and the launcher's list of founders. All of it is
-// signed, so any server may hand it out, and copies merge in any order. The link pins the deployment.
+// What a member knows of its market: the deployment that the link pins, the listing from the chain, and the entries
+// that accounts sign about themselves. Any server may hand out what is signed, and copies merge in any order.
 import {
   type Address,
   addressSetting,
   canonicalJson,
   foundingProvidersSetting,
   type Hex,
-  isLoopbackUrl,
   typedDomain,
   urlSetting,
 } from "@quorate/core";
 import { isAddressEqual, type LocalAccount, type TypedDataDefinition, verifyTypedData } from "viem";
 import * as z from "zod";
-import { type FoundingProvider, NETWORK_NAME, parseNetworkFile } from "../network.ts";
+import { type FoundingProvider, NETWORK_NAME, type NetworkFile, parseNetworkFile } from "../network.ts";
+import { type Listing, listingSchema } from "./listing.ts";
+import { isOrigin, keepReachable, replaceServers } from "./urls.ts";
 
 /** What the link pins. */
 export type Deployment = {
   readonly name: string;
-  /** The account that created the job market, and signs this and the roster. It has no rights in the contracts. */
+  /** The account that created the job market. */
   readonly launcher: Address;
   /** The nonce of the launcher's transaction that created the job market. */
   readonly nonce: number;
   /** The network file, without endpoints, relays and founders. */
   readonly network: Readonly<Record<string, unknown>>;
-} & Pick<Signed, "sequence" | "signature">;
+  readonly sequence: number;
+  /** The launcher's. The copy on the chain needs none. */
+  readonly signature?: Hex | undefined;
+};
 
 type Signed = {
   readonly signer: Address;
@@ -44,7 +48,7 @@ export type Entry = Signed & {
   readonly dataProviderUrl?: string | undefined;
 };
 
-/** Whom the launcher has admitted. */
+/** Whom the launcher has admitted, in a market that isn't listed on its chain. */
 export type Roster = Signed & {
   readonly founders: readonly FoundingProvider[];
   /** Accounts whose servers every member uses. */
@@ -55,21 +59,18 @@ export type Roster = Signed & {
 export type Statements = { readonly roster?: Roster | undefined; readonly entries: readonly Entry[] };
 
 /** What a server hands out. */
-export type Directory = Statements & { readonly version: 1; readonly deployment: Deployment };
+export type Directory = Statements & {
+  readonly version: 1;
+  readonly deployment: Deployment;
+  /** It outranks all that the launcher signs. A server's copy only ever confirms the member's own reading. */
+  readonly listing?: Listing | undefined;
+};
 
 /** The most accounts that a roster admits. */
 export const MAX_MEMBERS = 64;
 
-/** The most that a provider's profile can list. */
-const MAX_RELAYS = 8;
-
 /** Anyone can add an entry, so only this many of strangers are kept. */
 export const MAX_STRANGERS = 64;
-
-/** Whether a URL is a bare origin, as browsers write it. */
-export function isOrigin(text: string): boolean {
-  return /^https?:\/\/[\w.:[\]-]{1,200}$/.test(text) && URL.canParse(text) && new URL(text).origin === text;
-}
 
 /** Whether a member may have this name. */
 export function isMemberName(text: string): boolean {
@@ -105,8 +106,9 @@ export const directorySchema: z.ZodType<Directory, unknown> = z.object({
     nonce: z.int().min(0),
     network: z.record(z.string(), z.unknown()),
     sequence: signed.sequence,
-    signature: signed.signature,
+    signature: signed.signature.optional(),
   }),
+  listing: listingSchema.optional(),
   roster,
   entries: z.array(entrySchema).max(1 + MAX_MEMBERS + MAX_STRANGERS),
 });
@@ -148,7 +150,7 @@ export async function selectNews(directory: Directory, { roster, entries }: Stat
   };
 
   const isLaunchers = roster !== undefined && isAddressEqual(roster.signer, deployment.launcher);
-  const isNewRoster = isLaunchers && (await isNews(roster, directory.roster));
+  const isNewRoster = directory.listing === undefined && isLaunchers && (await isNews(roster, directory.roster));
   const verdicts = await Promise.all(entries.map((entry) => isNews(entry, findEntry(directory, entry.signer))));
   return { roster: isNewRoster ? roster : undefined, entries: entries.filter((_, index) => verdicts[index]) };
 }
@@ -181,10 +183,14 @@ export function findEntry({ entries }: Statements, account: Address): Entry | un
   return entries.find(({ signer }) => isAddressEqual(signer, account));
 }
 
-/** The entries of the launcher and the admitted accounts, in the roster's order. */
+/** The admitted accounts. In a market that isn't listed, the launcher is always one. */
+export function listAdmitted({ deployment, listing, roster }: Directory): readonly Address[] {
+  return listing?.members.slice(0, 1 + MAX_MEMBERS) ?? [deployment.launcher, ...(roster?.members ?? [])];
+}
+
+/** The entries of the admitted accounts, in the roster's order. */
 export function listMembers(directory: Directory): readonly Entry[] {
-  const accounts = [directory.deployment.launcher, ...(directory.roster?.members ?? [])];
-  return [...new Set(accounts.flatMap((account) => findEntry(directory, account) ?? []))];
+  return [...new Set(listAdmitted(directory).flatMap((account) => findEntry(directory, account) ?? []))];
 }
 
 /** The entries of accounts that haven't been admitted. */
@@ -193,29 +199,37 @@ export function listStrangers(directory: Directory): readonly Entry[] {
   return directory.entries.filter((entry) => !members.includes(entry));
 }
 
-/**
- * Lists the members' URLs of one kind. A member can't point others at their own machine, or at a host without TLS,
- * unless they already use such a relay.
- */
+/** Lists the members' URLs of one kind, as far as a user of these relays may be sent there. */
 export function listUrls(
   directory: Directory,
   kind: "server" | "dataProviderUrl",
   relays: readonly string[],
 ): readonly string[] {
-  const lacksTls = (url: string): boolean => url.startsWith("http:") && !isLoopbackUrl(url);
-  const isAllowed = (url: string): boolean => {
-    if (isLoopbackUrl(url)) return relays.every(isLoopbackUrl);
-    return !lacksTls(url) || relays.some(lacksTls);
-  };
-  return [...new Set(listMembers(directory).flatMap((entry) => entry[kind] ?? []))].filter(isAllowed);
+  return keepReachable(listAnnounced(directory, kind), relays);
 }
 
-/** Applies a change of the members' servers to a list of relays. Those that the user chose stay, and so does the last. */
+/** Applies a change of the members' servers to a list of relays. */
 export function followServers(relays: readonly string[], before: Directory, after: Directory): readonly string[] {
-  const [former, current] = [listUrls(before, "server", relays), listUrls(after, "server", relays)];
-  const kept = relays.filter((url) => current.includes(url) || !former.includes(url));
-  const added = current.filter((url) => !former.includes(url));
+  return replaceServers(relays, listAnnounced(before, "server"), listAnnounced(after, "server"));
+}
 
-  const followed = [...new Set([...kept, ...added])].slice(0, Math.max(MAX_RELAYS, kept.length));
-  return followed.length === 0 ? relays : followed;
+function listAnnounced(directory: Directory, kind: "server" | "dataProviderUrl"): readonly string[] {
+  if (kind === "server" && directory.listing !== undefined) return directory.listing.servers;
+  return [...new Set(listMembers(directory).flatMap((entry) => entry[kind] ?? []))];
+}
+
+/** The market's founders and members. `sequence` tells one roster from another. */
+export function getRoster({
+  listing,
+  roster,
+}: Directory): Pick<Roster, "founders" | "members" | "sequence"> | undefined {
+  if (listing === undefined) return roster;
+
+  const { founders, members, rosterId } = listing;
+  return { founders, members, sequence: Number(rosterId.slice(0, 14)) };
+}
+
+/** The market's current contracts, tokens and keys. */
+export function getNetworkFile({ listing, deployment }: Directory): NetworkFile {
+  return parseNetworkFile((listing ?? deployment).network);
 }

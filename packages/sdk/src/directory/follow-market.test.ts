@@ -2,17 +2,18 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { pause } from "@quorate/core";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { getContractAddress, type Hex, numberToHex } from "viem";
+import { createPublicClient, custom, getContractAddress, type Hex, numberToHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { testVerifierHashes } from "../generated/builds.ts";
 import { memoryRunStore } from "../jobs/storage/run-store.ts";
 import { networkSchema } from "../network.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
 import type { Membership } from "./apply-news.ts";
-import { resolveLink, signDeployment } from "./deployment.ts";
+import { signDeployment } from "./deployment.ts";
 import { type Directory, signStatement } from "./directory.ts";
 import { followMarket, type Market } from "./follow-market.ts";
 import { formatLink } from "./link.ts";
+import { resolveLink } from "./resolve-link.ts";
 
 const [FIRST, SECOND] = ["https://first.example", "https://second.example"];
 const createAccount = (key: number) => privateKeyToAccount(numberToHex(key, { size: 32 }));
@@ -48,6 +49,9 @@ async function signNews(signer: typeof launcher, verifier: Hex = testHash(2)): P
 }
 const news = await signNews(launcher);
 
+/** Its chain has no directory contract. */
+const client = { ...settings, public: createPublicClient({ transport: custom({ request: async () => "0x" }) }) };
+
 function setUp(t: TestContext, served: Record<string, Directory>, choices: Partial<Membership> = {}) {
   const fetch = t.mock.method(globalThis, "fetch", async (url: string) =>
     Response.json(served[new URL(url).origin] ?? {}),
@@ -65,7 +69,7 @@ function setUp(t: TestContext, served: Record<string, Directory>, choices: Parti
   return {
     fetch,
     warnings,
-    options: { readMembership: () => member, store: memoryRunStore(), warn, signal: t.signal },
+    options: { readMembership: () => member, client, store: memoryRunStore(), warn, signal: t.signal },
   };
 }
 
@@ -124,7 +128,10 @@ test("takes no test keys where money is real, from news or from a link", async (
   const unsafe = await signNews(launcher, testVerifierHashes[0] as Hex);
   const { network } = await start(setUp(t, { [FIRST]: unsafe }).options);
   assert.deepEqual(network.verifiers, settings.verifiers);
-  await assert.rejects(resolveLink(formatLink(FIRST, unsafe.deployment)), /accepts test keys/);
+  await assert.rejects(
+    resolveLink(formatLink(FIRST, unsafe.deployment), { connect: async () => client, warn: assert.fail }),
+    /accepts test keys/,
+  );
 });
 
 for (const [claim, choices, trusted] of [

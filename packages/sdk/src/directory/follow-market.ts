@@ -1,13 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import { Mutex } from "@quorate/core";
+import type { MarketClient } from "../client.ts";
 import type { RunStore } from "../jobs/storage/run-store.ts";
+import { mergeCopy } from "../legacy/signed-directory.ts";
 import type { Network } from "../network.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
-import { describeNews, type Membership, mergeCopy, updateNetwork, updateTrust } from "./apply-news.ts";
+import { describeNews, type Membership, updateNetwork, updateTrust } from "./apply-news.ts";
 import { type Directory, listMembers } from "./directory.ts";
 import { fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
 import { getFingerprint } from "./link.ts";
+import { type Listing, pickLater } from "./listing.ts";
 import { loadDirectory, saveDirectory } from "./saved-directory.ts";
+import { updateListing } from "./update-listing.ts";
 
 /** What a connection knows about its market. With a directory, both objects change in place, so don't copy them. */
 export type Market = {
@@ -20,6 +24,8 @@ export type Market = {
 type FollowOptions = {
   /** Called at each sync, so that a running process sees what the member has confirmed since. */
   readMembership(): Membership;
+  /** Reads the chain. */
+  readonly client: MarketClient;
   readonly store: RunStore;
   warn(message: string): void;
   /** Gets the directory at each `refresh`, and may change the membership. */
@@ -29,7 +35,7 @@ type FollowOptions = {
   readonly intervalMs?: number;
 };
 
-const INTERVAL_MS = 15_000;
+const INTERVAL_MS = 30_000;
 
 /** What a call gives a server that failed last time. The sync in the background notices when it's back. */
 const RETRY_TIMEOUT_MS = 300;
@@ -77,6 +83,7 @@ class Follower {
   #member: Membership;
   #latest: Directory;
   #warned: readonly string[] = [];
+  #problem: string | undefined;
   #nextRefresh: Promise<void> | undefined;
   readonly #failing = new Set<string>();
   readonly #merging = new Mutex();
@@ -94,10 +101,10 @@ class Follower {
   async restore(): Promise<Directory | undefined> {
     this.#member = this.#options.readMembership();
     const { directory } = this.#member;
-    await this.#merge(directory);
+    await this.#merge(directory, directory.listing);
 
     const saved = await loadDirectory(this.#options.store, getFingerprint(directory.deployment));
-    if (saved !== undefined) await this.#merge(saved.latest);
+    if (saved !== undefined) await this.#merge(saved.latest, saved.latest.listing);
     return saved?.latest;
   }
 
@@ -123,6 +130,34 @@ class Follower {
     const { store, signal } = this.#options;
     const saved = await this.restore();
 
+    await this.#readChain();
+    if (this.#latest.listing === undefined) await this.#askServers(retryTimeoutMs);
+    signal?.throwIfAborted();
+
+    const isSaved = saved !== undefined && isDeepStrictEqual(listSequences(saved), listSequences(this.#latest));
+    if (!isSaved) await saveDirectory(store, this.#member.directory, (copy) => this.#merge(copy, copy.listing));
+  }
+
+  /** Warns of each change once. */
+  report(): void {
+    const news = [...describeNews(this.#member, this.#latest), ...(this.#problem === undefined ? [] : [this.#problem])];
+    for (const message of news) if (!this.#warned.includes(message)) this.#options.warn(message);
+    this.#warned = news;
+  }
+
+  /** Work that is paid for has to go on, so a failure is only reported. */
+  async #readChain(): Promise<void> {
+    const { client, warn, signal } = this.#options;
+    const [known, witnesses] = [this.#latest.listing, this.network.relays];
+    try {
+      await this.#merge(this.#latest, await updateListing(client, { known, witnesses, warn, signal }));
+      this.#problem = undefined;
+    } catch (error) {
+      this.#problem = `You may be missing changes to the market's founders, servers or keys. ${(error as Error).message}`;
+    }
+  }
+
+  async #askServers(retryTimeoutMs: number): Promise<void> {
     // A server that has just become known may have what the others withhold.
     const known = this.network.relays;
     await this.#ask(known, retryTimeoutMs);
@@ -130,17 +165,6 @@ class Follower {
       this.network.relays.filter((server) => !known.includes(server)),
       retryTimeoutMs,
     );
-    signal?.throwIfAborted();
-
-    const isSaved = saved !== undefined && isDeepStrictEqual(listSequences(saved), listSequences(this.#latest));
-    if (!isSaved) await saveDirectory(store, this.#member.directory, (copy) => this.#merge(copy));
-  }
-
-  /** Warns of each change once. */
-  report(): void {
-    const news = describeNews(this.#member, this.#latest);
-    for (const message of news) if (!this.#warned.includes(message)) this.#options.warn(message);
-    this.#warned = news;
   }
 
   async #ask(servers: readonly string[], retryTimeoutMs: number): Promise<void> {
@@ -156,9 +180,10 @@ class Follower {
     await Promise.all(asking);
   }
 
-  #merge(copy: Directory): Promise<Directory> {
+  /** @param listing Only ever from this member's own reading of the chain. */
+  #merge(copy: Directory, listing?: Listing): Promise<Directory> {
     return this.#merging.run(async () => {
-      this.#latest = await mergeCopy(this.#latest, copy);
+      this.#latest = await mergeCopy({ ...this.#latest, listing: pickLater(this.#latest.listing, listing) }, copy);
       this.network = updateNetwork(this.#member, this.#latest);
       this.trustPolicy = updateTrust(this.#member, this.#latest);
       return this.#latest;
@@ -167,5 +192,6 @@ class Follower {
 }
 
 function listSequences(directory: Directory): readonly (number | undefined)[] {
-  return [directory.deployment, directory.roster, ...listMembers(directory)].map((signed) => signed?.sequence);
+  const signed = [directory.deployment, directory.roster, ...listMembers(directory)];
+  return [directory.listing?.readAt, ...signed.map((statement) => statement?.sequence)];
 }

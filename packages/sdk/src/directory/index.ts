@@ -3,15 +3,24 @@
 export { openDirectoryStore } from "../connect/directory-store.ts";
 export { readMarketFile } from "../connect/joined-market.ts";
 export { testTokenBuild } from "../generated/builds.ts";
+export { CREATE2_PROXY, deploySingleton } from "../internal/sending/deploy-singleton.ts";
+export { sendCall } from "../internal/sending/send-call.ts";
 export { jobOrdersV1Build } from "../legacy/job-orders-v1.ts";
+export { fetchDeployments, findReplacement, type Served } from "../legacy/signed-directory.ts";
+export { getListedSettings, isSameMarket, toAmendment } from "./amendments.ts";
+export { hasNewKeys, NEW_KEYS } from "./apply-news.ts";
 export { matchesBuild } from "./build.ts";
 export {
-  fetchDeployments,
-  findReplacement,
+  getDocumentId,
+  getRosterId,
+  MARKET_DIRECTORY,
+  readJsonDocument,
+  readRoster,
+  type VotedRoster,
+} from "./contract.ts";
+export {
   isAuthentic,
   isCreator,
-  resolveLink,
-  type Served,
   signDeployment,
 } from "./deployment.ts";
 export {
@@ -21,7 +30,10 @@ export {
   type Entry,
   findEntry,
   followServers,
+  getNetworkFile,
+  getRoster,
   isMemberName,
+  listAdmitted,
   listMembers,
   listStrangers,
   listUrls,
@@ -37,4 +49,10 @@ export {
 export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
 export { followMarket, type Market } from "./follow-market.ts";
 export { formatLink, getFingerprint, parseLink, parseOrigin } from "./link.ts";
+export { cleanFounders, type Listing, pickLater } from "./listing.ts";
+export { directoryCalls, type Proposal, readProposals, readServer, readVotes } from "./proposals.ts";
+export { readListing } from "./read-listing.ts";
+export { createDirectoryReader } from "./reader.ts";
+export { resolveLink } from "./resolve-link.ts";
+export { SERVER_POLL_MS, updateListing } from "./update-listing.ts";
 export { describeUnconfirmed, type Finding, MARKET_WINDOWS, verifyContracts } from "./verify-contracts.ts";

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { canonicalJson, FatalError } from "@quorate/core";
-import { type Deployment, isOrigin } from "./directory.ts";
+import type { Deployment } from "./directory.ts";
+import { isOrigin } from "./urls.ts";
 
 /** The hash by which a link names a deployment. */
 export function getFingerprint({ signature: _, ...deployment }: Deployment): string {

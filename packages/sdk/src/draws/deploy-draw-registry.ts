@@ -1,16 +1,9 @@
-import { isLocalChain } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
-import { type Address, concatHex, type Hex, type PublicClient, zeroHash } from "viem";
+import type { Hex } from "viem";
 import type { ReadErrorType, WriteErrorCode, WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/reading/read.ts";
-import { sendCall } from "../internal/sending/send-call.ts";
+import { CREATE2_PROXY, deploySingleton } from "../internal/sending/deploy-singleton.ts";
 import { DRAW_REGISTRY } from "./registry.ts";
-
-/** The standard deterministic deployment proxy, https://github.com/Arachnid/deterministic-deployment-proxy. */
-export const CREATE2_PROXY: Address = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
-const PROXY_CODE: Hex =
-  "0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffe03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3";
 
 /** Creation code of `contracts/DrawRegistry.sol`. Frozen, because the registry's address follows from it. */
 export const REGISTRY_INIT_CODE: Hex =
@@ -28,32 +21,14 @@ export type DeployDrawRegistryErrorType = ReadErrorType | { readonly code: Write
  *   deployment proxy.
  */
 export async function deployDrawRegistry(client: MarketClient, options: WriteOptions = {}): Promise<boolean> {
-  const hasCode = async (address: Address): Promise<boolean> =>
-    (await read(client.public.getCode({ address }))) !== undefined;
-  if (await hasCode(DRAW_REGISTRY)) return false;
-  if (!(await hasCode(CREATE2_PROXY)) && !(isLocalChain(client.chainId) && (await installProxy(client.public)))) {
-    throw new FatalError(
-      "DRAW_REGISTRY_MISSING",
-      `Chain ${client.chainId} has no draw registry, ` +
-        `and lacks the deterministic deployment proxy ${CREATE2_PROXY} that deploys it. Nothing was sent. ` +
-        "Ask the chain's operator to add the proxy.",
-      { docsPath: "operate/deploy.md#draw-registry" },
-    );
-  }
-  try {
-    await sendCall(client, { to: CREATE2_PROXY, data: concatHex([zeroHash, REGISTRY_INIT_CODE]), value: 0n }, options);
-    return true;
-  } catch (error) {
-    // Somebody else was faster, or only the reply was lost.
-    if (options.signal?.aborted !== true && (await hasCode(DRAW_REGISTRY))) return false;
-    throw error;
-  }
-}
+  const outcome = await deploySingleton(client, { address: DRAW_REGISTRY, code: REGISTRY_INIT_CODE }, options);
+  if (outcome !== "unsupported") return outcome === "deployed";
 
-/** Hardhat's chain starts without the proxy. */
-function installProxy(client: PublicClient): Promise<boolean> {
-  return client.request({ method: "hardhat_setCode", params: [CREATE2_PROXY, PROXY_CODE] } as never).then(
-    () => true,
-    () => false,
+  throw new FatalError(
+    "DRAW_REGISTRY_MISSING",
+    `Chain ${client.chainId} has no draw registry, ` +
+      `and lacks the deterministic deployment proxy ${CREATE2_PROXY} that deploys it. Nothing was sent. ` +
+      "Ask the chain's operator to add the proxy.",
+    { docsPath: "operate/deploy.md#draw-registry" },
   );
 }

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { getCreate2Address, zeroHash } from "viem";
-import { CREATE2_PROXY, REGISTRY_INIT_CODE } from "./deploy-draw-registry.ts";
+import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
+import { REGISTRY_INIT_CODE } from "./deploy-draw-registry.ts";
 import { DRAW_REGISTRY, getDrawDigest } from "./registry.ts";
 
 test("the registry's address follows from its frozen creation code, which is what its source compiles to", () => {

@@ -1,4 +1,5 @@
 import { isQuorateError, RetryableError } from "@quorate/core";
+import { concatBytes } from "viem";
 
 /**
  * Downloads a file over HTTP or HTTPS. Returns undefined if the URL has no file.
@@ -21,12 +22,14 @@ export async function download(
     if (!response.ok) throw away(`the server answered with status ${response.status}`);
     const chunks: Uint8Array[] = [];
     let size = 0;
-    for await (const chunk of response.body ?? []) {
+    const write = (chunk: Uint8Array): void => {
       size += chunk.length;
       if (size > max) throw away(`it has more than ${max} bytes`);
       chunks.push(chunk);
-    }
-    return Buffer.concat(chunks);
+    };
+    // WebKit can't iterate over a stream.
+    await response.body?.pipeTo(new WritableStream({ write }));
+    return concatBytes(chunks);
   } catch (error) {
     signal.throwIfAborted();
     throw isQuorateError(error) ? error : away("the server doesn't answer", error);

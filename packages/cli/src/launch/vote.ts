@@ -1,0 +1,102 @@
+import { isDeepStrictEqual } from "node:util";
+import { FatalError } from "@quorate/core";
+import { cleanFounders, directoryCalls, type Proposal, readProposals } from "@quorate/sdk/internal/directory";
+import { isSafe } from "../account/external-accounts.ts";
+import { writeSafeFile } from "../account/safe-file.ts";
+import { readDirectory } from "../directory/store.ts";
+import { sendToDirectory } from "../directory/transact.ts";
+import type { Context } from "../framework/context.ts";
+import { confirm, requireYes } from "../job/request/panel.ts";
+import { verifyBytecode } from "../network/verify.ts";
+import { type Base, castVote, readBase, requireVoter, type Tally } from "./ballot.ts";
+import {
+  countMajority,
+  describeChanges,
+  describeVoters,
+  KEY_SETTINGS,
+  listChangedSettings,
+} from "./describe-roster.ts";
+import { proposeKeys, requireCeremony } from "./new-keys.ts";
+
+export type VoteOptions = { readonly ceremony?: string; readonly withdraw?: boolean; readonly yes?: boolean };
+
+/** `quorate network vote`: lists the open proposals, votes for one, or proposes a ceremony's keys. */
+export async function vote(context: Context, id: string | undefined, options: VoteOptions): Promise<void> {
+  const { ceremony, withdraw } = options;
+  if (withdraw && (id ?? ceremony) !== undefined)
+    throw new FatalError("USAGE_COMMAND_LINE", "You have one vote at a time, so --withdraw takes no proposal.");
+
+  readDirectory(context);
+  const base = await readBase(context);
+  if (id === undefined && ceremony === undefined && !withdraw) return await listProposals(context, base);
+
+  requireVoter(context, base.listing);
+  if (withdraw) return await withdrawVote(context);
+
+  requireYes(context, options);
+  const tally =
+    id === undefined
+      ? await proposeKeys(context, base, ceremony as string, options)
+      : await approve(context, base, id, options);
+  if (tally !== undefined) context.output.result({ proposal: tally.proposal, isAdopted: tally.isAdopted }, tally.lines);
+}
+
+async function listProposals(context: Context, base: Base): Promise<void> {
+  const { listing } = base;
+  const needed = countMajority(listing);
+  const proposals = (await readShowable(context, base)).map((proposal) => ({
+    id: proposal.id,
+    votes: proposal.votes,
+    changes: describeChanges(base, proposal),
+  }));
+
+  const { founders, members, voters, servers } = listing;
+  context.output.result({ founders, members, voters, servers, needed, proposals }, [
+    describeVoters(listing),
+    ...proposals.flatMap(({ id, votes, changes }) => [
+      `Proposal ${id} has ${votes.length} of ${needed} votes, from ${votes.join(", ")}. It`,
+      ...changes.map((change) => `  ${change}`),
+    ]),
+    proposals.length === 0
+      ? `No proposal is open. To make one: ${context.next("network admit")}`
+      : `To vote for one: ${context.next("network vote PROPOSAL")}`,
+  ]);
+}
+
+/** A founder that can't be shown as it is could hide a voter. */
+async function readShowable(context: Context, { listing }: Base): Promise<readonly Proposal[]> {
+  const proposals = await readProposals(await context.reader(), listing);
+  return proposals.filter(({ roster }) => isDeepStrictEqual(cleanFounders(roster.founders), roster.founders));
+}
+
+async function approve(context: Context, base: Base, typed: string, options: VoteOptions): Promise<Tally | undefined> {
+  const id = typed.toLowerCase();
+  if (id === base.listing.rosterId) return { proposal: id, isAdopted: true, lines: ["It's adopted already."] };
+
+  const proposal = (await readShowable(context, base)).find((each) => each.id === id);
+  if (proposal === undefined)
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `"${typed}" isn't an open proposal. It may have expired, or the list has changed since. Nothing was sent. ` +
+        `To see those that are open: ${context.next("network vote")}`,
+    );
+  for (const change of describeChanges(base, proposal)) context.output.step(`it ${change}`);
+
+  const changed = listChangedSettings(base.network, proposal.network);
+  if (options.ceremony !== undefined || changed.some((name) => KEY_SETTINGS.includes(name)))
+    await requireCeremony(context, base, proposal, options.ceremony);
+  if (changed.length > 0) await verifyBytecode(context, { ...context.network().network, ...proposal.network });
+
+  await confirm(context, "Check any new address with its owner. Vote for this?", "Nothing was sent.", options);
+  return await castVote(context, base, proposal.roster);
+}
+
+async function withdrawVote(context: Context): Promise<void> {
+  const account = context.address();
+  const call = directoryCalls.withdrawVote(context.network().network.market);
+  if (isSafe(context.home, account))
+    return await writeSafeFile(context, account, "network vote", [{ description: "withdraw its vote", calls: [call] }]);
+
+  await sendToDirectory(context, "withdrawing your vote", call);
+  context.output.result({ isWithdrawn: true }, ["You have no open vote."]);
+}

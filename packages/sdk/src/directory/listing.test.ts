@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { marketDirectoryArtifact } from "@quorate/abi/artifacts";
+import { testAddress, testHash } from "@quorate/testkit";
+import { getCreate2Address, hexToString, zeroAddress, zeroHash } from "viem";
+import { testVerifierHashes } from "../generated/builds.ts";
+import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
+import { parseNetworkFile } from "../network.ts";
+import { amend, toAmendment } from "./amendments.ts";
+import { MARKET_DIRECTORY } from "./contract.ts";
+import { cleanFounders, type Listing } from "./listing.ts";
+import { judgeReading } from "./update-listing.ts";
+import { replaceServers } from "./urls.ts";
+
+const file = { version: 1, chainId: 8453, market: testAddress(1) };
+
+function createListing(version: number, readAt = Date.now()): Listing {
+  return {
+    version,
+    readAt,
+    fingerprint: "",
+    rosterId: `0x${version}`,
+    founders: [],
+    members: [],
+    voters: [],
+    servers: [],
+    network: file,
+  };
+}
+const [older, known, newer] = [createListing(1), createListing(2), createListing(3)];
+
+/** Witnesses that have these listings. One that has `null` is down. */
+function mockWitnesses(t: TestContext, ...listings: readonly (Listing | undefined | null)[]) {
+  const deployment = { name: "test", launcher: testAddress(2), nonce: 0, sequence: 1, network: file };
+  const witnesses = listings.map((_, index) => `https://server${index}.example`);
+  t.mock.method(globalThis, "fetch", async (url: string) => {
+    const listing = listings[witnesses.indexOf(new URL(url).origin)];
+    return Response.json({ version: 1, deployment, entries: [], listing }, { status: listing === null ? 502 : 200 });
+  });
+  return { known, witnesses, warn: t.mock.fn() };
+}
+
+test("the directory's code still gives the address that every listed market is at", () => {
+  const { bytecode } = marketDirectoryArtifact;
+  assert.equal(getCreate2Address({ from: CREATE2_PROXY, salt: zeroHash, bytecode }), MARKET_DIRECTORY);
+});
+
+test("endpoints that agree need no server's word", async (t) => {
+  assert.equal(await judgeReading({ value: newer, sure: true }, mockWitnesses(t, known)), newer);
+});
+
+test("a lone endpoint's news count once a known server has them too", async (t) => {
+  const reading = { value: newer, sure: false };
+  const otherServers = { ...newer, servers: ["https://other.example"] };
+  assert.equal(await judgeReading(reading, mockWitnesses(t, known, undefined, otherServers, null)), "disputed");
+  assert.equal(await judgeReading(reading, mockWitnesses(t, known, newer)), newer);
+});
+
+test("a lone endpoint brings a member back when all its servers are gone, with a warning", async (t) => {
+  const options = mockWitnesses(t, null, null);
+  assert.equal(await judgeReading({ value: newer, sure: false }, options), newer);
+  assert.equal(options.warn.mock.callCount(), 1);
+});
+
+test("a lone endpoint can't hide a listing from a newcomer", async (t) => {
+  const options = { ...mockWitnesses(t, known), known: undefined, isJoining: true };
+  assert.equal(await judgeReading({ value: undefined, sure: false }, options), "disputed");
+});
+
+test("an older listing counts only if endpoints still agree on it after an hour", async (t) => {
+  const options = mockWitnesses(t, older);
+  assert.equal(await judgeReading({ value: older, sure: true }, options), known);
+
+  const later = { ...options, known: createListing(2, 1) };
+  assert.equal(await judgeReading({ value: older, sure: false }, later), later.known);
+  assert.equal(await judgeReading({ value: undefined, sure: true }, later), later.known);
+  assert.equal(await judgeReading({ value: older, sure: true }, later), older);
+});
+
+test("an amendment adds keys, and stores only the new ones", () => {
+  const withKeys = (...numbers: number[]) =>
+    parseNetworkFile({
+      ...file,
+      verifiers: { scorecard: numbers.map((number) => testHash(number)) },
+      verifierAddresses: { scorecard: testAddress(numbers.length) },
+      verificationKeys: Object.fromEntries(numbers.map((number) => [testHash(number), { number }])),
+    });
+
+  const amendment = JSON.parse(hexToString(toAmendment(withKeys(1), withKeys(1, 2))));
+  assert.deepEqual(Object.keys(amendment.verificationKeys), [testHash(2)]);
+  assert.deepEqual(amend(withKeys(1), amendment), withKeys(1, 2));
+});
+
+test("an amendment can't bring another market, test keys, endpoints or relays", () => {
+  const network = parseNetworkFile(file);
+  for (const changes of [
+    { version: 0 },
+    { market: testAddress(2) },
+    { chainId: 1 },
+    { verifiers: { scorecard: testVerifierHashes } },
+    { rpc: ["https://rpc.example"], relays: ["https://relay.example"] },
+  ])
+    assert.deepEqual(amend(network, { ...file, ...changes }), network);
+});
+
+test("founders with unusable names or accounts don't make a listing unreadable", () => {
+  const provider = testAddress(1);
+  const founders = [
+    { provider, name: "\u001b[2J" },
+    { provider, name: "Twice" },
+    { provider: zeroAddress, name: "Nobody" },
+  ];
+  assert.deepEqual(cleanFounders(founders), [{ provider, name: provider }]);
+});
+
+test("a ninth server takes the place of one that is removed", () => {
+  const servers = Array.from({ length: 9 }, (_, index) => `https://server${index}.example`);
+  assert.deepEqual(replaceServers(servers.slice(0, 8), servers, servers.slice(1)), servers.slice(1));
+});

@@ -1,0 +1,55 @@
+// A market's entry in the `MarketDirectory` contract, as members keep it.
+import { type Address, addressSetting, foundingProvidersSetting, type Hex } from "@quorate/core";
+import * as z from "zod";
+import type { FoundingProvider } from "../network.ts";
+
+export type Listing = {
+  /** Grows with every change. */
+  readonly version: number;
+  /** When this machine read it, in Unix milliseconds. Of two saved copies, the later one counts. */
+  readonly readAt: number;
+  /** The fingerprint in the market's link. */
+  readonly fingerprint: string;
+  readonly rosterId: Hex;
+  readonly founders: readonly FoundingProvider[];
+  readonly members: readonly Address[];
+  readonly voters: readonly Address[];
+  /** The members' URLs, the voters' first. */
+  readonly servers: readonly string[];
+  /** The current network file, without endpoints, relays and founders. */
+  readonly network: Readonly<Record<string, unknown>>;
+};
+
+export const listingSchema: z.ZodType<Listing, unknown> = z.object({
+  version: z.int(),
+  readAt: z.int(),
+  fingerprint: z.string(),
+  rosterId: z.templateLiteral(["0x", z.string()]),
+  founders: foundingProvidersSetting,
+  members: z.array(addressSetting),
+  voters: z.array(addressSetting),
+  servers: z.array(z.string()),
+  network: z.record(z.string(), z.unknown()),
+});
+
+/** Whether two members have read the same, including that the market isn't listed. */
+export function isSameListing(a: Listing | undefined, b: Listing | undefined): boolean {
+  const summarize = (listing: Listing | undefined): string =>
+    JSON.stringify([listing?.version, listing?.fingerprint, listing?.rosterId, listing?.servers]);
+  return summarize(a) === summarize(b);
+}
+
+export function pickLater(a: Listing | undefined, b: Listing | undefined): Listing | undefined {
+  return (b?.readAt ?? 0) > (a?.readAt ?? 0) ? b : a;
+}
+
+/** The contract takes any name. One that can't be shown becomes the address, and a repeated account is left out. */
+export function cleanFounders(founders: readonly FoundingProvider[]): readonly FoundingProvider[] {
+  const add = (list: readonly FoundingProvider[], founder: FoundingProvider) =>
+    foundingProvidersSetting.safeParse([...list, founder]).data;
+
+  let cleaned: readonly FoundingProvider[] = [];
+  for (const { provider, name } of founders)
+    cleaned = add(cleaned, { provider, name }) ?? add(cleaned, { provider, name: provider }) ?? cleaned;
+  return cleaned;
+}

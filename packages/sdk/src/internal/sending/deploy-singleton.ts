@@ -1,0 +1,43 @@
+import { isLocalChain } from "@quorate/chain";
+import { type Address, concatHex, type Hex, type PublicClient, zeroHash } from "viem";
+import type { WriteOptions } from "../../actions/types.ts";
+import type { MarketClient } from "../../client.ts";
+import { read } from "../reading/read.ts";
+import { sendCall } from "./send-call.ts";
+
+/** The standard deterministic deployment proxy, https://github.com/Arachnid/deterministic-deployment-proxy. */
+export const CREATE2_PROXY: Address = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
+const PROXY_CODE: Hex =
+  "0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffe03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3";
+
+/** Deploys a contract that has the same address on every chain. A chain without the proxy is `unsupported`. */
+export async function deploySingleton(
+  client: MarketClient,
+  { address, code }: { readonly address: Address; readonly code: Hex },
+  options: WriteOptions,
+): Promise<"found" | "deployed" | "unsupported"> {
+  const hasCode = async (account: Address): Promise<boolean> =>
+    (await read(client.public.getCode({ address: account }))) !== undefined;
+  if (await hasCode(address)) return "found";
+
+  const hasProxy =
+    (await hasCode(CREATE2_PROXY)) || (isLocalChain(client.chainId) && (await installProxy(client.public)));
+  if (!hasProxy) return "unsupported";
+
+  try {
+    await sendCall(client, { to: CREATE2_PROXY, data: concatHex([zeroHash, code]), value: 0n }, options);
+    return "deployed";
+  } catch (error) {
+    // Somebody else was faster, or only the reply was lost.
+    if (options.signal?.aborted !== true && (await hasCode(address))) return "found";
+    throw error;
+  }
+}
+
+/** Hardhat's chain starts without the proxy. */
+function installProxy(client: PublicClient): Promise<boolean> {
+  return client.request({ method: "hardhat_setCode", params: [CREATE2_PROXY, PROXY_CODE] } as never).then(
+    () => true,
+    () => false,
+  );
+}
