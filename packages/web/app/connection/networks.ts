@@ -28,6 +28,9 @@ export function networkKey(network: Pick<NetworkConfig, "chainId" | "market" | "
   return [network.chainId, network.market, network.queryMarket ?? ""].join("-").toLowerCase();
 }
 
+/** The setting that holds the visitor's trust policy for a network. */
+export const trustKey = (key: string): string => `trust/${key}`;
+
 /** A network with the verifiers that the site has for its market, since a copy misses later ceremonies. */
 export function withSiteKeys(network: NetworkConfig, site: SiteConfig): NetworkConfig {
   const served = site.networks.find((each) => networkKey(each) === networkKey(network));

@@ -10,7 +10,7 @@ const REFRESH_TIMEOUT_MS = 3_000;
 
 /** The client of this browser's questions; undefined where the network has no query market. Without a wallet it only reads. */
 export function useQueryClient(): QueryClient | undefined {
-  const { questions, network } = useSession();
+  const { questions, network, refreshNetwork } = useSession();
   return useMemo(() => {
     let current = network;
     return (
@@ -21,6 +21,11 @@ export function useQueryClient(): QueryClient | undefined {
         },
         // A tab may stay open across a ceremony. A site that is down mustn't stop a question.
         async refresh(signal) {
+          if (network.listedServers !== undefined) {
+            current = await refreshNetwork();
+            return;
+          }
+
           const site = await fetchSiteConfig(limitSignal(signal, REFRESH_TIMEOUT_MS)).catch(() => undefined);
           if (site !== undefined) current = withSiteKeys(current, site);
         },
@@ -28,5 +33,5 @@ export function useQueryClient(): QueryClient | undefined {
         sending: (send, queryId) => spending(queryId, send),
       }
     );
-  }, [questions, network]);
+  }, [questions, network, refreshNetwork]);
 }

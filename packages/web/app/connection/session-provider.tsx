@@ -34,6 +34,7 @@ import { sendingStore } from "../data/sending.ts";
 import { type HubOptions, MarketProvider } from "../market/index.ts";
 import { burnerConnector, isBurner } from "./burner.ts";
 import type { CreateConnectors } from "./connectors.ts";
+import { useCurrentNetwork } from "./current-network.ts";
 import { isLocalWallet } from "./local-wallet.ts";
 import { type Networks, networkKey } from "./networks.ts";
 
@@ -59,6 +60,8 @@ export type ConnectedAccount = {
 export type Session = {
   readonly networks: Networks;
   readonly network: NetworkConfig;
+  /** Reads a listed market's news now. */
+  readonly refreshNetwork: () => Promise<NetworkConfig>;
   readonly networkKey: string;
   readonly isLocal: boolean;
   readonly connection: MarketConnection;
@@ -123,7 +126,7 @@ function Connected({
   readonly reader: MarketConnection;
   readonly children: ReactNode;
 }): ReactNode {
-  const network = networks.selected;
+  const { network, refreshNetwork } = useCurrentNetwork(networks.selected, reader);
   const publicClient = reader.jobs.public;
   const connection = useConnection();
   const address = connection.status === "connected" ? connection.address : undefined;
@@ -178,6 +181,7 @@ function Connected({
     return {
       networks,
       network,
+      refreshNetwork,
       networkKey: networkKey(network),
       isLocal: isLocalChain(network.chainId),
       publicClient,
@@ -203,6 +207,7 @@ function Connected({
   }, [
     networks,
     network,
+    refreshNetwork,
     publicClient,
     reader,
     canSign,
@@ -263,7 +268,10 @@ function buildConfig(network: NetworkConfig, createConnectors: CreateConnectors)
 }
 
 function connectNetwork(network: NetworkConfig): MarketConnection {
-  return createConnection(network, createNetworkClient(network, buildTransport(network), pollMsOfNetwork(network)));
+  return createConnection(
+    { ...network },
+    createNetworkClient(network, buildTransport(network), pollMsOfNetwork(network)),
+  );
 }
 
 function getHubOptions(network: NetworkConfig, sources: readonly BlockSource[]): HubOptions {

@@ -4,6 +4,7 @@ import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import { exclusively } from "../data/db.ts";
 import { readSetting, useSetting, writeSetting } from "../data/settings.ts";
 import { useMarket } from "../market/index.ts";
+import { trustKey } from "./networks.ts";
 import { useSession } from "./session-provider.tsx";
 
 /** The trust policy of this browser for one network, and how it is changed. */
@@ -38,8 +39,6 @@ export function useTrustPolicy(networkKey: string): Pick<Trust, "isLoaded" | "po
   const { isLoaded, value } = useSetting<unknown>(trustKey(networkKey));
   return { isLoaded, policy: useMemo(() => readPolicy(value), [value]) };
 }
-
-const trustKey = (networkKey: string): string => `trust/${networkKey}`;
 
 /** Whom the visitor trusts on this network. */
 export function useTrust(): Trust {

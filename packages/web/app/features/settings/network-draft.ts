@@ -76,7 +76,10 @@ export function parseNetworkDraft(draft: NetworkDraft, base: NetworkConfig | und
     base.chainId !== wholeNumber(draft.chainId) ||
     base.market !== draft.market.trim()
       ? {}
-      : { foundingProviders: base.foundingProviders }),
+      : {
+          foundingProviders: base.foundingProviders,
+          ...(base.listedServers && { listedServers: base.listedServers }),
+        }),
     ...(base?.beaconRelays === undefined ? {} : { beaconRelays: base.beaconRelays }),
     ...(base?.paymaster === undefined || base.chainId !== wholeNumber(draft.chainId)
       ? {}

@@ -1,0 +1,55 @@
+// An open tab follows its market through the chain, so it outlives the server that it came from.
+import { parseNetworkFile } from "@quorate/sdk";
+import {
+  addNewerKeys,
+  type Listing,
+  type MarketConnection,
+  replaceServers,
+  updateListing,
+} from "@quorate/sdk/internal";
+import { type Address, isAddressEqual } from "viem";
+import type { NetworkConfig } from "../../src/config.ts";
+import { exclusively } from "../data/db.ts";
+import { readSetting, writeSetting } from "../data/settings.ts";
+import { networkKey, trustKey } from "./networks.ts";
+
+type Providers = readonly { readonly provider: Address }[];
+
+/** Reads the market's listing, and applies it to the connection and to the visitor's trust list. */
+export async function followMarket(configured: NetworkConfig, connection: MarketConnection): Promise<NetworkConfig> {
+  const key = networkKey(configured);
+  const known = await readSetting<Listing>(`listing/${key}`);
+
+  // The site's operator chose the endpoint, and the visitor trusts them for the app itself.
+  const options = { known, witnesses: connection.network.relays, warn: () => {} };
+  const listing = await updateListing(connection.jobs, options);
+  if (listing === undefined) return configured;
+
+  if (listing !== known) {
+    await distrust(key, subtract(known?.founders ?? configured.foundingProviders ?? [], listing.founders));
+    await writeSetting(`listing/${key}`, listing);
+  }
+
+  const network = {
+    ...addNewerKeys(configured, parseNetworkFile(listing.network)),
+    relays: replaceServers(configured.relays, configured.listedServers ?? [], listing.servers),
+    listedServers: listing.servers,
+    foundingProviders: listing.founders,
+  };
+  // In place, so that jobs under way get the new relays too.
+  Object.assign(connection.network, network, { members: listing.members });
+  return network;
+}
+
+async function distrust(networkKey: string, removed: Providers): Promise<void> {
+  const key = trustKey(networkKey);
+  await exclusively(key, async () => {
+    const policy = await readSetting<{ readonly allow?: Providers }>(key);
+    if (policy?.allow !== undefined && removed.length > 0)
+      await writeSetting(key, { ...policy, allow: subtract(policy.allow, removed) });
+  });
+}
+
+function subtract(list: Providers, others: Providers): Providers {
+  return list.filter(({ provider }) => !others.some((other) => isAddressEqual(other.provider, provider)));
+}
