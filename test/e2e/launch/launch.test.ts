@@ -10,7 +10,7 @@ import { payInBrowser, runPythonOnStaticHost } from "./browser.ts";
 import { composeUp } from "./containers.ts";
 import { find, type Launched, playGuide } from "./play.ts";
 
-const PROVIDERS = ["Aurora", "Borealis", "Cirrus"];
+const PROVIDERS = ["Aurora", "Borealis", "Cirrus", "Dorado"];
 
 function checkFounders({ getParty }: Launched): void {
   for (const name of PROVIDERS) {
@@ -39,7 +39,7 @@ async function moveToContainer({ user, getParty, agents }: Launched, name: strin
   assert.equal(files.filter((file) => file.includes("/keys/")).length, 1);
 }
 
-async function outliveFirstServer({ firstServer, getParty, addParty, secondLink }: Launched): Promise<void> {
+async function outliveFirstServer({ firstServer, getParty, addParty, firstLink, secondLink }: Launched): Promise<void> {
   const countOnline = async (): Promise<number> => {
     const text = await (await fetch(new URL("/v1/profiles", secondLink))).text();
     return text.split('"presence"').length - 1;
@@ -52,7 +52,7 @@ async function outliveFirstServer({ firstServer, getParty, addParty, secondLink 
   assert.deepEqual([recomputed, verified], [false, true]);
 
   const newcomer = await addParty("Newcomer");
-  await newcomer.run(`quorate join ${secondLink} --rpc $RPC --yes`);
+  await newcomer.run(`quorate join ${firstLink} --rpc $RPC --yes`);
   assert.match(
     await newcomer.run("! quorate network check 2>&1"),
     /you have 0\. To trust more: quorate trust founders/,
@@ -64,7 +64,7 @@ async function outliveFirstServer({ firstServer, getParty, addParty, secondLink 
   assert.match(await newcomer.run("! quorate launch base --rpc $RPC 2>&1"), /Give this one its own, with --home/);
 
   await getParty("Borealis").run("quorate account withdraw 10.3");
-  assert.match(await newcomer.run("! quorate network check 2>&1"), /\(Borealis\): It has 0\.\d+ TEST free/);
+  assert.match(await newcomer.run("quorate network check 2>&1"), /\(Borealis\): It has 0\.\d+ TEST free/);
 }
 
 async function rotateKey({ getParty }: Launched): Promise<void> {
@@ -91,7 +91,7 @@ test("launches a market as the guide says", async (t) => {
 
   t.diagnostic(`${prompts} prompts`);
   assert.deepEqual(figures, {
-    commands: 10,
+    commands: 11,
     filesEdited: 0,
     jobDelivered: true,
     queryVerified: true,

@@ -22,6 +22,7 @@ export type Launched = {
   /** By party. */
   readonly agents: Map<string, Running>;
   readonly firstServer: Readonly<Record<string, Container>>;
+  readonly firstLink: string;
   readonly secondLink: string;
 };
 
@@ -54,7 +55,7 @@ export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched)
   ]);
   const authority = createAuthorityFile(user);
   const addParty = (name: string): Promise<Party> => createParty(user, chain, name, standIns, authority);
-  const parties = await Promise.all(["Aurora", "Borealis", "Cirrus", "Harbor", "Lender"].map(addParty));
+  const parties = await Promise.all(["Aurora", "Borealis", "Cirrus", "Dorado", "Harbor", "Lender"].map(addParty));
   const getParty = (name: string): Party => parties.find((party) => party.name === name) ?? assert.fail(name);
   writeRecords(getParty("Harbor"));
 
@@ -70,7 +71,8 @@ export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched)
   const [deploy, up] = take("1. Launch") as [Step, Step];
   const launching = type(deploy);
   await payFromFaucet(chain, launching);
-  standIns.set("$LINK", find(LINK, await succeed(launching)));
+  const firstLink = find(LINK, await succeed(launching));
+  standIns.set("$LINK", firstLink);
   const firstServer = await composeUp(user, getParty(up.party), up.line);
 
   const agents = new Map(take("2. Join").map((step) => [step.party, type(step)]));
@@ -93,7 +95,7 @@ export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched)
   const [, url = ""] = await asking.waitFor(/send them the link:\s+(\S+)\s/);
   const answer = await consentInBrowser(url, code, () => succeed(asking));
 
-  await beforeLeaving?.({ user, chain, getParty, addParty, agents, firstServer, secondLink });
+  await beforeLeaving?.({ user, chain, getParty, addParty, agents, firstServer, firstLink, secondLink });
 
   await Promise.all(take("Leave").map(type).map(succeed));
   const afterLeaving = await getParty("Lender").run("! quorate network check 2>&1");
@@ -114,7 +116,7 @@ export function find(pattern: RegExp, text: string): string {
 }
 
 /** The certificates that the parties trust. The proxy adds its own once it runs. */
-function createAuthorityFile({ folder }: User): string {
+export function createAuthorityFile({ folder }: User): string {
   const file = join(folder, "authorities.pem");
   const { NODE_EXTRA_CA_CERTS: inherited } = process.env;
   writeFileSync(file, inherited ? `${readFileSync(inherited, "utf8")}\n` : "");
@@ -122,7 +124,7 @@ function createAuthorityFile({ folder }: User): string {
 }
 
 /** The data provider's own data, as its guide shows it. */
-function writeRecords({ folder }: Party): void {
+export function writeRecords({ folder }: Party): void {
   const page = readFileSync(join(root, "docs/operate/data-provider.md"), "utf8");
   writeFileSync(join(folder, "payroll.json"), find(/(?<=```json\n).*?(?=```)/s, page));
   writeFileSync(join(folder, "payroll.csv"), find(/(?<=```csv\n).*?(?=```)/s, page).replace(/^ +/gm, ""));
