@@ -11,6 +11,7 @@ const SCENARIOS = new Map<string, () => Promise<Scenario>>([
   ["idle", () => import("./scenarios/idle.ts")],
   ["cluster", () => import("./scenarios/cluster.ts")],
   ["standby", () => import("./scenarios/standby.ts")],
+  ["succession", () => import("./scenarios/succession.ts")],
   ["upgrade", () => import("./scenarios/upgrade.ts")],
 ]);
 const DEFAULT_PORT = 38_545;
@@ -22,6 +23,7 @@ const USAGE = `usage: npm run chaos [-- [faults] options]
        npm run chaos -- idle [--only <chain>] [--json]      RPC calls of agents on free plans, idle and with ten jobs a day
        npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
+       npm run chaos -- succession [--json]                 newcomers take over a market from all its founders
        npm run chaos -- upgrade --from <quorate>            an earlier version is replaced while jobs are under way
 
   --seed <number>   plans the faults; random when absent, printed in any case

@@ -145,6 +145,8 @@ function createSmokeStep(name: string, command: string): Step {
     name,
     tier: "extended",
     after: ["compile", "web build"],
+    // Seven agents of the installed package keep real deadlines.
+    ...(name === "chaos succession" && { after: ["packed"], conflicts: MARKET_STEPS }),
     usesSystemPackages: true,
     work: commands(script(`${name} gives correct results at its smallest size`, `${command} --smoke`)),
   };

@@ -20,6 +20,8 @@ export type Chain = {
   readonly token: KnownToken;
   /** Starts one user's endpoints, and returns their URLs. The first refuses wide log ranges with HTTP 413. */
   addEndpoints(): Promise<readonly string[]>;
+  /** Sets the base fee from the next block on, in wei. Endpoints then suggest a tenth of it as the priority fee. */
+  setBaseFee(wei: bigint): void;
   /** Creates an account with gas, for deploying a scenario's own contracts. */
   addAccount(): Promise<Pick<Anvil, "public" | "wallet">>;
 };
@@ -43,7 +45,16 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
   for (const account of accounts) await fund(anvil.url, [token], account);
   await anvil.test.setAutomine(false);
 
+  let baseFee: bigint | undefined;
+  const setBaseFee = (wei: bigint): void => {
+    baseFee = wei;
+  };
+
   const forward: Forward = async (method, params) => {
+    // Anvil's own suggestion is never below 1 gwei.
+    if (baseFee !== undefined && method === "eth_maxPriorityFeePerGas") return numberToHex(baseFee / 10n);
+    if (baseFee !== undefined && method === "eth_gasPrice") return numberToHex(baseFee + baseFee / 10n);
+
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
     const response = await postJson(anvil.url, {
       method: "POST",
@@ -61,7 +72,7 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
 
   const mine = async (): Promise<void> => {
     // Empty blocks would let the base fee fall to nothing.
-    await anvil.rpc("anvil_setNextBlockBaseFeePerGas", numberToHex(parseGwei("2")));
+    await anvil.rpc("anvil_setNextBlockBaseFeePerGas", numberToHex(baseFee ?? parseGwei("2")));
     if (rollup === undefined) return void (await anvil.rpc("evm_mine"));
 
     await Promise.all([rollup.mine(), pause(preset.blockMs / 2)]);
@@ -93,5 +104,5 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
     return { public: anvil.public, wallet: createWalletClient({ account, chain, transport: http(anvil.url) }) };
   };
 
-  return { id: preset.chainId, anvil, token, addAccount, addEndpoints };
+  return { id: preset.chainId, anvil, token, addAccount, addEndpoints, setBaseFee };
 }

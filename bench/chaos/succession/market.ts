@@ -1,0 +1,124 @@
+// A launched market on a testnet's presets, whose members type commands into the installed package.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { chainOf } from "@quorate/chain";
+import { type Address, getAddress, parseEther, parseGwei } from "viem";
+import { createParty, type Party } from "../../../test/e2e/launch/guide.ts";
+import { createAuthorityFile, writeRecords } from "../../../test/e2e/launch/play.ts";
+import { type Chain, type Scope, startChain } from "../../../test/e2e/presets/chain.ts";
+import { PASSPHRASE } from "../../../test/e2e/presets/member.ts";
+import { freePorts } from "../../../test/e2e/support/free-ports.ts";
+import { createUser, type Running } from "../../../test/e2e/support/user.ts";
+
+export const BASE_FEE: bigint = parseGwei("0.005");
+
+/** Test dollars for one coin. */
+export const COIN_RATE = 3_000n;
+
+const FAUCET = parseEther("0.05");
+
+export type Member = Party & { readonly address: Address; start(words: string): Running };
+
+export type Provider = Member & { readonly agent: Address; readonly process: Running };
+
+export type Server = { readonly url: string; readonly process: Running };
+
+export type Market = {
+  readonly chain: Chain;
+  readonly link: string;
+  readonly address: Address;
+  readonly token: Address;
+  readonly launcher: Member;
+  readonly firstServer: Server;
+  /** Creates an account with a faucet's gas. */
+  addMember(name: string): Promise<Member>;
+};
+
+export async function launchMarket(scope: Scope): Promise<Market> {
+  const user = await createUser();
+  scope.after(() => user.stop());
+  const chain = await startChain(scope, chainOf("optimism-sepolia") ?? assert.fail(), []);
+  chain.setBaseFee(BASE_FEE);
+  const authority = createAuthorityFile(user);
+
+  const addMember = async (name: string): Promise<Member> => {
+    const party = await createParty(user, chain, name, new Map(), authority);
+    const { address } = JSON.parse(await party.run("quorate account new main --json"));
+    await chain.anvil.test.setBalance({ address, value: FAUCET });
+
+    const options = { cwd: party.folder, env: { ...party.env, QUORATE_PASSPHRASE: PASSPHRASE } };
+    return { ...party, address, start: (words) => user.open(`quorate ${words}`, options) };
+  };
+
+  const launcher = await addMember("Aurora");
+  const url = await findUrl();
+  const launch = `launch optimism-sepolia --rpc $RPC --url ${url} --public-rpc ${chain.anvil.url}`;
+  const { link, market: address, token } = JSON.parse(await launcher.run(`quorate ${launch} --yes --json`));
+
+  const firstServer = await startServer(chain, launcher, url);
+  return { chain, link, address, token, launcher, firstServer, addMember };
+}
+
+export async function startServer({ anvil }: Chain, operator: Member, given?: string): Promise<Server> {
+  const url = given ?? (await findUrl());
+  const process = operator.start(`serve --url ${url} --public-rpc ${anvil.url}`);
+  await process.waitFor(/Members join with/);
+  return { url, process };
+}
+
+/** Replaces a server with one that accepts requests and never answers. Returns what ends it. */
+export async function hangServer({ url, process }: Server): Promise<() => void> {
+  await process.kill();
+  const silent = createServer(() => {}).listen(Number(new URL(url).port), "127.0.0.1");
+  await once(silent, "listening");
+  return () => silent.close().closeAllConnections();
+}
+
+export async function joinAsRequester({ link }: Market, member: Member): Promise<void> {
+  await member.run(`quorate join ${link} --rpc $RPC --yes; quorate trust founders`);
+}
+
+export async function joinAsProvider({ link }: Market, member: Member): Promise<Provider> {
+  const role = `--provider --name ${member.name} --coin-rate ${COIN_RATE}`;
+  await member.run(`quorate join ${link} --rpc $RPC ${role} --no-start --yes; quorate trust founders`);
+
+  const process = member.start("provider start");
+  await process.waitFor(/Ready for jobs/);
+
+  const read = (path: string) => JSON.parse(readFileSync(join(member.home, path), "utf8"));
+  const { address } = read(`keys/${read("provider/provider.json").agentKey}.json`);
+  return { ...member, agent: getAddress(`0x${address.slice(-40)}`), process };
+}
+
+/** Returns its URL. */
+export async function joinAsDataProvider({ link }: Market, member: Member): Promise<string> {
+  const url = await findUrl();
+  writeRecords(member);
+
+  const role = `--data-provider payroll.json --records payroll.csv --name ${member.name} --url ${url}`;
+  await member.run(`quorate join ${link} --rpc $RPC ${role} --no-start --yes`);
+  await member.start("data-provider start").waitFor(/Answering at/);
+  return url;
+}
+
+/** The first founder proposes a change. Only the last one's vote may adopt it. */
+export async function voteFor(change: string, [proposer, ...others]: readonly [Member, ...Member[]]): Promise<void> {
+  let tally = JSON.parse(await proposer.run(`quorate network admit ${change} --yes --json`));
+  for (const voter of others) {
+    assert.equal(tally.isAdopted, false);
+    tally = JSON.parse(await voter.run(`quorate network vote ${tally.proposal} --yes --json`));
+  }
+  assert.equal(tally.isAdopted, true);
+}
+
+/** The first run shows the list, and the second confirms it. */
+export async function confirmFounders(members: readonly Member[]): Promise<void> {
+  await Promise.all(members.map((member) => member.run("quorate trust founders || quorate trust founders")));
+}
+
+async function findUrl(): Promise<string> {
+  return `http://127.0.0.1:${await freePorts(1)}`;
+}
