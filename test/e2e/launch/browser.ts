@@ -80,3 +80,12 @@ export async function runPythonOnStaticHost({ anvil }: Chain, member: Party): Pr
     await page.getByText("is 1594323").first().waitFor();
   }).finally(() => server.close());
 }
+
+/** Waits until a tab that stays open uses the server whose URL `replaceServer` returns. */
+export function followInBrowser(link: string, replaceServer: () => Promise<string>): Promise<void> {
+  return withPage("follow", async (page) => {
+    await Promise.all([page.waitForResponse(/follow-market/), page.waitForResponse(/\/v1\/profiles/), page.goto(link)]);
+    const url = await replaceServer();
+    await page.waitForResponse((response) => response.url().startsWith(`${url}/v1/`) && response.ok());
+  });
+}

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { until } from "@quorate/testkit";
 import { PASSPHRASE } from "../presets/member.ts";
 import { freePorts } from "../support/free-ports.ts";
-import { payInBrowser, runPythonOnStaticHost } from "./browser.ts";
+import { followInBrowser, payInBrowser, runPythonOnStaticHost } from "./browser.ts";
 import { composeUp } from "./containers.ts";
 import { find, type Launched, playGuide } from "./play.ts";
 
@@ -39,13 +39,27 @@ async function moveToContainer({ user, getParty, agents }: Launched, name: strin
   assert.equal(files.filter((file) => file.includes("/keys/")).length, 1);
 }
 
-async function outliveFirstServer({ firstServer, getParty, addParty, firstLink, secondLink }: Launched): Promise<void> {
+async function outliveFirstServer({
+  chain,
+  firstServer,
+  getParty,
+  addParty,
+  firstLink,
+  secondLink,
+}: Launched): Promise<void> {
   const countOnline = async (): Promise<number> => {
     const text = await (await fetch(new URL("/v1/profiles", secondLink))).text();
     return text.split('"presence"').length - 1;
   };
   await until(async () => (await countOnline()) === PROVIDERS.length, { timeoutMs: 300_000, everyMs: 1_000 });
-  await Promise.all(Object.values(firstServer).map((container) => container.kill()));
+  await followInBrowser(firstLink, async () => {
+    await Promise.all(Object.values(firstServer).map((container) => container.kill()));
+    const url = `http://127.0.0.1:${await freePorts(1)}`;
+    await getParty("Dorado")
+      .type(`quorate serve --url ${url} --public-rpc ${chain.anvil.url}`)
+      .waitFor(/Members join/);
+    return url;
+  });
 
   const job = "echo 'export default () => 2 ** 10;' >power.js; quorate job run power.js --yes --json";
   const { recomputed, verified } = JSON.parse(await getParty("Lender").run(job));
