@@ -60,6 +60,7 @@ export * from "./protocol/commitment.ts";
 export * from "./protocol/facts.ts";
 export * from "./protocol/job.ts";
 export type * from "./protocol/job-facts.ts";
+export * from "./protocol/panel-rule.ts";
 export * from "./protocol/provider-terms.ts";
 export * from "./protocol/quote.ts";
 export * from "./protocol/request.ts";

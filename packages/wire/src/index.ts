@@ -16,6 +16,7 @@ export * from "./limits.ts";
 export * from "./pages.ts";
 export * from "./profile.ts";
 export * from "./profile-url.ts";
+export * from "./provider-status.ts";
 export * from "./provider-terms.ts";
 export * from "./routes.ts";
 export * from "./sealed-offer.ts";

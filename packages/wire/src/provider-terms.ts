@@ -2,13 +2,15 @@ import type { Address, Hex, MarketDomain, ProviderTerms } from "@quorate/core";
 import * as z from "zod";
 import type { EnvelopeSigner } from "./envelope.ts";
 import { parseWire, relayError } from "./errors.ts";
+import { fitPanelRule } from "./internal/panel-rule.ts";
 import { address, ecdsaSignature, line, uint, uint96, unixTime } from "./internal/primitives.ts";
 import { typedStatement, verifyStatement } from "./internal/statement.ts";
 import type { Profile } from "./profile.ts";
+import type { ProviderStatus } from "./provider-status.ts";
 
 /**
  * A provider's prices and limits, signed by the provider or one of its agents. It's stored with the profile, and
- * doesn't name the provider's customers or partners.
+ * doesn't name the provider's customers.
  */
 export type TermsStatement = {
   /** The provider's account. */
@@ -89,11 +91,14 @@ export function readTerms({ body }: Pick<TermsStatement, "body">): ProviderTerms
  * @throws FatalError `INVALID_PROFILE`
  */
 export async function signTerms(
-  draft: Pick<TermsStatement, "provider" | "createdAt" | "expiry"> & { readonly terms: ProviderTerms },
+  draft: Pick<TermsStatement, "provider" | "createdAt" | "expiry"> & {
+    readonly terms: ProviderTerms;
+    readonly status?: ProviderStatus | undefined;
+  },
   signer: EnvelopeSigner,
   domain: MarketDomain,
 ): Promise<TermsStatement> {
-  const { terms, ...rest } = draft;
+  const { terms, status, ...rest } = draft;
   if (rest.expiry <= rest.createdAt) {
     throw relayError("INVALID_PROFILE", "The terms expire before they were created.");
   }
@@ -101,7 +106,9 @@ export async function signTerms(
   if (!body.success) {
     throw relayError("INVALID_PROFILE", `The terms cannot be encoded: ${body.error.message.slice(0, 300)}`);
   }
-  const unsigned = { ...rest, sender: signer.address, body: body.data as TermsStatement["body"] };
+
+  const more = status && { status: { ...status, panelRule: status.panelRule && fitPanelRule(status.panelRule) } };
+  const unsigned = { ...rest, sender: signer.address, body: { ...(body.data as TermsStatement["body"]), ...more } };
   const signature = await signer.signTypedData(typedStatement("terms", unsigned, { terms: unsigned.body }, domain));
   return parseWire(termsStatementSchema, { ...unsigned, signature }, "INVALID_PROFILE", "The terms");
 }

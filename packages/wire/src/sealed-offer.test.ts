@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { generateEncryptionKeyPair, sealAad, sealTo } from "@quorate/core";
+import { generateEncryptionKeyPair, openSealed, sealAad, sealTo } from "@quorate/core";
 import { assertCode, buildOffer, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { getAddress } from "viem";
 import type { Envelope } from "./envelope.ts";
@@ -30,6 +30,30 @@ describe("sealed offer", () => {
   it("decrypts to the offer for the requester", async () => {
     const envelope = await sent(await sealOffer(document, keys.publicKey, agent.address, testDomain));
     assert.deepEqual(await openOffer(envelope, keys.privateKey, testDomain), document);
+  });
+
+  it("carries a panel rule that released requesters don't see", async () => {
+    const panelRule = { known: [testAddress(1)], deny: [testAddress(2)], require: [] };
+    const ruled = await sealOffer({ ...document, panelRule }, keys.publicKey, agent.address, testDomain);
+    assert.deepEqual(await openOffer(await sent(ruled), keys.privateKey, testDomain), { ...document, panelRule });
+
+    const parseAsReleased = async (body: { sealed: string }): Promise<unknown> => {
+      const aad = sealAad({ jobId, provider: agent.address, ...testDomain });
+      const sealed = Buffer.from(body.sealed, "base64");
+      const plaintext = await openSealed({ privateKey: keys.privateKey, purpose: "offer", aad, sealed });
+      return JSON.parse(new TextDecoder().decode(plaintext));
+    };
+    const plain = await sealOffer(document, keys.publicKey, agent.address, testDomain);
+    assert.deepEqual(await parseAsReleased(ruled), await parseAsReleased(plain));
+  });
+
+  it("fits a long panel rule by naming fewer known providers", async () => {
+    const known = Array.from({ length: 1_000 }, (_, index) => testAddress(index + 2));
+    const panelRule = { known, deny: [testAddress(1)], require: [] };
+    const envelope = await sent(await sealOffer({ ...document, panelRule }, keys.publicKey, agent.address, testDomain));
+
+    const opened = await openOffer(envelope, keys.privateKey, testDomain);
+    assert.deepEqual(opened.panelRule, { ...panelRule, known: known.slice(0, 159) });
   });
 
   it("has the same size whatever the price", async () => {

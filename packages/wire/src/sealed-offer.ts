@@ -7,6 +7,7 @@ import {
   type Offer,
   offerTypes,
   openSealed,
+  type PanelRule,
   readJson,
   sealAad,
   sealTo,
@@ -16,6 +17,7 @@ import * as z from "zod";
 import type { OfferBody } from "./bodies.ts";
 import type { Envelope } from "./envelope.ts";
 import { fromBase64, toBase64 } from "./internal/base64.ts";
+import { fitPanelRule, panelRuleSchema } from "./internal/panel-rule.ts";
 import { address, anySignature, describeIssues } from "./internal/primitives.ts";
 import { struct } from "./internal/struct.ts";
 
@@ -26,6 +28,8 @@ export type OfferDocument = {
   readonly signature: Hex;
   /** Key that signed for the provider; the provider itself when it signed. */
   readonly agent: Address;
+  /** The panels that the provider stays on with this offer. Agents up to 0.3.0 don't say. */
+  readonly panelRule?: PanelRule | undefined;
 };
 
 const offerDocumentSchema: z.ZodType<OfferDocument, unknown> = z.strictObject({
@@ -33,6 +37,31 @@ const offerDocumentSchema: z.ZodType<OfferDocument, unknown> = z.strictObject({
   signature: anySignature,
   agent: address,
 });
+
+/**
+ * Released requesters refuse unknown members, but `JSON.parse` keeps only the last of two with one name. So additions
+ * go on a first line, as an `offer` that the real one overrides. In a message of their own, a relay could withhold them.
+ */
+const ADDITIONS_LINE = /^\{"offer":(\{"additions":.*\}),\n/;
+
+const additionsSchema = z.object({ additions: z.object({ panelRule: panelRuleSchema.optional() }) });
+
+function encodeDocument({ panelRule, ...document }: OfferDocument): string {
+  const text = canonicalJson(z.encode(offerDocumentSchema, document));
+  if (panelRule === undefined) return text;
+
+  const additions = { panelRule: fitPanelRule(panelRule) };
+  return `{"offer":${canonicalJson({ additions })},\n${text.slice(1)}`;
+}
+
+function readAdditions(plaintext: Uint8Array, sender: Address): Pick<OfferDocument, "panelRule"> {
+  const [, json] = ADDITIONS_LINE.exec(new TextDecoder().decode(plaintext)) ?? [];
+  try {
+    return json === undefined ? {} : additionsSchema.parse(readJson(json)).additions;
+  } catch (cause) {
+    throw malformed(sender, "its panel rule can't be read", cause);
+  }
+}
 
 /**
  * Encrypts an offer to the request's key, so that competitors can't read the price.
@@ -46,7 +75,7 @@ export async function sealOffer(
   sender: Address,
   domain: MarketDomain,
 ): Promise<OfferBody> {
-  const plaintext = new TextEncoder().encode(canonicalJson(z.encode(offerDocumentSchema, document)));
+  const plaintext = new TextEncoder().encode(encodeDocument(document));
   const aad = sealAad({ jobId: document.offer.jobId, provider: sender, ...domain });
   return { sealed: toBase64(await sealTo({ recipient, purpose: "offer", aad, plaintext })) };
 }
@@ -88,7 +117,7 @@ export async function openOffer(
   ) {
     throw malformed(envelope.sender, "it wasn't sent by its provider or its agent");
   }
-  return parsed.data;
+  return { ...parsed.data, ...readAdditions(plaintext, envelope.sender) };
 }
 
 function malformed(sender: Address, why: string, cause?: unknown): FatalError {
