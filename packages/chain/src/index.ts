@@ -9,7 +9,16 @@ export {
   rhythmOf,
 } from "./block-time.ts";
 export { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
-export { type ChainProfile, chainOf, chains, formatGasMoney, isLocalChain, isTestnet, TEST_CHAINS } from "./chains.ts";
+export {
+  type ChainProfile,
+  chainOf,
+  chains,
+  formatGasMoney,
+  getTiming,
+  isLocalChain,
+  isTestnet,
+  TEST_CHAINS,
+} from "./chains.ts";
 export { type DecodedEvent, decodeLog, decodeMarketLog, jobEventOf, type MarketEvent, marketEvents } from "./decode.ts";
 export * from "./errors.ts";
 export { areFeesSufficient, type FeeInput, type Fees, isEnough, planFees } from "./fees.ts";

@@ -64,6 +64,8 @@ export type Network = {
   readonly app?: string | undefined;
   /** Providers that started the market. A new user trusts them until they choose their own. */
   readonly foundingProviders?: readonly FoundingProvider[] | undefined;
+  /** Accounts that the founders admitted. It comes from the market's directory, and is never saved. */
+  readonly members?: readonly Address[] | undefined;
   /** URLs of drand relays to use instead of the public ones. */
   readonly beaconRelays?: readonly string[] | undefined;
   /** Blocks to wait before acting on an event. If the chain gets faster, the wait keeps its length in time. */

@@ -54,6 +54,7 @@ const TERMS_SHAPE = {
   revealWindow: count,
   offerWindow: count,
   acceptProbation: flag,
+  welcomeNewcomers: flag,
   setVotes: flag,
   callback: addressSetting.optional(),
   callbackGas: count,

@@ -11,6 +11,7 @@ export function openJobClient(connection: MarketConnection, settings: JobSetting
     client: jobs,
     relays: connection.getRelays(),
     sources,
+    roster: network,
     fromBlock: network.fromBlock,
     confirmations: network.confirmations,
     logger,

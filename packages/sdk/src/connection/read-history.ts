@@ -22,5 +22,5 @@ export async function readHistory(
     logger,
     ...(signal && { signal }),
   });
-  return buildHistory(found, policy, requester);
+  return buildHistory(found, policy, requester, network.members);
 }

@@ -18,6 +18,7 @@ const JOB_OPTIONS: OptionNames<JobOptions> = {
   commitWindow: true,
   revealWindow: true,
   acceptProbation: true,
+  welcomeNewcomers: true,
   setVotes: true,
   callback: true,
   callbackGas: true,

@@ -234,8 +234,14 @@ async function resumeSession(
   isSameProgram = true,
 ): Promise<JobSession> {
   const first = state.parts[0]?.[0] as Attempt;
-  const { request, requirements, label, localVote } = await requireRecord(getContext(client), first.jobId);
-  const job = { state, options: getRequestOptions(request), label };
+  const {
+    request,
+    requirements,
+    label,
+    localVote,
+    welcomeNewcomers = false,
+  } = await requireRecord(getContext(client), first.jobId);
+  const job = { state, options: { ...getRequestOptions(request), welcomeNewcomers }, label };
 
   const { engine, limits } = requirements;
   const pkg = given.package;

@@ -3,6 +3,7 @@ import { type Clock, type Logger, type MarketDomain, QuorateError, type Request 
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client.ts";
+import type { Network } from "../network.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { PackageMaker } from "./request/make-package.ts";
@@ -36,6 +37,7 @@ export type RequesterContext = {
   readonly keyStore: RequesterKeyStore;
   readonly policy: TrustPolicy;
   readonly history: TrustedHistory;
+  readonly roster?: Pick<Network, "foundingProviders" | "members"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Signs relay messages. Undefined for accounts that relays can't verify, such as smart accounts. */

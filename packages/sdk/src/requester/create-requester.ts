@@ -44,6 +44,8 @@ export type RequesterOptions = {
   readonly trustPolicy: TrustPolicy;
   /** The providers' track records, from `buildHistory`. Default: none. */
   readonly history?: TrustedHistory;
+  /** The market's founders and admitted accounts, such as its `Network`. Default: none. */
+  readonly roster?: RequesterContext["roster"];
   readonly clock?: Clock;
   readonly logger?: Logger;
   /** Signs relay messages as the requester. Default: the wallet's account. */
@@ -164,6 +166,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
     keyStore: options.keyStore,
     policy: options.trustPolicy,
     history: options.history ?? new Map(),
+    roster: options.roster,
     clock: options.clock ?? systemClock,
     logger: options.logger ?? silentLogger,
     signer: options.signer ?? walletSigner,

@@ -1,6 +1,7 @@
-import { type JobFacts, nameKey, Verdict } from "@quorate/core";
+import { type JobFacts, Verdict } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { TrustPolicy } from "./policy.ts";
+import { findCreditedNewcomer, getKnownAccounts } from "./track-record.ts";
 
 /** A provider's track record in the jobs that count. */
 export type ProviderHistory = {
@@ -26,19 +27,33 @@ export function getProviderHistory(history: TrustedHistory, provider: Address): 
 }
 
 /**
- * Builds track records from settled jobs. A job only counts for a provider if its requester is known, or enough of its
- * co-panelists are on the trust list. Otherwise a Sybil requester and panel could fabricate any track record.
+ * Builds track records from settled jobs. Your own jobs count, and those of the policy's known requesters. Another job
+ * only counts for a provider if enough of its co-panelists are on the trust list. It helps an unlisted provider only if
+ * an admitted account or a listed provider paid for it, or else a Sybil could buy any track record.
  *
  * @param jobs In chain order. Open jobs are ignored.
- * @param requester Your own account, whose jobs always count.
+ * @param requester Your own account.
+ * @param members The accounts that the market's founders admitted.
  */
-export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requester: Address): TrustedHistory {
+export function buildHistory(
+  jobs: Iterable<JobFacts>,
+  policy: TrustPolicy,
+  requester: Address,
+  members: readonly Address[] = [],
+): TrustedHistory {
   const knownRequesters = new Set(
     [requester, ...policy.history.knownRequesters].map((account) => account.toLowerCase()),
   );
-  const knownProviders = new Map(
-    policy.allow.map(({ provider, organization }) => [provider.toLowerCase(), nameKey(organization ?? provider)]),
-  );
+  const known = getKnownAccounts(policy.allow, members);
+
+  const isVouchedFor = (job: JobFacts, provider: Address, verdict: Verdict): boolean => {
+    // Anyone can open a panel that a provider has said it will decline.
+    if (verdict === Verdict.Declined) return false;
+    if (countCoPanelists(job, provider, known.organizations) < policy.history.leastKnownCoPanelists) return false;
+
+    const needsCredit = verdict === Verdict.Aligned && !known.organizations.has(provider.toLowerCase());
+    return !needsCredit || findCreditedNewcomer(job, known) === provider.toLowerCase();
+  };
 
   const histories = new Map<string, ProviderHistory>();
   for (const job of jobs) {
@@ -49,9 +64,7 @@ export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requ
       const provider = job.terms.places[place]?.provider;
       if (provider === undefined || verdict === Verdict.Standby || verdict === Verdict.None) return;
 
-      const isVouchedFor =
-        isOwn || countCoPanelists(job, provider, knownProviders) >= policy.history.leastKnownCoPanelists;
-      if (!isVouchedFor) return;
+      if (!isOwn && !isVouchedFor(job, provider, verdict)) return;
 
       const before = getProviderHistory(histories, provider);
       histories.set(provider.toLowerCase(), {

@@ -13,6 +13,8 @@ export type OfferFacts = {
   /** Evidence for its signer and track record. If it's absent, `openJob` gathers it. */
   readonly backing?: OfferBacking | undefined;
   readonly history: ProviderHistory;
+  /** Set for an unlisted provider if the job welcomes newcomers: whether it has earned its track record. */
+  readonly newcomer?: "unproven" | "proven" | undefined;
   /** In Unix seconds. */
   readonly now: number;
   /** Writes the amounts in reasons. Default: base units. */
@@ -36,6 +38,8 @@ export type OfferJudgement = {
   /** The organization for the one-place-per-organization rule. */
   readonly organization: string;
   readonly onAllowList: boolean;
+  /** Set if it's accepted only because the job welcomes newcomers. */
+  readonly isWelcomed?: boolean | undefined;
 };
 
 const faultReasons: Readonly<Record<keyof typeof OfferFault, string>> = {
@@ -52,6 +56,11 @@ const faultReasons: Readonly<Record<keyof typeof OfferFault, string>> = {
   AgentExpired: "the agent's authorization has expired",
   ZeroKey: "it has no encryption key",
 };
+
+const WELCOMES = {
+  unproven: { roles: Role.Shadow, reason: "the job welcomes newcomers, and this one takes part without a vote" },
+  proven: { roles: Role.Seat | Role.Spare, reason: "the job welcomes newcomers, and this one has a track record" },
+} as const;
 
 /** Describes an offer fault, given its name. */
 export function offerFaultReason(fault: keyof typeof OfferFault): string {
@@ -94,10 +103,15 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
     );
   }
 
+  const distrust: string[] = [];
   if (trusted !== undefined) inFavor.push("the provider is on the allow list");
-  else judgeUnlisted(policy, facts.history, inFavor, against);
+  else judgeUnlisted(policy, facts.history, inFavor, distrust);
 
-  const roles = getRoles(offer, facts);
+  const welcome = distrust.length > 0 && facts.newcomer !== undefined ? WELCOMES[facts.newcomer] : undefined;
+  if (welcome === undefined) against.push(...distrust);
+  else inFavor.push(welcome.reason);
+
+  const roles = getRoles(offer, facts) & (welcome?.roles ?? offer.roles);
   if (roles === 0) {
     const isBarredFromVoting = facts.onProbation && (offer.roles & (Role.Seat | Role.Spare)) !== 0;
     against.push(isBarredFromVoting ? faultReasons.OnProbation : faultReasons.RoleNotAccepted);
@@ -112,6 +126,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
     roles: accepted ? roles : 0,
     organization: trusted?.organization ?? offer.provider.toLowerCase(),
     onAllowList: trusted !== undefined,
+    ...(welcome && { isWelcomed: true }),
   };
 }
 

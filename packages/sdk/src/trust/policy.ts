@@ -2,6 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
 import * as z from "zod";
 import { addressSchema as address } from "../queries/schemas.ts";
+import { PROVING_JOBS } from "./track-record.ts";
 
 const amount: z.ZodType<bigint, string | bigint> = z
   .union([z.bigint().nonnegative(), z.string().regex(/^(0|[1-9][0-9]*)$/, "expected base units as a decimal string")])
@@ -35,7 +36,7 @@ export type HistoryRule = {
   readonly mostFaults: number;
   /** The maximum fraction (0 to 1) of counted jobs in which it was late or declined. */
   readonly mostMissedShare: number;
-  /** How many co-panelists must be on the trust list for an unknown requester's job to count. */
+  /** How many co-panelists must be on the trust list for another requester's job to count. */
   readonly leastKnownCoPanelists: number;
   /** Other requesters whose jobs count. Your own always do. */
   readonly knownRequesters: readonly Address[];
@@ -80,7 +81,7 @@ export type TrustPolicy = {
 };
 
 const historySchema = z.strictObject({
-  leastAligned: z.int().min(0).default(3),
+  leastAligned: z.int().min(0).default(PROVING_JOBS),
   mostFaults: z.int().min(0).default(0),
   mostMissedShare: z.number().min(0).max(1).default(0.2),
   leastKnownCoPanelists: z.int().min(1).default(2),

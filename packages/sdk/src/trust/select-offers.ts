@@ -1,18 +1,26 @@
-import { nameKey, type PlaceRole, type Request, Role, type SignedOffer } from "@quorate/core";
+import { nameKey, type PanelRule, type PlaceRole, type Request, Role, type SignedOffer } from "@quorate/core";
 import { type Address, concat, type Hex, keccak256 } from "viem";
-import type { OfferJudgement } from "./judge-offer.ts";
+import type { OfferFacts, OfferJudgement } from "./judge-offer.ts";
 import type { TrustPolicy } from "./policy.ts";
+import { type Candidate, isViable, listObjections, type PanelShape, searchPanel } from "./search-panel.ts";
 
 /** An offer with the policy's decision. */
 export type JudgedOffer = {
   readonly offer: SignedOffer;
   readonly judgement: OfferJudgement;
+  /** The panels that its provider stays on. No other is selected. */
+  readonly panelRule?: PanelRule | undefined;
+  /** The likely rule of a provider that states none. It's followed if that leaves a panel. */
+  readonly assumedRule?: PanelRule | undefined;
+  readonly newcomer?: OfferFacts["newcomer"];
 };
 
 /** An offer that got a place. */
 export type ChosenOffer = {
   readonly offer: SignedOffer;
   readonly role: PlaceRole;
+  /** `openJob` refuses a panel that breaks it. */
+  readonly panelRule?: PanelRule | undefined;
   readonly reasons: readonly string[];
 };
 
@@ -36,10 +44,12 @@ export type Selection = {
   readonly missing: readonly string[];
 };
 
+type Bid = JudgedOffer & Candidate;
+
 /**
  * Picks seats, spares and shadows deterministically, regardless of the offers' order. Trusted offers are ranked by
  * whether they may be seated, then by price, then by being on the trust list, and finally by a hash of the job and
- * provider that is costly to manipulate.
+ * provider that is costly to manipulate. The panel is the best one that none of its members would decline.
  *
  * @returns The panel, and a reason for every offer.
  */
@@ -50,6 +60,8 @@ export function selectOffers(params: {
   readonly offers: readonly JudgedOffer[];
   /** Providers with a lower rank come first, whatever their price. Default: all are equal. */
   readonly rank?: ((provider: Address) => number) | undefined;
+  /** Keeps the last shadow place for a newcomer without a track record. Default false. */
+  readonly welcomeNewcomers?: boolean | undefined;
 }): Selection {
   const { request, jobId, rank = () => 0 } = params;
   const refused: UnchosenOffer[] = [];
@@ -59,20 +71,31 @@ export function selectOffers(params: {
       return judgement.accepted;
     })
     .sort((a, b) => compareOffers(a, b, jobId, rank));
-  const { kept, passedOver } = dedupeOffers(ranked, params.policy.onePlacePerOrganization);
-  refused.push(...passedOver);
+  const bids = toBids(ranked, params.policy.onePlacePerOrganization);
 
-  const { seats, spares, shadows } = assign(kept, request);
-  const placed = new Set([...seats, ...spares, ...shadows]);
-  for (const candidate of kept) {
-    if (!placed.has(candidate)) {
-      refused.push({ offer: candidate.offer, reasons: ["trusted, but every place it accepts went to a better offer"] });
-    }
+  const voters = selectVoters(bids, request);
+  const seats = voters.slice(0, request.seats);
+  const spares = voters.slice(request.seats);
+  const complete = seats.length === request.seats;
+  const shape = { ...request, spares: spares.length };
+  const shadows = complete ? selectShadows(bids, voters, shape, params) : [];
+
+  const panel = [...voters, ...shadows];
+  const passedOver = bids.filter((bid) => !panel.includes(bid));
+  for (const bid of passedOver) {
+    const reason = findRival(bid, panel) ?? findConflict(bid, voters, request);
+    refused.push({
+      offer: bid.offer,
+      reasons: [reason ?? "trusted, but every place it accepts went to a better offer"],
+    });
   }
 
   const missing: string[] = [];
-  if (seats.length < request.seats) {
-    missing.push(`found ${seats.length} of ${request.seats} providers that you trust`);
+  if (!complete) {
+    const eligible = passedOver.filter((bid) => accepts(bid, Role.Seat) && findRival(bid, panel) === undefined);
+    const [conflict] = eligible.flatMap((bid) => findConflict(bid, voters, request) ?? []);
+    const cause = conflict === undefined ? "" : ` and that can work together (${conflict})`;
+    missing.push(`found ${seats.length} of ${request.seats} providers that you trust${cause}`);
   }
   if (spares.length < request.spares) missing.push(`found ${spares.length} of ${request.spares} spare providers`);
   if (shadows.length < request.shadows) {
@@ -81,19 +104,19 @@ export function selectOffers(params: {
 
   return {
     chosen: [
-      ...seats.map((candidate) => choose(candidate, "seat")),
-      ...spares.map((candidate) => choose(candidate, "spare")),
-      ...shadows.map((candidate) => choose(candidate, "shadow")),
+      ...seats.map((bid) => choose(bid, "seat")),
+      ...spares.map((bid) => choose(bid, "spare")),
+      ...shadows.map((bid) => choose(bid, "shadow")),
     ],
     spares: spares.length,
     refused,
-    complete: seats.length === request.seats,
+    complete,
     missing,
   };
 }
 
-function choose({ offer, judgement }: JudgedOffer, role: PlaceRole): ChosenOffer {
-  return { offer, role, reasons: judgement.reasons };
+function choose({ offer, judgement, panelRule }: JudgedOffer, role: PlaceRole): ChosenOffer {
+  return { offer, role, reasons: judgement.reasons, ...(panelRule && { panelRule }) };
 }
 
 function compareOffers(a: JudgedOffer, b: JudgedOffer, jobId: Hex, rank: (provider: Address) => number): number {
@@ -119,69 +142,81 @@ function getTiebreaker(jobId: Hex, provider: Address): Hex {
   return keccak256(concat([jobId, provider]));
 }
 
-function dedupeOffers(
-  ranked: readonly JudgedOffer[],
-  perOrganization: boolean,
-): { kept: JudgedOffer[]; passedOver: UnchosenOffer[] } {
-  const taken = new Set<string>();
-  const kept: JudgedOffer[] = [];
-  const passedOver: UnchosenOffer[] = [];
+/** A provider's further offers get no role. */
+function toBids(ranked: readonly JudgedOffer[], perOrganization: boolean): readonly Bid[] {
+  const seen = new Set<Address>();
+  return ranked.map((item) => {
+    const { roles, organization, isWelcomed } = item.judgement;
+    const provider = item.offer.provider.toLowerCase() as Address;
+    const isRepeated = seen.has(provider);
+    seen.add(provider);
 
-  for (const candidate of ranked) {
-    const provider = `provider ${candidate.offer.provider.toLowerCase()}`;
-    const organization = `organization ${nameKey(candidate.judgement.organization)}`;
-    if (taken.has(provider)) {
-      passedOver.push({ offer: candidate.offer, reasons: ["another offer from the same provider was preferred"] });
-    } else if (perOrganization && taken.has(organization)) {
-      passedOver.push({
-        offer: candidate.offer,
-        reasons: [
-          `another offer from the organization ${candidate.judgement.organization} was preferred, and each gets only one place`,
-        ],
-      });
-    } else {
-      taken.add(provider).add(organization);
-      kept.push(candidate);
-    }
-  }
-  return { kept, passedOver };
+    const group = perOrganization ? nameKey(organization) : provider;
+    return { ...item, provider, roles: isRepeated ? 0 : roles, group, isWelcomed };
+  });
 }
 
-function assign(
-  ranked: readonly JudgedOffer[],
-  request: Request,
-): { seats: JudgedOffer[]; spares: JudgedOffer[]; shadows: JudgedOffer[] } {
-  const accepts = (candidate: JudgedOffer, role: number): boolean => (candidate.judgement.roles & role) !== 0;
-  const free = new Set(ranked);
-  const take = (role: number, count: number): JudgedOffer[] => {
-    const taken = [...free].filter((candidate) => accepts(candidate, role)).slice(0, count);
-    for (const candidate of taken) free.delete(candidate);
-    return taken;
+function accepts({ roles }: Bid, role: number): boolean {
+  return (roles & role) !== 0;
+}
+
+function selectVoters(bids: readonly Bid[], shape: PanelShape): readonly Bid[] {
+  if (bids.every(({ assumedRule }) => assumedRule === undefined)) return searchPanel(bids, shape);
+
+  const assumed = bids.map((bid) => ({ ...bid, panelRule: bid.panelRule ?? bid.assumedRule, bid }));
+  const safest = searchPanel(assumed, shape);
+  return safest.length >= shape.seats ? safest.map(({ bid }) => bid) : searchPanel(bids, shape);
+}
+
+function selectShadows(
+  bids: readonly Bid[],
+  voters: readonly Bid[],
+  shape: PanelShape & Pick<Request, "shadows">,
+  { jobId, welcomeNewcomers }: { readonly jobId: Hex; readonly welcomeNewcomers?: boolean | undefined },
+): readonly Bid[] {
+  const panel = [...voters];
+  const take = (candidates: readonly Bid[], count: number): void => {
+    const size = panel.length + count;
+    for (const candidate of candidates) {
+      if (panel.length >= size) return;
+      const next = [...panel, candidate];
+      if (isViable(next, shape) && listObjections(next, shape).length === 0) panel.push(candidate);
+    }
   };
 
-  const seats = take(Role.Seat, request.seats);
-  const spares = take(Role.Spare, request.spares);
-
-  // A seat-only offer may be left over while a seated one could be a spare. If so, swap them.
-  while (spares.length < request.spares) {
-    const newcomer = [...free].find((candidate) => accepts(candidate, Role.Seat));
-    const index = seats.findLastIndex((candidate) => accepts(candidate, Role.Spare));
-    const mover = seats[index];
-    if (newcomer === undefined || mover === undefined) break;
-
-    seats.splice(index, 1);
-    seats.push(newcomer);
-    spares.push(mover);
-    free.delete(newcomer);
-  }
+  const willing = bids.filter((bid) => accepts(bid, Role.Shadow));
+  const reserved = welcomeNewcomers === true ? Math.min(1, shape.shadows) : 0;
 
   // Shadowing is how a provider that can't be seated earns its way back, so those come first, whatever the price.
-  const rehabilitating = [...free].filter(
-    (candidate) => accepts(candidate, Role.Shadow) && !accepts(candidate, Role.Seat),
-  );
-  const shadows = rehabilitating.slice(0, request.shadows);
-  for (const candidate of shadows) free.delete(candidate);
-  shadows.push(...take(Role.Shadow, request.shadows - shadows.length));
+  const trusted = willing.filter(({ isWelcomed }) => !isWelcomed);
+  trusted.sort((a, b) => Number(accepts(a, Role.Seat)) - Number(accepts(b, Role.Seat)));
+  take(trusted, shape.shadows - reserved);
 
-  return { seats, spares, shadows };
+  // Newcomers draw lots, so that the cheapest can't keep the others out.
+  const newcomers = willing.filter(({ newcomer }) => newcomer === "unproven");
+  newcomers.sort((a, b) => (getTiebreaker(jobId, a.provider) < getTiebreaker(jobId, b.provider) ? -1 : 1));
+  take(newcomers, reserved);
+
+  return panel.slice(voters.length);
+}
+
+/** Says whose place rules a bid out. */
+function findRival(bid: Bid, panel: readonly Bid[]): string | undefined {
+  if (bid.roles === 0) return "another offer from the same provider was preferred";
+  if (!panel.some(({ group }) => group === bid.group)) return undefined;
+
+  const { organization } = bid.judgement;
+  return `another offer from the organization ${organization} was preferred, and each gets only one place`;
+}
+
+/** Says why a bid can't have the next free voting place, or else the last one. */
+function findConflict(bid: Bid, voters: readonly Bid[], shape: PanelShape): string | undefined {
+  if (!accepts(bid, Role.Seat | Role.Spare))
+    return bid.isWelcomed ? "a job has one place for a newcomer, once its seats are filled" : undefined;
+
+  const places = [...voters.slice(0, shape.seats + shape.spares - 1), bid];
+  const [objection] = listObjections(places, shape);
+  if (objection !== undefined) return objection.message;
+
+  return isViable(places, shape) ? undefined : "only one newcomer may vote, and only if it can't block the result";
 }

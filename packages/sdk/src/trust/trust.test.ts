@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Flag, type JobFacts, JobStatus, OfferFault, Role, type SignedOffer, Verdict } from "@quorate/core";
+import { Flag, type JobFacts, JobStatus, OfferFault, Outcome, Role, type SignedOffer, Verdict } from "@quorate/core";
 import { assertCode, buildRequest, buildSignedOffer, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { buildHistory, getProviderHistory, type ProviderHistory, type TrustedHistory } from "./history.ts";
@@ -8,6 +8,7 @@ import { judgeOffer, type OfferFacts } from "./judge-offer.ts";
 import { planReplication } from "./plan-replication.ts";
 import { parseTrustPolicy, type TrustPolicy } from "./policy.ts";
 import { type JudgedOffer, selectOffers } from "./select-offers.ts";
+import { findCreditedNewcomer, getKnownAccounts } from "./track-record.ts";
 
 fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
 
@@ -312,7 +313,7 @@ test("no panel that fills as many places has cheaper seats", () => {
 });
 
 function settledJob(id: number, requester: number, verdicts: readonly Verdict[]): JobFacts {
-  const terms = buildTerms({ seats: verdicts.length, quorum: verdicts.length, requester: testAddress(requester) });
+  const terms = buildTerms({ seats: verdicts.length, quorum: 2, requester: testAddress(requester) });
   return {
     jobId: testHash(id),
     request: buildRequest({ requester: testAddress(requester) }),
@@ -347,7 +348,7 @@ test("jobs with an unknown requester and unknown co-panelists don't count, so Sy
   assert.equal(getProviderHistory(history, provider(0)).jobs, 0);
 });
 
-test("counts your own jobs, and other jobs where two known organizations agreed", () => {
+test("counts your own jobs, and admitted accounts' jobs that known organizations decided", () => {
   const policy = makePolicy({
     allow: [
       { provider: provider(1), organization: "one" },
@@ -356,11 +357,13 @@ test("counts your own jobs, and other jobs where two known organizations agreed"
   });
   const jobs = [
     settledJob(1, 0xa11ce, [Verdict.Aligned, Verdict.Fault, Verdict.Late]),
-    settledJob(2, 0xbad, [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned]),
+    settledJob(2, 0xad, [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned]),
     settledJob(3, 0xbad, [Verdict.Fault, Verdict.Aligned, Verdict.Late]),
     settledJob(4, 0xa11ce, [Verdict.Standby, Verdict.None, Verdict.Declined]),
+    settledJob(5, 0xbad, [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned]),
+    settledJob(6, 0xbad, [Verdict.Declined, Verdict.Aligned, Verdict.Aligned]),
   ];
-  const history = buildHistory(jobs, policy, testAddress(0xa11ce));
+  const history = buildHistory(jobs, policy, testAddress(0xa11ce), [testAddress(0xad)]);
   assert.deepEqual(getProviderHistory(history, provider(0)), {
     provider: provider(0),
     jobs: 2,
@@ -371,6 +374,18 @@ test("counts your own jobs, and other jobs where two known organizations agreed"
   });
   assert.equal(getProviderHistory(history, provider(1)).faults, 1);
   assert.equal(getProviderHistory(history, provider(2)).missed, 2);
+});
+
+test("a job credits one newcomer, and only for a result that known organizations decided for a known requester", () => {
+  const { Aligned, Late } = Verdict;
+  const known = getKnownAccounts([{ provider: provider(0) }, { provider: provider(1) }], [testAddress(0xad)]);
+  const job = settledJob(1, 0xad, [Aligned, Aligned, Aligned, Aligned]);
+  assert.equal(findCreditedNewcomer(job, known), provider(3));
+
+  const failed = { ...job, settled: { ...(job.settled ?? assert.fail()), outcome: Outcome.Failed } };
+  const bought = settledJob(2, 0xbad, [Aligned, Aligned, Aligned]);
+  const decidedByNewcomer = settledJob(3, 0xad, [Aligned, Late, Aligned]);
+  for (const other of [failed, bought, decidedByNewcomer]) assert.equal(findCreditedNewcomer(other, known), undefined);
 });
 
 test("two accounts of one organization vouch once", () => {

@@ -25,6 +25,7 @@ const RULES: Readonly<Record<Term, Rule>> = {
   callback: "sameIfAsked",
   quorum: "atLeast",
   acceptProbation: "atMost",
+  welcomeNewcomers: "atMost",
   priceCeiling: "adjustable",
   bond: "atLeast",
   callbackGas: "adjustable",
@@ -74,15 +75,20 @@ export async function findChangedTerm(
 ): Promise<string | undefined> {
   type Values = Readonly<Partial<Record<Term, unknown>>>;
   const options = resolveJobOptions(getRequestOptions(record.request));
-  const found: Values = { ...options, public: await isPublicJob(record.request, record) };
+  const found: Values = {
+    ...options,
+    welcomeNewcomers: record.welcomeNewcomers === true,
+    public: await isPublicJob(record.request, record),
+  };
 
-  // By default these follow the price and gas.
+  // By default these follow the price, gas and the providers.
   const { bond = options.bond, carrierFee = options.carrierFee, calloutBps = options.calloutBps } = terms.options;
+  const { commitWindow = options.commitWindow, revealWindow = options.revealWindow } = terms.options;
+  const following = { bond, carrierFee, calloutBps, commitWindow, revealWindow };
   const asked: Values = {
+    welcomeNewcomers: false,
     ...resolveRunTerms(terms).options,
-    bond,
-    carrierFee,
-    calloutBps,
+    ...following,
     public: terms.public === true,
   };
 

@@ -1,5 +1,6 @@
 // The one preparation of jobs, batches and series. A call that finds its saved run skips it.
-import { checkRequest, FatalError, type Package } from "@quorate/core";
+
+import { checkRequest, encryptedBytes, FatalError, type Package } from "@quorate/core";
 import { keccak256 } from "viem";
 import { checkSeed } from "../../draws/check-seed.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
@@ -10,10 +11,11 @@ import { getContext, type JobClient } from "../client.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
-import { compareWithTrusted, requireTakers } from "../pricing/takers.ts";
+import { compareWithTrusted, listTrusted, requireTakers } from "../pricing/takers.ts";
 import type { RunOptions } from "../types.ts";
 import { priceRun, withGivenPrice } from "./price.ts";
 import type { BatchDraft, JobDraft, RunPlan, SizedWork } from "./types.ts";
+import { fitWindows } from "./windows.ts";
 
 /** What differs between the workflows. */
 export type Preparation = {
@@ -38,7 +40,9 @@ export async function prepareRun(
   { pkg, size, opensNow, call }: Preparation,
 ): Promise<RunPlan> {
   const price = async (work: SizedWork): Promise<RunTerms> => {
-    const terms = await priceRun(client, draft, work, call);
+    const priced = await priceRun(client, draft, work, call);
+    // A batch's jobs queue at the providers, so they keep the long windows.
+    const terms = "tasks" in draft ? priced : await withWindows(client, priced, work.pkg);
     if (opensNow) await requireTakers(client, work.pkg, resolveRunTerms(terms).options, call);
     return terms;
   };
@@ -59,6 +63,20 @@ export async function prepareRun(
   const plan = { ...sized, options: terms.options };
   await draft.hooks?.confirmPlan?.(plan, await compareWithTrusted(client, sized.pkg, resolveRunTerms(terms).options));
   return plan;
+}
+
+/** Fills in the windows that the caller left open. Like the settlement fee, they aren't part of a run's identity. */
+async function withWindows(client: JobClient, terms: RunTerms, pkg: Package): Promise<RunTerms> {
+  const fitted = fitWindows({
+    chainId: client.client.chainId,
+    wallTimeMs: pkg.manifest.limits.wallTimeMs,
+    packageBytes: encryptedBytes(pkg),
+    providers: await listTrusted(client),
+    limits: await getWindowLimits(getContext(client)),
+  });
+
+  const { commitWindow = fitted.commitWindow, revealWindow = fitted.revealWindow } = terms.options;
+  return { ...terms, options: { ...terms.options, commitWindow, revealWindow } };
 }
 
 /** Refuses terms that the market or the key store would. */

@@ -32,6 +32,7 @@ export function getSecondPanelOptions(first: JobOptions, seats?: number): JobOpt
     quorum: Math.max(terms.quorum, getMinQuorum(size)),
     spares: Math.min(terms.spares, MAX_PANEL - size),
     shadows: 0,
+    ...(first.welcomeNewcomers && { welcomeNewcomers: false }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
+import { describeUnready } from "../../requester/offers/describe-unready.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
 import { compareTerms, type PlannedJob, type TermsComparison } from "../../requester/request/compare-terms.ts";
 import { getDefaultWindows } from "../../requester/request/job-options.ts";
@@ -9,6 +10,7 @@ import type { JobClient } from "../client.ts";
 import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
 import type { RunParameters } from "../types.ts";
 import { fitsTotal } from "./budget.ts";
+import { sortByLikelyPanel } from "./likely-panel.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 import { suggestNoResultFee, suggestSettlementFee } from "./settlement-fee.ts";
 
@@ -73,10 +75,13 @@ export async function estimateJob(
     packageBytes: encryptedBytes({ manifest, files: encodeFiles(files) }),
   });
   if (estimate !== undefined) return estimate;
-  throw new RetryableError(
-    "PRICE_UNKNOWN",
-    "No trusted provider that is online publishes a price for this job. Set a maximum price, or try again later.",
-  );
+
+  const sentences = [
+    "No trusted provider that is online publishes a price for this job.",
+    describeUnready(filterTrusted(providers, client.trustPolicy)),
+    "Set a maximum price, or try again later.",
+  ];
+  throw new RetryableError("PRICE_UNKNOWN", sentences.filter((sentence) => sentence !== undefined).join(" "));
 }
 
 /**
@@ -101,9 +106,8 @@ export function estimateWithProviders(
   // If two providers disagree, the run needs a third at the same maximum price.
   const seats = resolve(0n).seats + (parameters.replication === "two-first" ? 1 : 0);
   const { priceCeiling: given, ...unpriced } = parameters.options;
-  const suggestedMaxPrice = suggestMaxPrice(listPrices(compare({ ...unpriced, commitWindow }), policy, preferred), {
-    seats,
-  });
+  const asking = listPrices(compare({ ...unpriced, commitWindow }), policy, preferred, { ...unpriced, seats });
+  const suggestedMaxPrice = suggestMaxPrice(asking, { seats });
   const priceCeiling = given ?? suggestedMaxPrice;
   if (priceCeiling === undefined) return undefined;
 
@@ -113,7 +117,7 @@ export function estimateWithProviders(
   const options = { ...priced, calloutBps: parameters.options.calloutBps ?? suggestNoResultFee(trusted, priced) };
 
   const comparison = compare(options);
-  const cost = estimateCost(listPrices(comparison, policy, preferred), { ...parameters, options });
+  const cost = estimateCost(listPrices(comparison, policy, preferred, options), { ...parameters, options });
   return { ...cost, suggestedMaxPrice, providers: comparison };
 }
 
@@ -122,17 +126,19 @@ function listPrices(
   { takers }: TermsComparison,
   policy: Pick<TrustPolicy, "allow" | "onePlacePerOrganization">,
   preferred: readonly Address[],
+  shape: PlannedJob["wishes"],
 ): readonly bigint[] {
   const rank = ({ profile }: KnownProvider): number =>
     preferred.some((provider) => isAddressEqual(provider, profile.provider)) ? 0 : 1;
   const seen = new Set<string>();
-  return takers
+  const ranked = takers
     .toSorted((a, b) => rank(a.provider) - rank(b.provider))
-    .flatMap(({ provider: { profile }, price }) => {
+    .flatMap(({ provider: { profile, panelRule }, price }) => {
       const entry = policy.allow.find(({ provider }) => isAddressEqual(provider, profile.provider));
       const organization = nameKey(entry?.organization ?? profile.provider);
       if (price === undefined || (policy.onePlacePerOrganization && seen.has(organization))) return [];
       seen.add(organization);
-      return [price];
+      return [{ provider: profile.provider, panelRule, price }];
     });
+  return sortByLikelyPanel(ranked, shape).map(({ price }) => price);
 }

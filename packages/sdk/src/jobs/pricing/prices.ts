@@ -144,7 +144,7 @@ export function estimateCost(
 ): CostEstimate {
   const { options, secondPanel, maxTotal: maxPerRun } = resolveRunTerms(terms);
   const affordable = prices.filter((price) => price <= options.priceCeiling);
-  const parts = affordable.length < options.seats ? undefined : getPanelCost(pick(affordable, options, jobs), options);
+  const parts = affordable.length < options.seats ? undefined : getLikelyParts(affordable, options, jobs);
   const maxPerJob = getMaxJobCost(options);
   const count = BigInt(jobs);
 
@@ -158,6 +158,15 @@ export function estimateCost(
     maxTotal: cap(maxPerRun * count, maxTotal),
     requiredFunds: jobs === 0 ? 0n : (parts?.total ?? maxPerJob) * (count - 1n) + maxPerJob,
   };
+}
+
+/** A newcomer is chosen by lot, so it's counted at the maximum price. */
+function getLikelyParts(prices: readonly bigint[], options: ResolvedJobOptions, jobs: number): CostParts {
+  if (options.welcomeNewcomers !== true) return getPanelCost(pick(prices, options, jobs), options);
+
+  const trusted = pick(prices, { ...options, shadows: options.shadows - 1 }, jobs);
+  const spares = Math.min(options.spares, trusted.length - options.seats);
+  return getPanelCost([...trusted, options.priceCeiling], { ...options, spares });
 }
 
 /** The prices of a typical panel. A batch spreads its jobs over the providers, so it pays their average. */

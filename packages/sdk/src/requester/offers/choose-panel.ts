@@ -38,7 +38,7 @@ export async function requirePanel(
   { received, selection }: GatheredOffers,
   rules: PanelRules,
 ): Promise<void> {
-  if (selection.complete && hasNewcomer(selection, rules)) return;
+  if (selection.complete && hasFreshSeat(selection, rules)) return;
 
   const { signal, diagnose } = rules;
   const { diagnoseOffers } = await import("./diagnose-offers.ts");
@@ -83,11 +83,11 @@ export async function selectLeastBusy(
   for (const maxLoad of loads.slice(0, -1)) {
     const idle = received.filter((item) => getLoad(item) <= maxLoad);
     const selection = await selectPanelAvoiding(getOfferSteps(context), jobId, idle, rules);
-    if (selection.missing.length === 0) return selection;
+    if (selection.complete && selection.chosen.length >= cheapest.chosen.length) return selection;
   }
   return cheapest;
 }
 
-function hasNewcomer({ chosen }: Selection, { avoid = [] }: PanelRules): boolean {
+function hasFreshSeat({ chosen }: Selection, { avoid = [] }: PanelRules): boolean {
   return chosen.some(({ role, offer }) => role === "seat" && !hasAddress(avoid, offer.provider));
 }

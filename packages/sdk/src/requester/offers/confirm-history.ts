@@ -25,7 +25,8 @@ export async function confirmHistory(context: RequesterContext, request: Request
   if (!reliesOnHistory || aligned < minAligned) return true;
 
   const hasEnough = (found: readonly JobFacts[]): boolean =>
-    getProviderHistory(buildHistory(found, policy, request.requester), provider).aligned >= minAligned;
+    getProviderHistory(buildHistory(found, policy, request.requester, context.roster?.members), provider).aligned >=
+    minAligned;
 
   const { value: jobs, sure } = await quorumRead(client, async (reader) => {
     const found: JobFacts[] = [];

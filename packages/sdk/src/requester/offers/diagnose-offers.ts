@@ -13,7 +13,9 @@ import {
   type TermsComparison,
 } from "../request/compare-terms.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
+import { describeUnready } from "./describe-unready.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
+import { getCandidates, hasAddress } from "./gather-offers.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
 
 /** Why there are no offers, or too few. */
@@ -79,15 +81,45 @@ export async function diagnoseOffers(
   const skew = describeClockSkew(context.relays);
   if (skew !== undefined) return [...found, { code: "CLOCK_WRONG", message: skew }];
 
-  const online = filterTrusted(known, context.policy).filter(({ isOnline }) => isOnline);
+  const trusted = filterTrusted(known, context.policy);
+  const online = trusted.filter(({ isOnline }) => isOnline);
   // The package size is no longer known, but it's the smallest part of a price.
   const job = { wishes: request, requirements, packageBytes: 0, isOrdered: context.contract !== undefined };
   const comparison = compareTerms(online, job);
   const mismatch =
     diagnoseProviders(known.length, comparison, requirements) ?? diagnoseTerms(comparison, request, format, describe);
-  if (mismatch !== undefined) found.push(mismatch);
+  const absence = diagnoseAbsence(trusted, comparison, request);
+  // The absence says the same, with the causes.
+  if (mismatch !== undefined && mismatch.code !== absence?.code) found.push(mismatch);
+  if (absence !== undefined) found.push(absence);
+  if (found.length > 0) return found;
 
-  return found.length > 0 ? found : [await diagnoseSilence(context, request, comparison.takers, format)];
+  const offered = getCandidates(received);
+  const silent = comparison.takers.filter(({ provider }) => !hasAddress(offered, provider.profile.provider));
+  const cause = await diagnoseSilence(context, request, comparison.takers, silent, format);
+
+  // On other terms, somebody else could stand in.
+  const wishes = { ...request, seats: Math.max(1, request.seats - offered.length) };
+  const declining = comparison.others.map(({ provider }) => provider);
+  const { changes } = compareTerms(declining, { wishes, requirements, packageBytes: 0 });
+  if (changes.length === 0) return [cause];
+
+  return [{ ...cause, message: `${cause.message} Others would take it with ${changes.map(describe).join(" and ")}.` }];
+}
+
+/** Names the trusted providers that are offline or not ready, if the job lacks them. */
+function diagnoseAbsence(
+  trusted: readonly KnownProvider[],
+  { takers, others }: TermsComparison,
+  { seats }: Request,
+): OfferDiagnosis | undefined {
+  const causes = describeUnready(trusted);
+  if (causes === undefined || takers.length >= seats) return undefined;
+
+  const message =
+    `${takers.length + others.length} providers that you could choose are online, and the job needs ${seats}. ` +
+    `${causes} Tell their operators, or trust more providers.`;
+  return { code: "NO_PROVIDER_ONLINE", message };
 }
 
 type FormatAmount = (amount: bigint) => string;
@@ -191,6 +223,7 @@ async function diagnoseSilence(
   context: RequesterContext,
   request: Request,
   takers: readonly TermsAnswer[],
+  silent: readonly TermsAnswer[],
   format: FormatAmount,
 ): Promise<OfferDiagnosis> {
   const funded = await countFunded(context, request, takers.slice(0, MAX_BALANCE_READS));
@@ -202,9 +235,16 @@ async function diagnoseSilence(
     return { code: "BOND_NOT_COVERED", message };
   }
 
+  if (silent.length === 0) {
+    const message = `All ${takers.length} providers that fit have offered. Trust more providers, or ask for fewer seats.`;
+    return { code: "NO_ANSWER_YET", message };
+  }
+
+  const names = silent.slice(0, request.seats).map(({ provider }) => provider.profile.provider);
   const message =
-    `${takers.length} providers that fit are online and have not answered, or not enough of them. Wait. ` +
-    "They answer only some requests of one account at a time: open your other jobs first.";
+    `${silent.length} providers that fit were online in the last half hour and have not answered, ` +
+    `such as ${names.join(", ")}. They may have stopped since, or be busy. ` +
+    "If you have unpaid requests, open or cancel those first.";
   return { code: "NO_ANSWER_YET", message };
 }
 

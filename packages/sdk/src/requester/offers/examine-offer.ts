@@ -7,6 +7,7 @@ import {
   isQuorateError,
   type OfferFault,
   offerDigest,
+  type PanelRule,
   type Request,
   Role,
   type SignedOffer,
@@ -51,6 +52,11 @@ export type ReceivedOffer =
       /** Evidence beyond a single RPC endpoint. Absent if the offer is rejected anyway. */
       readonly backing?: OfferBacking | undefined;
       readonly judgement: OfferJudgement;
+      /** The panels that its provider stays on. Agents up to 0.3.0 don't say. */
+      readonly panelRule?: PanelRule | undefined;
+      /** For those, the rule that `provider setup` writes in this market. */
+      readonly assumedRule?: PanelRule | undefined;
+      readonly newcomer?: OfferFacts["newcomer"];
     }
   | {
       readonly kind: "unusable";
@@ -68,6 +74,7 @@ export type OpenedOffer = {
   /** Has no key wrap yet. */
   readonly offer: SignedOffer;
   readonly agent: Address;
+  readonly panelRule?: PanelRule | undefined;
 };
 
 /** Decrypts one offer, without any RPC calls. Errors that the sender caused make it `unusable`. */
@@ -78,10 +85,10 @@ export async function readOffer(
 ): Promise<OpenedOffer | Extract<ReceivedOffer, { kind: "unusable" }>> {
   const { sender } = envelope;
   try {
-    const { offer, signature, agent } = await openOffer(envelope, record.encryptionPrivateKey, context.domain);
+    const { offer, signature, ...rest } = await openOffer(envelope, record.encryptionPrivateKey, context.domain);
     checkEncryptionKey(offer.encryptionKey);
     const { jobId: _jobId, ...fields } = offer;
-    return { kind: "opened", sender, offer: { ...fields, signature, keyWrap: "0x" }, agent };
+    return { kind: "opened", sender, offer: { ...fields, signature, keyWrap: "0x" }, ...rest };
   } catch (error) {
     const { code, message } = explain(error);
     return { kind: "unusable", sender, code, reason: message };
@@ -119,8 +126,11 @@ async function judgeOpened(
   const check = await quorumRead(client, (reader) => checkSingleOffer(reader, request, offer));
   const faults = check.value;
   const facts = await readProviderFacts(context, request, offer, faults);
+  const newcomer = await classifyNewcomer(context, record, offer, faults);
+  const assumedRule = opened.panelRule === undefined ? getSetupRule(context) : undefined;
 
   const known: OfferFacts = {
+    newcomer,
     request,
     faults,
     onProbation: facts.onProbation,
@@ -128,7 +138,7 @@ async function judgeOpened(
     now: estimateChainTime(context),
   };
 
-  const received = { ...opened, kind: "offer" as const, faults, facts };
+  const received = { ...opened, kind: "offer" as const, faults, facts, newcomer, assumedRule };
   const judgement = judgeOffer(policy, offer, known);
   // Evidence costs RPC calls, which a flood of unwanted offers mustn't trigger.
   if (!judgement.accepted) return { ...received, judgement };
@@ -138,6 +148,26 @@ async function judgeOpened(
 }
 
 type Faults = readonly (keyof typeof OfferFault)[];
+
+async function classifyNewcomer(
+  context: RequesterContext,
+  { request, welcomeNewcomers }: JobRecord,
+  { provider }: SignedOffer,
+  faults: Faults,
+): Promise<OfferFacts["newcomer"]> {
+  const { allow, deny } = context.policy;
+  const isListed = [...allow, ...deny].some((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
+  if (welcomeNewcomers !== true || isListed) return undefined;
+  if (faults.length > 0) return "unproven";
+
+  const { judgeNewcomer } = await import("./judge-newcomer.ts");
+  return judgeNewcomer(context, request, provider);
+}
+
+function getSetupRule({ roster }: RequesterContext): PanelRule | undefined {
+  const known = roster?.foundingProviders?.map(({ provider }) => provider.toLowerCase() as Address) ?? [];
+  return known.length === 0 ? undefined : { known, deny: [], require: [] };
+}
 
 /** Bounds how long a lagging endpoint's answer is kept on a chain without new blocks. */
 const FACTS_MAX_AGE_MS = 15_000;

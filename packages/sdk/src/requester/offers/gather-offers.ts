@@ -87,14 +87,22 @@ export async function gatherOffers(
   const limit = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
   let timer: ReturnType<typeof setTimeout> | undefined;
 
+  const record = await keyStore?.get(jobId);
+  const isWelcoming = record?.welcomeNewcomers === true;
+  const isClosed = trustPolicy.accept === "allow-list" && !isWelcoming;
+
   let bidders: Promise<readonly Address[]> | undefined;
-  const isNobodyLeft = async (answered: readonly Address[]): Promise<boolean> => {
+  const isNobodyLeft = async (): Promise<boolean> => {
     if (relays === undefined) return false;
-    bidders ??= findBidders(relays, trustPolicy, signal, await keyStore?.get(jobId));
+    bidders ??= findBidders(relays, isWelcoming ? { ...trustPolicy, accept: "anyone" } : trustPolicy, signal, record);
     const online = (await bidders).filter((provider) => !hasAddress(exclude, provider));
+    const answered = listAccepted(received).filter((provider) => !hasAddress(exclude, provider));
     // A list that lacks some who offered may lack others too.
     return online.length === answered.length && online.every((provider) => hasAddress(answered, provider));
   };
+
+  // Anyone can be a newcomer, so they only get so long once the seats are filled.
+  let welcomeTimer: ReturnType<typeof setTimeout> | undefined;
 
   try {
     for await (const offer of requester.collectOffers(jobId, { signal: limit, timeoutMs })) {
@@ -110,16 +118,19 @@ export async function gatherOffers(
       const isFull = selection.missing.length === 0;
       if (isFull && answered.length >= (minOffers ?? Number.POSITIVE_INFINITY)) break;
 
-      const hasEveryone =
-        trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider));
+      const canOpen = selection.complete && minOffers === undefined;
+      if (isWelcoming && canOpen) welcomeTimer ??= setTimeout(() => quiet.abort(), STRAGGLER_MS);
+
+      const hasEveryone = isClosed && awaited.every((provider) => hasAddress(answered, provider));
       if (hasEveryone && options.waitForUntrusted !== true) break;
 
-      const isReady = minOffers === undefined && (isFull || (selection.complete && (await isNobodyLeft(answered))));
+      const isReady = minOffers === undefined && (isFull || (selection.complete && (await isNobodyLeft())));
       const seats = selection.chosen.filter(({ role }) => role === "seat").length;
       if (hasEveryone || isReady) timer = setTimeout(() => quiet.abort(), LINGER_MS);
       else if (seats >= minSeats) timer = setTimeout(() => quiet.abort(), STRAGGLER_MS);
     }
   } finally {
+    clearTimeout(welcomeTimer);
     clearTimeout(timer);
   }
   signal?.throwIfAborted();
@@ -171,8 +182,12 @@ async function selectPreferred(
   return requester.selectOffers(jobId, offers, { rank, recheck });
 }
 
-/** The providers whose offers the trust policy accepted. */
+/** The providers whose offers the trust policy accepted. One job's welcome doesn't count. */
 export function getCandidates(received: readonly ReceivedOffer[]): Address[] {
+  return listAccepted(received.filter((item) => item.kind === "offer" && item.judgement.isWelcomed !== true));
+}
+
+function listAccepted(received: readonly ReceivedOffer[]): Address[] {
   const accepted = received.flatMap((item) =>
     item.kind === "offer" && item.judgement.accepted ? [item.offer.provider] : [],
   );

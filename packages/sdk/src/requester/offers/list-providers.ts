@@ -1,12 +1,13 @@
 import { type Clock, type ProviderTerms, systemClock, unixSeconds } from "@quorate/core";
-import { type Profile, type RelayClient, readTerms } from "@quorate/wire";
+import { type Profile, type ProviderStatus, type RelayClient, readProviderStatus, readTerms } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import type { TrustPolicy } from "../../trust/policy.ts";
 
 /** A provider that has a profile on the relays. */
-export type KnownProvider = {
+export type KnownProvider = ProviderStatus & {
   /** Its own description. The name isn't verified. */
   readonly profile: Profile;
+  /** Whether its agent was running lately, and hasn't said that it isn't ready. */
   readonly isOnline: boolean;
   /** What it accepts and at what price, if it publishes that. */
   readonly terms?: ProviderTerms;
@@ -36,8 +37,9 @@ export async function listProviders(
   return records.map(({ profile, presence }) => {
     const statement = makeStatement.get(profile.provider.toLowerCase());
     const terms = statement && readTerms(statement);
-    const isOnline = presence !== undefined && presence.expiry > now;
-    return { profile, isOnline, ...(terms === undefined ? {} : { terms }) };
+    const status = statement && readProviderStatus(statement);
+    const isOnline = presence !== undefined && presence.expiry > now && status?.notReady === undefined;
+    return { profile, isOnline, ...status, ...(terms === undefined ? {} : { terms }) };
   });
 }
 

@@ -27,24 +27,24 @@ export async function selectPanel(
   { rank, recheck = true }: SelectOffersOptions = {},
 ): Promise<Selection> {
   const record = await requireRecord(context, jobId);
-  const { request } = record;
+  const { request, welcomeNewcomers } = record;
   const { policy } = context;
   const offers = received.filter((item) => item.kind === "offer");
   const valid = offers.filter(({ faults }) => faults.length === 0);
   const now = estimateChainTime(context);
 
   const judge = async (item: (typeof offers)[number]): Promise<ReceivedOffer> => {
-    const { offer, faults, facts, backing } = item;
+    const { offer, faults, facts, backing, newcomer } = item;
     const isHopeless = offer.expiry <= now || faults.includes("BadSignature");
     if (recheck && !isHopeless) return judgeReceived(context, record, item);
 
     const history = getProviderHistory(context.history, offer.provider);
-    const known = { request, faults, onProbation: facts.onProbation, backing, history, now };
+    const known = { request, faults, onProbation: facts.onProbation, backing, newcomer, history, now };
     return { ...item, judgement: judgeOffer(policy, offer, known) };
   };
 
   const current = offers.filter((item) => !isRenewed(item, valid));
   const judged = await Promise.all(current.map(judge));
   const newest = keepNewestOffers(judged.filter((item) => item.kind === "offer"));
-  return selectOffers({ jobId, rank, request, policy, offers: newest });
+  return selectOffers({ jobId, rank, request, policy, offers: newest, welcomeNewcomers });
 }

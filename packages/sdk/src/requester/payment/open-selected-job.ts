@@ -17,6 +17,7 @@ import { resolvePending } from "../../internal/sending/resolve-pending.ts";
 import { findRevertReason } from "../../internal/sending/revert-reason.ts";
 import { type JournaledSender, withProgress } from "../../internal/sending/send-journal.ts";
 import { replacedInWallet } from "../../internal/wallets/await-wallet.ts";
+import { listObjections } from "../../trust/search-panel.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 import type { RequesterContext } from "../context.ts";
 import { checkPanel, type Panel } from "../offers/check-panel.ts";
@@ -226,6 +227,12 @@ function getPanel(record: JobRecord, selection: Selection | undefined): Panel {
   if (!selection.complete) {
     throw new FatalError("SELECTION_INCOMPLETE", `The job cannot be opened yet: ${selection.missing.join("; ")}.`);
   }
+
+  const places = selection.chosen.map(({ offer, panelRule }) => ({ provider: offer.provider, panelRule }));
+  const [objection] = listObjections(places, { ...record.request, spares: selection.spares });
+  if (objection !== undefined)
+    throw new FatalError("OFFERS_REFUSED", `${objection.message}. You haven't paid. Select another panel.`);
+
   return { spares: selection.spares, offers: selection.chosen.map(({ offer }) => offer) };
 }
 

@@ -29,13 +29,19 @@ export type JobOptions = {
   readonly spares?: number;
   /** Providers that run the program without a vote. Default 0. */
   readonly shadows?: number;
+  /**
+   * Lets up to two providers that you don't trust take part, so they can read this job's program, data and result. One
+   * is a paid shadow, and earns a track record. One that has earned it may vote, but can't decide or block the result.
+   * It implies at least one shadow, and never applies to a second panel. Default false.
+   */
+  readonly welcomeNewcomers?: boolean;
   /** No-result fee, in basis points of the price. Default 1000. */
   readonly calloutBps?: number;
   /** Standby fee of an unused spare, in basis points of its price. Default 500. */
   readonly standbyBps?: number;
-  /** Seconds. Default 3600. The workflows raise it to twice the program's time limit. */
+  /** Seconds. Default 3600. The workflows fit it to the program's limits, the chain and the providers. */
   readonly commitWindow?: number;
-  /** Seconds. Default 3600. */
+  /** Seconds. Default 3600. The workflows fit it to the chain and the providers. */
   readonly revealWindow?: number;
   /** Seats and spares may be on probation. Default false. */
   readonly acceptProbation?: boolean;
@@ -54,7 +60,8 @@ export type JobOptions = {
 };
 
 /** {@link JobOptions} with every default filled in. */
-export type ResolvedJobOptions = Required<Omit<JobOptions, "callback">> & Pick<JobOptions, "callback">;
+export type ResolvedJobOptions = Required<Omit<JobOptions, "callback" | "welcomeNewcomers">> &
+  Pick<JobOptions, "callback" | "welcomeNewcomers">;
 
 type FixedOption =
   | "seats"
@@ -147,6 +154,7 @@ export function resolveJobOptions(options: JobOptions): ResolvedJobOptions {
     quorum: options.quorum ?? getQuorumBounds(seats).min,
     spares: options.spares ?? JOB_DEFAULTS.spares,
     shadows: options.shadows ?? JOB_DEFAULTS.shadows,
+    ...(options.welcomeNewcomers === true && { welcomeNewcomers: true, shadows: options.shadows || 1 }),
     calloutBps: options.calloutBps ?? JOB_DEFAULTS.calloutBps,
     standbyBps: options.standbyBps ?? JOB_DEFAULTS.standbyBps,
     commitWindow: options.commitWindow ?? JOB_DEFAULTS.commitWindow,

@@ -102,6 +102,7 @@ export async function requestJob(
     packageKey: bytesToHex(prepared.packageKey),
     encryptionPrivateKey: encryption.privateKey,
     ...(parameters.label === undefined ? {} : { label: parameters.label }),
+    ...(parameters.wishes.welcomeNewcomers === true && { welcomeNewcomers: true }),
     createdAt: clock.now(),
     createdAtBlock: head.number,
     transactions: [],

@@ -51,6 +51,8 @@ export type JobRecord = {
   readonly encryptionPrivateKey: Hex;
   /** Your name for the job. It stays in the store. */
   readonly label?: string | undefined;
+  /** Whether newcomers may take part in this job, and so read it. */
+  readonly welcomeNewcomers?: boolean | undefined;
   /** In Unix milliseconds. */
   readonly createdAt: number;
   /** The latest block when the record was created. All of the job's events come after it. */
@@ -98,6 +100,7 @@ const recordSchema = z.strictObject({
   packageKey: hex(32),
   encryptionPrivateKey: hex(32),
   label: z.string().max(MAX_LABEL).optional(),
+  welcomeNewcomers: z.boolean().optional(),
   createdAt: count,
   createdAtBlock: count,
   publishedAt: count.optional(),

@@ -1,0 +1,34 @@
+import type { Address, Request } from "@quorate/core";
+import type { OfferFacts } from "../../trust/judge-offer.ts";
+import { getKnownAccounts } from "../../trust/track-record.ts";
+import { verifyRecord } from "../../trust/verify-record.ts";
+import { explain, type RequesterContext } from "../context.ts";
+import { shareRead } from "../tracking/shared-reads.ts";
+import { listProviders } from "./list-providers.ts";
+
+const LISTING_MS = 5_000;
+const RECORD_MAX_AGE_MS = 600_000;
+
+/** Looks up whether an unlisted provider has earned its track record. If that fails, it just doesn't get a vote. */
+export async function judgeNewcomer(
+  { client, relays, policy, roster, logger }: RequesterContext,
+  { requester }: Request,
+  provider: Address,
+): Promise<OfferFacts["newcomer"]> {
+  const requesters = [requester, ...policy.history.knownRequesters, ...(roster?.members ?? [])];
+  const known = getKnownAccounts(policy.allow, requesters);
+
+  try {
+    const list = () => listProviders(relays, { signal: AbortSignal.timeout(LISTING_MS) });
+    const listed = await shareRead(client, `providers ${relays.urls}`, LISTING_MS, list);
+    const { references = [] } =
+      listed.find(({ profile }) => profile.provider.toLowerCase() === provider.toLowerCase()) ?? {};
+
+    const key = JSON.stringify(["record", provider, references, policy.allow, policy.history, requesters]);
+    const verify = () => verifyRecord(client, { provider, references }, known, policy.history);
+    return (await shareRead(client, key, RECORD_MAX_AGE_MS, verify)) ? "proven" : "unproven";
+  } catch (error) {
+    logger.warn("offers.record-unread", { provider, ...explain(error) });
+    return "unproven";
+  }
+}
