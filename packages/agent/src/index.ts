@@ -73,6 +73,7 @@ export {
   readExplanation,
   readKeptOrders,
   readOpenWork,
+  readOwnRecord,
   readPendingCalls,
 } from "./internal/runtime/offline.ts";
 export { getProfilePrices } from "./internal/runtime/presence.ts";

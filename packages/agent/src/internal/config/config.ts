@@ -23,6 +23,8 @@ export type AgentConfig = {
   readonly rpcUrls: readonly string[];
   /** Base URLs of relays. Use several, since any of them may drop messages. */
   readonly relays: readonly string[];
+  /** Accounts that the market's founders admitted. Newcomers earn a track record in their jobs. */
+  readonly members?: readonly Address[] | undefined;
   /** Folder for the journal, votes and pending transactions. Each agent needs its own. */
   readonly dataDir: string;
   /** The agent's key, or the provider's own. Not needed if the program passes an account. */
@@ -69,6 +71,7 @@ export const agentConfigSchema: z.ZodType<AgentConfig> = z.strictObject({
   provider: addressSetting,
   rpcUrls: z.array(urlSetting).min(1).max(10),
   relays: z.array(urlSetting).min(1).max(16),
+  members: z.array(addressSetting).optional(),
   dataDir: z.string().min(1),
   keystore: z.strictObject({ file: z.string().min(1), passphrase: z.string() }).optional(),
   policy: z.union([z.string().min(1), policySchema]),

@@ -1,4 +1,4 @@
-import type { Hex, JobEvent, Offer, Outcome, ReportCode, Request, Requirements } from "@quorate/core";
+import type { Hex, JobEvent, Offer, Outcome, PanelRule, ReportCode, Request, Requirements } from "@quorate/core";
 import type { Reason } from "../planning/judge-panel.ts";
 
 /** A call that the agent may send for a job. */
@@ -28,7 +28,10 @@ export type ChainFact = {
 };
 
 /** The terms of an offer. */
-export type OfferRecord = Omit<Offer, "jobId" | "provider">;
+export type OfferRecord = Omit<Offer, "jobId" | "provider"> & {
+  /** Absent in journals up to 0.3.0. */
+  readonly panelRule?: PanelRule | undefined;
+};
 
 type EntryOf<Kind extends string, Body> = Body & {
   readonly kind: Kind;

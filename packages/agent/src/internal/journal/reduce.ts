@@ -150,7 +150,13 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
       // A renewed offer has the same key, so the job may be opened with either.
       const { offerPublishedAt: _earlier, ...rest } = job;
       const { request, requirements, offer } = entry;
-      return { ...rest, request, requirements, offer: { ...offer, at } };
+      return {
+        ...rest,
+        request,
+        requirements,
+        offer: { ...offer, at },
+        ...(job.offer && { previousOffer: job.offer }),
+      };
     }
     case "offer-published":
       return { ...job, offerPublishedAt: at };

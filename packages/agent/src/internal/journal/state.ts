@@ -89,6 +89,8 @@ export type JobState = {
   readonly request?: Request;
   readonly requirements?: Requirements;
   readonly offer?: OfferRecord & { readonly at: number };
+  /** The offer that `offer` renewed. The job can be opened with it until it expires. */
+  readonly previousOffer?: OfferRecord;
   readonly offerPublishedAt?: number;
   /** In chain order. */
   readonly chain: readonly ChainFact[];

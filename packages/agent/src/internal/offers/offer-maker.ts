@@ -1,11 +1,13 @@
 import { isLocalChain } from "@quorate/chain";
-import { type Address, type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { type Address, type Hex, type PanelRule, type Request, type Requirements, RetryableError } from "@quorate/core";
 import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
+import { isExposed } from "../newcomers/exposure.ts";
 import type { OrderRequests } from "../orders/order-requests.ts";
 import type { Unstamped } from "../performing/perform-ports.ts";
 import { findBacklogProblem } from "../planning/accepting.ts";
+import { getPanelRule } from "../planning/judge-panel.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import type { PollingPolicy } from "../runtime/polling-policy.ts";
 import { releaseCanceledOffers } from "./cancellations.ts";
@@ -36,6 +38,8 @@ export class OfferMaker {
   readonly #host: OfferHost;
   /** At the last evaluation, in wei with a rollup's data fee. */
   #gasPrice = 0n;
+  /** As of the last request. */
+  #isOnProbation = false;
 
   constructor(ports: AgentPorts, store: AgentStore, host: OfferHost) {
     this.#ports = ports;
@@ -82,7 +86,7 @@ export class OfferMaker {
       if (!judgement.takes && isTemporary(judgement.reasons)) return judgement;
     }
 
-    await polling.catchUp(signal);
+    await Promise.all([polling.catchUp(signal), this.#ports.newcomers?.refresh(request.requester)]);
     return this.#evaluate(request, requirements, signal, isNewest);
   }
 
@@ -114,16 +118,21 @@ export class OfferMaker {
     // Without finality, a new job's vote would have to be revealed on blocks that can still be reorged.
     if (stallReason !== undefined)
       return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: stallReason }] };
-    const slots = this.#ports.workers?.slots(requirements);
-    const busy =
-      slots === undefined ? undefined : findBacklogProblem(state.jobs.values(), slots, { ...request, requirements });
+    // Refusing now is free, while a decline would come after the requester has paid.
+    const slots = this.#ports.workers?.slots(requirements) ?? policy.maxConcurrentJobs;
+    const now = state.horizons.head.timestamp;
+    const expected = [...state.jobs.values()].filter(
+      (job) =>
+        job.request?.requester === request.requester && job.panel === undefined && (job.offer?.expiry ?? 0) > now,
+    );
+    const busy = findBacklogProblem(state.jobs.values(), slots, { ...request, requirements }, expected);
     if (busy !== undefined) return { takes: false, reasons: [{ code: "WORKERS_BUSY", message: busy }] };
     const facts = await collectRequestFacts({
       request,
       requirements,
       state: orders?.attributeOffers(state, request) ?? state,
       consumer: orders?.getConsumer(request),
-      now: state.horizons.head.timestamp,
+      now,
       provider,
       account: signer.address,
       domain,
@@ -136,6 +145,7 @@ export class OfferMaker {
     });
     if (this.#ports.isLeaving?.()) return { takes: false, reasons: [LEAVING] };
 
+    this.#isOnProbation = facts.onProbation;
     this.#gasPrice = facts.gasPrice + (facts.dataFeePerGas ?? 0n);
     this.#ports.prices?.noteGasPrice(this.#gasPrice);
 
@@ -166,6 +176,16 @@ export class OfferMaker {
     });
   }
 
+  #getPanelRule(jobId: Hex, request: Request): PanelRule {
+    const { policy, provider, newcomers } = this.#ports;
+    const proven = newcomers?.list(request.requester) ?? [];
+
+    // Any keeper can choose an order's panel.
+    const isOrder = this.#host.orders?.getConsumer(request) !== undefined;
+    const isCautious = isOrder || this.#isOnProbation || isExposed(this.#host.getState(), policy, provider, jobId);
+    return getPanelRule(policy, isCautious ? [] : proven);
+  }
+
   /** Persists the seed and the terms before anything is signed with them. */
   offer(
     jobId: Hex,
@@ -185,7 +205,7 @@ export class OfferMaker {
         jobId,
         request,
         requirements,
-        offer: { price, encryptionKey, roles, expiry },
+        offer: { price, encryptionKey, roles, expiry, panelRule: this.#getPanelRule(jobId, request) },
       });
     });
     logger.info("offer_fixed", { jobId, price, roles, expiry });

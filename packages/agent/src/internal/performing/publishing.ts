@@ -45,7 +45,7 @@ export async function publishOffer(
     message: offer,
   });
 
-  const document = { offer, signature, agent: signer.address };
+  const document = { offer, signature, agent: signer.address, panelRule: fixed.panelRule };
   const body = await sealOffer(document, request.encryptionKey, signer.address, domain);
   await publish(ports, "offer", jobId, body, validUntil, relays, signal);
   ports.record({ kind: "offer-published", jobId });

@@ -4,7 +4,7 @@ import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";
 import type { PerformPorts } from "../performing/perform-ports.ts";
 import { readFullGasPrice } from "../runtime/chain-reader.ts";
-import { judgePanel } from "./judge-panel.ts";
+import { judgeOfferedPanel } from "./judge-panel.ts";
 
 /** Checks an opened job's panel, and whether there is enough time and gas for the job. */
 export async function judge(ports: PerformPorts, job: JobState, place: number): Promise<void> {
@@ -13,7 +13,7 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
   const { stays, reasons } =
     job.offer === undefined
       ? { stays: true, reasons: [{ code: "UNKNOWN_OFFER", message: "the offer is not in this journal" }] }
-      : judgePanel(ports.policy, facts.terms, place);
+      : judgeOfferedPanel(ports.policy, job, facts, place);
   if (job.offer === undefined) ports.logger.error("offer_unknown", { jobId: job.jobId, reason: UNKNOWN_OFFER });
   const overload = overloaded(ports, job, facts) ?? (await judgeGas(ports, job.jobId));
   ports.logger.info("panel_judged", { jobId: job.jobId, stays, overloaded: overload !== undefined, reasons });
@@ -38,11 +38,16 @@ function overloaded({ state, workers, policy }: PerformPorts, job: JobState, fac
   return findBacklogProblem(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
 }
 
-/** Returns a reason if the job would start too late, assuming that every earlier job uses its full wall time. */
+/**
+ * Returns a reason if the job would start too late, assuming that every earlier job uses its full wall time.
+ *
+ * @param expected Jobs that may join the queue first. They count only once every slot is taken.
+ */
 export function findBacklogProblem(
   others: Iterable<JobState>,
   slots: number,
   job: { readonly requirements?: Requirements | undefined; readonly commitWindow: number },
+  expected: readonly JobState[] = [],
 ): string | undefined {
   if (slots === 0) return "no worker has the engine and the memory for it";
   const wallSeconds = ({ requirements }: Pick<typeof job, "requirements">): number =>
@@ -52,11 +57,11 @@ export function findBacklogProblem(
     const facts = getJobFacts(other);
     return facts !== undefined && facts.settled === undefined;
   });
-  const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
+  const wait = [...ahead, ...expected].reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
   const available = job.commitWindow / 2;
   if (ahead.length < slots || wait + wallSeconds(job) <= available) return undefined;
   return (
-    `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ` +
+    `${ahead.length + expected.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ` +
     `${available} s`
   );
 }

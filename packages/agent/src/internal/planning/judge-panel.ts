@@ -1,4 +1,4 @@
-import type { Address, Terms } from "@quorate/core";
+import { type Address, findPanelObjections, type PanelRule, type Terms } from "@quorate/core";
 import type { Policy } from "../config/policy.ts";
 
 /** A reason for a decision: a stable code for programs and a message for people. */
@@ -24,42 +24,41 @@ export function listKnownProviders({ panel }: Policy, own: Address): ReadonlySet
 }
 
 /**
- * Decides whether to stay on an opened job's panel, which a provider can't see earlier.
+ * The rule that a policy publishes.
  *
- * With `no-veto`, the requester must not be able to control a veto. `n - q + 1` seats can block every quorum, and any
- * spare may be promoted, so unknown providers must hold fewer places than that.
+ * @param proven Newcomers that count as known.
+ */
+export function getPanelRule({ panel }: Policy, proven: readonly Address[] = []): PanelRule {
+  const known = [...panel.known.flatMap(({ providers }) => providers), ...proven];
+  return { ...(panel.unknown === "no-veto" && { known }), deny: panel.deny, require: panel.require };
+}
+
+/**
+ * Decides whether a policy stays on a panel. With `no-veto`, unknown providers must be too few to block the quorum.
  *
  * @param own This provider's place.
  * @returns Whether to stay, and every reason not to.
  */
 export function judgePanel(policy: Policy, terms: Terms, own: number): PanelJudgement {
-  const reasons: Reason[] = [];
-  const others = terms.places
-    .map(({ provider }, place) => ({ provider: provider.toLowerCase() as Address, place }))
-    .filter(({ place }) => place !== own);
+  return judgeByRule(getPanelRule(policy), terms, own);
+}
 
-  const denied = others.filter(({ provider }) => policy.panel.deny.includes(provider));
-  for (const { provider, place } of denied)
-    reasons.push({ code: "PANEL_DENIED", message: `place ${place} is held by ${provider}, which is denied` });
+type OfferedRule = { readonly panelRule?: PanelRule | undefined; readonly expiry: number };
 
-  const present = new Set(terms.places.map(({ provider }) => provider.toLowerCase()));
-  for (const provider of policy.panel.require) {
-    if (!present.has(provider))
-      reasons.push({ code: "PANEL_MISSES", message: `required provider ${provider} is not on the panel` });
-  }
+/** The requester paid on the strength of the offer's rule, so that rule holds even if the policy has changed since. */
+export function judgeOfferedPanel(
+  policy: Policy,
+  { offer, previousOffer }: { readonly offer?: OfferedRule; readonly previousOffer?: OfferedRule },
+  { terms, openedAt }: { readonly terms: Terms; readonly openedAt: number },
+  own: number,
+): PanelJudgement {
+  const judgement = judgeByRule(offer?.panelRule ?? getPanelRule(policy), terms, own);
+  if (judgement.stays || previousOffer?.panelRule === undefined || previousOffer.expiry < openedAt) return judgement;
 
-  if (policy.panel.unknown === "no-veto") {
-    const known = new Set(policy.panel.known.flatMap(({ providers }) => providers));
-    const weighted = terms.seats + terms.spares;
-    const unknown = others.filter(({ provider, place }) => place < weighted && !known.has(provider));
-    const veto = terms.seats - terms.quorum + 1;
-    if (unknown.length >= veto)
-      reasons.push({
-        code: "PANEL_VETO",
-        message:
-          `${unknown.length} seats and spares are held by unknown providers ` +
-          `(${unknown.map(({ provider }) => provider).join(", ")}), and ${veto} are enough to block any agreement`,
-      });
-  }
+  return judgeByRule(previousOffer.panelRule, terms, own);
+}
+
+function judgeByRule(rule: PanelRule, terms: Terms, own: number): PanelJudgement {
+  const reasons = findPanelObjections(rule, terms, own);
   return { stays: reasons.length === 0, reasons };
 }

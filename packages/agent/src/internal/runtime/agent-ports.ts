@@ -4,6 +4,7 @@ import type { Address, Clock, Logger, MarketDomain } from "@quorate/core";
 import type { Keeper } from "@quorate/sdk/orders";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";
+import type { ProvenNewcomers } from "../newcomers/proven-newcomers.ts";
 import type { SandboxPort, WorkersPort } from "../performing/answer.ts";
 import type { AgentOutbox } from "../performing/perform-ports.ts";
 import type { SharedBlocks } from "../performing/shared-blocks.ts";
@@ -43,6 +44,8 @@ export type AgentPorts = {
   readonly sharedBlocks?: SharedBlocks;
   /** Without it, the agent keeps no orders, and treats `JobOrders` like any other requester. */
   readonly orders?: OrderPorts | undefined;
+  /** Without it, only the policy says which providers are known. */
+  readonly newcomers?: Pick<ProvenNewcomers, "refresh" | "list"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The chain's timing. If set, the agent polls less often while it's idle. */

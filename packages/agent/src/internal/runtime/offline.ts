@@ -22,6 +22,8 @@ import {
   sumEarnings,
 } from "../monitoring/earnings.ts";
 import { type Explanation, explainJob } from "../monitoring/explain.ts";
+import type { RecordSettings } from "../newcomers/known-accounts.ts";
+import { findOwnRecord, type OwnRecord } from "../newcomers/own-record.ts";
 import { readGasLosses } from "../offers/gas-losses.ts";
 import { judgeRequest, LEAVING } from "../offers/judge-request.ts";
 import { collectRequestFacts } from "../offers/request-facts.ts";
@@ -39,6 +41,8 @@ export type KnownJob = {
   readonly isOpen: boolean;
   /** Whether the job has settled, with or without payment. */
   readonly isSettled: boolean;
+  /** Whether the provider got a place. */
+  readonly wasHired?: boolean;
 };
 
 /**
@@ -73,7 +77,8 @@ export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[]
     db
       .prepare(`
         SELECT job_id, step, EXISTS (SELECT 1 FROM open_job WHERE open_job.job_id = journal.job_id) AS is_open,
-          EXISTS (SELECT 1 FROM journal AS own WHERE own.job_id = journal.job_id AND own.step = 'chain-fact/JobSettled') AS is_settled
+          EXISTS (SELECT 1 FROM journal AS own WHERE own.job_id = journal.job_id AND own.step = 'chain-fact/JobSettled') AS is_settled,
+          EXISTS (SELECT 1 FROM journal AS own WHERE own.job_id = journal.job_id AND own.step = 'panel-judged') AS was_hired
         FROM journal WHERE seq IN (SELECT max(seq) FROM journal GROUP BY job_id) ORDER BY seq DESC LIMIT ?`)
       .all(limit)
       .map((row) => ({
@@ -81,8 +86,18 @@ export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[]
         lastStep: row.step as string,
         isOpen: row.is_open === 1,
         isSettled: row.is_settled === 1,
+        wasHired: row.was_hired === 1,
       })),
   );
+}
+
+/**
+ * Reads the track record that a provider has earned as a newcomer. Safe while the agent is running.
+ *
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
+ */
+export function readOwnRecord(dataDir: string, settings: RecordSettings): OwnRecord {
+  return withJournal(dataDir, (db) => findOwnRecord(db, settings));
 }
 
 /**

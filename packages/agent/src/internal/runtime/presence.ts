@@ -22,10 +22,13 @@ import type { AgentConfig } from "../config/config.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { LivePrices } from "../config/live-prices.ts";
 import type { Policy } from "../config/policy.ts";
+import type { PublicStatus } from "./public-status.ts";
 
 /** The heartbeat interval. A heartbeat is valid for three intervals, in local time, which relays use. */
 const HEARTBEAT_MS = 600_000;
 const RETRY_MS = 15_000;
+/** A relay keeps the newest heartbeat, so one that is about to expire withdraws the last. */
+const WITHDRAWAL_S = 10;
 const PROFILE_LIFETIME_S = 30 * 86_400;
 
 /**
@@ -37,6 +40,7 @@ export async function publishPresence(
     readonly config: Pick<AgentConfig, "provider" | "relays">;
     readonly policy: Policy;
     readonly prices: Pick<LivePrices, "changed" | "gasPrice">;
+    readonly status?: Pick<PublicStatus, "current" | "minCommitWindow"> | undefined;
     readonly readProfile?: (() => unknown) | undefined;
     readonly engines: Profile["body"]["engines"];
     readonly signer: EnvelopeSigner;
@@ -56,9 +60,18 @@ export async function publishPresence(
       await relays.putProfile(await resolveProfile(input, now), { signal });
       const expiry = now + Math.ceil((3 * HEARTBEAT_MS) / 1000);
       const draft = { provider: input.config.provider, createdAt: now, expiry };
-      const { failed } = await relays.putPresence(await signPresence(draft, signer, domain), { signal });
+      const status = input.status?.current;
       const terms = getPublicTerms(input.policy, input.engines, input.prices.gasPrice);
-      await relays.putTerms?.(await signTerms({ ...draft, terms }, signer, domain), { signal });
+      const leastCommitSeconds = Math.max(terms.windows.leastCommitSeconds, input.status?.minCommitWindow ?? 0);
+      const statement = { ...draft, status, terms: { ...terms, windows: { ...terms.windows, leastCommitSeconds } } };
+      const heartbeat = status?.notReady === undefined ? draft : { ...draft, expiry: now + WITHDRAWAL_S };
+
+      const signedTerms = await signTerms(statement, signer, domain);
+      const signedPresence = await signPresence(heartbeat, signer, domain);
+      const [, { failed }] = await Promise.all([
+        relays.putTerms?.(signedTerms, { signal }),
+        relays.putPresence(signedPresence, { signal }),
+      ]);
 
       // A relay that was still starting shouldn't have to wait for the next heartbeat.
       misses = failed.length === 0 ? 0 : misses + 1;
@@ -74,7 +87,7 @@ export async function publishPresence(
   }
 }
 
-/** The public part of a policy. It doesn't reveal requesters or partners. */
+/** The public part of a policy. It doesn't reveal requesters. */
 export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines"], gasPrice = 0n): ProviderTerms {
   const tokens = Object.entries(applyGasPrice(policy, gasPrice)).map(([token, { prices, bond, gas }]) => [
     token,

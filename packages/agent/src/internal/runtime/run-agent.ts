@@ -24,6 +24,8 @@ import { getPolicyWaits } from "../config/policy-waits.ts";
 import { configError, parseConfig, type ReadConfig } from "../config/read-config.ts";
 import { HEALTH_INFO, serveHealth } from "../monitoring/serve-health.ts";
 import { TokenFormats } from "../monitoring/token-formats.ts";
+import { followNewcomers } from "../newcomers/follow-newcomers.ts";
+import { findOwnRecord } from "../newcomers/own-record.ts";
 import type { SandboxPort } from "../performing/answer.ts";
 import { createBlockCache } from "../performing/shared-blocks.ts";
 import { createFigureReader } from "../status-page/figures.ts";
@@ -31,6 +33,8 @@ import { createChainReader } from "./chain-reader.ts";
 import { watchGas } from "./gas-watch.ts";
 import { startLocalSandbox } from "./local-sandbox.ts";
 import { publishPresence } from "./presence.ts";
+import { PublicStatus } from "./public-status.ts";
+import { readReadiness } from "./readiness.ts";
 import { createWorkersPort } from "./workers.ts";
 
 /** Relay timeout in health checks, so that a hanging relay doesn't hide the responsive ones. */
@@ -176,6 +180,7 @@ async function lead(
         client,
         programStore: fileRunStore({ directory: join(config.dataDir, "order-programs") }),
       },
+      newcomers: followNewcomers(config, { client, relays, clock, logger }),
       sharedBlocks: createBlockCache(join(config.dataDir, "shared")),
       clock,
       logger,
@@ -215,7 +220,21 @@ async function lead(
       inner,
     );
 
+    const status = new PublicStatus({
+      policy,
+      provider: config.provider,
+      getAgentStatus: () => agent.status(),
+      readReadiness: (now) => readReadiness(reader, { ...config, account: account.address }, now),
+      listReferences: () => findOwnRecord(db, config).references,
+      isLeaving: () => isLeaving(config.dataDir),
+      hasSandbox: () => local.problem() === undefined,
+      clock,
+      logger,
+    });
+
     const { profile } = config;
+    // A stop doesn't wait for it, because an RPC call may hang.
+    if (profile !== undefined) void status.run(() => prices.changed.fire(), inner);
     const presence =
       profile === undefined
         ? undefined
@@ -227,6 +246,7 @@ async function lead(
                 config,
                 policy,
                 prices,
+                status,
                 engines,
                 signer: account,
                 domain,
