@@ -126,9 +126,10 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
   const lacksGas = wei < JOB_GAS * gasPrice;
   if (free + locked === 0n && (isUnauthorized || lacksGas))
     return { status: "warning", text: describeLeft("provider") };
-  if (!listing.isOnline) return offline;
+  if (!listing.isOnline && listing.notReady === undefined) return offline;
   if (isUnauthorized) return warn("Its agent's key isn't authorized.");
   if (lacksGas) return warn("Its agent lacks the gas for a job.");
+  if (!listing.isOnline && listing.notReady !== "bond") return warn("Its agent runs, but isn't ready.", "status");
 
   const terms = listing.terms?.tokens[token.address.toLowerCase() as Address];
   if (terms === undefined) return warn(`It publishes no price in ${token.symbol}.`, "status");

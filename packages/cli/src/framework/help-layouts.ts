@@ -15,7 +15,8 @@ const RPC = "rpc-batch rpc-rate rpc-blocks confirmations max-fee agreement";
 const jobGroups = {
   "Program and data": "runtime data arg set column stdin env origin origin-rpc",
   Tasks: "each each-file per-job check resume retry",
-  Providers: "seats quorum spares shadows accept-probation offers second-panel no-second-panel two-first",
+  Providers:
+    "seats quorum spares shadows welcome-newcomers accept-probation offers second-panel no-second-panel two-first",
   Payment: "price token max-total bond settlement-fee no-result-fee standby",
   Draws: "announce seed-from",
   "Result and progress": "out overwrite show label public no-preview verbose",

@@ -16,6 +16,7 @@ import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
 import { findRotationWarning, policyFile, providerFolder, readProvider } from "./settings.ts";
+import { describeTrackRecord, readTrackRecord } from "./track-record.ts";
 
 const DATABASE_TIMEOUT_MS = 10_000;
 
@@ -42,6 +43,8 @@ export async function status(context: Context, options: { token?: string }): Pro
     ? readPendingCalls(dataFolder(home))
     : { waiting: [], gasOfDay: 0n };
   const open = jobs.filter(({ isOpen, isSettled }) => isOpen && !isSettled);
+  const done = jobs.filter(({ isSettled, wasHired }) => isSettled && wasHired);
+  const unhired = jobs.length - open.length - done.length;
   const locked =
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
   const place = running?.pid === undefined ? "in a container" : `as process ${running.pid}`;
@@ -59,6 +62,7 @@ export async function status(context: Context, options: { token?: string }): Pro
   const asked = chain === undefined || options.token !== undefined ? [] : others;
   const further = await withRpcTimeout(Promise.all(asked.map((other) => readOnChain(context, provider, agent, other))));
   const keeper = chain && (await withRpcTimeout(readKeeperStatus(context, policy, agent)));
+  const record = policy && (await readTrackRecord(context, { provider, policy, faults: chain?.standing.faults }));
   output.result(
     {
       provider,
@@ -71,6 +75,7 @@ export async function status(context: Context, options: { token?: string }): Pro
       jobs,
       waiting,
       refusals,
+      record,
       keeper: keeper?.funds,
     },
     [
@@ -78,7 +83,7 @@ export async function status(context: Context, options: { token?: string }): Pro
       `Provider  ${provider}`,
       ...(refusals === undefined ? [] : [`Page      ${running?.healthUrl}`]),
       ...lines,
-      `Jobs      ${open.length} under way, ${jobs.length - open.length} done` +
+      `Jobs      ${open.length} under way, ${done.length} done${unhired > 0 ? `, not hired for ${unhired}` : ""}` +
         `${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
       ...waiting.map((call, index) => `${index === 0 ? "Waiting " : "        "}  ${describePending(call)}`),
       ...(chain === undefined
@@ -88,6 +93,7 @@ export async function status(context: Context, options: { token?: string }): Pro
           ]
         : describeChain(chain, agent, gasForDay)),
       ...(further ?? []).map(describeToken),
+      ...(policy && record ? describeTrackRecord(record, provider, policy) : []),
       ...(keeper?.lines ?? []),
       ...(refusals === undefined ? [] : describeRefusals(refusals)),
     ],

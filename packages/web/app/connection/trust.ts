@@ -42,7 +42,8 @@ export function useTrustPolicy(networkKey: string): Pick<Trust, "isLoaded" | "po
 
 /** Whom the visitor trusts on this network. */
 export function useTrust(): Trust {
-  const { networkKey, account } = useSession();
+  const { networkKey, connection, account } = useSession();
+  const { members } = connection.network;
   const { model } = useMarket("model");
   const key = trustKey(networkKey);
   const stored = useSetting<unknown>(key);
@@ -54,8 +55,9 @@ export function useTrust(): Trust {
         [...model.jobs.values()].map(({ facts }) => facts),
         policy,
         requester,
+        members,
       ),
-    [model.jobs, policy, requester],
+    [model.jobs, policy, requester, members],
   );
   const save = async (next: unknown): Promise<void> => {
     await stored.write(trustToJson(parseTrustPolicy(next)));

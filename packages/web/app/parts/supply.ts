@@ -10,6 +10,7 @@ export type Supply = Omit<PlannedJob, "wishes"> & { readonly providers: readonly
 export type Candidate = {
   readonly provider: Address;
   readonly name: string;
+  readonly panelRule?: KnownProvider["panelRule"];
   /** Its price for this job in base units, if it publishes one. */
   readonly price: bigint | undefined;
   /** What has to change before it takes the job. Absent if nothing does. */
@@ -54,9 +55,18 @@ export function listCandidates({ providers, ...work }: Supply, options: PlannedJ
       const { takers, others, changes } = compareTerms([known], { ...work, wishes: options });
       const { price, objections = [] } = takers[0] ?? others[0] ?? {};
       const { provider, body } = known.profile;
+      const { panelRule } = known;
       const takesOtherTokens = price === undefined && (body.prices ?? []).length > 0;
       if (takesOtherTokens || objections.some(({ figure }) => figure === undefined)) return [];
-      return [{ provider, name: body.name, price, ...(objections.length > 0 && { needs: changes }) }];
+      return [
+        {
+          provider,
+          name: body.name,
+          price,
+          ...(panelRule && { panelRule }),
+          ...(objections.length > 0 && { needs: changes }),
+        },
+      ];
     })
     .sort(({ price: a }, { price: b }) => {
       if (a === undefined) return 1;

@@ -72,18 +72,20 @@ export function withRequestOptions(
     )
     .option(
       "--commit-window <duration>",
-      "deadline for providers to commit to a result (default: " +
-        `${toDurationFlag(JOB_DEFAULTS.commitWindow)}, or twice --wall-time if that's more)`,
+      "deadline for providers to commit to a result (default: by the job's limits, usually 18m, and 1h in a batch)",
     )
     .option(
       "--reveal-window <duration>",
-      "time for providers to reveal their results",
-      toDurationFlag(JOB_DEFAULTS.revealWindow),
+      "time for providers to reveal their results (default: by the chain, 11m to 15m, and 1h in a batch)",
     )
     .option(
       "--offer-window <duration>",
       "how long the request stays valid for offers and payment",
       toDurationFlag(JOB_DEFAULTS.offerWindow),
+    )
+    .option(
+      "--welcome-newcomers",
+      "also hire up to two providers you don't trust: they can read the job, but not decide it",
     )
     .option("--accept-probation", "let providers on probation vote")
     .option("--set-votes", "let providers sign all commitments as one set, which saves gas (default: where it's safe)")

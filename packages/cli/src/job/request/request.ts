@@ -3,7 +3,7 @@ import { FatalError, type Package } from "@quorate/core";
 import { getFunds } from "@quorate/sdk";
 import { MAX_LABEL } from "@quorate/sdk/internal";
 import type { WithFrontEnd } from "@quorate/sdk/internal/node";
-import { getDefaultWindows, JOB_LIMITS, type JobOptions } from "@quorate/sdk/jobs";
+import { getDefaultWindows, JOB_DEFAULTS, JOB_LIMITS, type JobOptions } from "@quorate/sdk/jobs";
 import type { BatchRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
@@ -26,9 +26,10 @@ export type RequestOptions = ProgramOptions &
     readonly callout?: string;
     readonly standby: string;
     readonly commitWindow?: string;
-    readonly revealWindow: string;
+    readonly revealWindow?: string;
     readonly offerWindow: string;
     readonly acceptProbation?: boolean;
+    readonly welcomeNewcomers?: boolean;
     readonly setVotes?: boolean;
     readonly callback?: string;
     readonly callbackGas?: string;
@@ -56,9 +57,20 @@ export function parseTerms(
   token: Token,
   pkg: Package,
 ): Omit<WithFrontEnd<BatchRequest>, "program" | "tasks"> {
-  const { token: _token, carrierFee, ...terms } = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
+  const parsed = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
+  const { token: _token, carrierFee, commitWindow, revealWindow, ...terms } = parsed;
   const maxPrice = options.price === undefined ? undefined : token.parse(options.price, "--price");
-  return { ...terms, maxPrice, settlementFee: carrierFee, public: options.public, label: options.label || undefined };
+
+  // The SDK fits the windows that no flag sets.
+  return {
+    ...terms,
+    ...(options.commitWindow !== undefined && { commitWindow }),
+    ...(options.revealWindow !== undefined && { revealWindow }),
+    maxPrice,
+    settlementFee: carrierFee,
+    public: options.public,
+    label: options.label || undefined,
+  };
 }
 
 /** Refuses the flags that can be checked without a network or a program. */
@@ -78,7 +90,7 @@ export function parseJobOptions(
   options: RequestOptions,
   token: Token,
   wallTimeMs = 0,
-): Omit<JobOptions, "priceCeiling"> {
+): Omit<JobOptions, "priceCeiling"> & Record<"commitWindow" | "revealWindow", number> {
   const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
     parseInteger(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
   return {
@@ -94,9 +106,13 @@ export function parseJobOptions(
     }),
     standbyBps: parsePercent(options.standby, "--standby", JOB_LIMITS.standbyBps.max / 100),
     commitWindow: parseCommitWindow(options, wallTimeMs),
-    revealWindow: parseDuration(options.revealWindow, "--reveal-window"),
+    revealWindow:
+      options.revealWindow === undefined
+        ? JOB_DEFAULTS.revealWindow
+        : parseDuration(options.revealWindow, "--reveal-window"),
     offerWindow: parseDuration(options.offerWindow, "--offer-window"),
     acceptProbation: options.acceptProbation === true,
+    ...(options.welcomeNewcomers === true && { welcomeNewcomers: true }),
     ...(options.setVotes === undefined ? {} : { setVotes: options.setVotes }),
     ...parseCallback(options),
   };

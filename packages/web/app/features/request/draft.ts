@@ -44,6 +44,7 @@ export type DraftTerms = {
   readonly revealWindow?: string | undefined;
   readonly offerWindow?: string | undefined;
   readonly acceptProbation?: boolean | undefined;
+  readonly welcomeNewcomers?: boolean | undefined;
   readonly setVotes?: boolean | undefined;
 };
 

@@ -107,6 +107,7 @@ function Pay({
   const getAssurance = () => {
     if (needsSecret) return "Under Advanced, let your wallet sign first.";
     if (isReviewing) return "You pay nothing until you accept the offers.";
+    if (quote.options.welcomeNewcomers) return "Newcomers that you haven't chosen can read your program and data too.";
     if (isPolicyOpen) return "Any provider that your trust settings accept may get your program and data.";
     return "Only providers that you trust or chose can read your program and data.";
   };

@@ -106,6 +106,15 @@ export function Providers({
           )}
         </>
       )}
+      <Checkbox
+        isSelected={options.welcomeNewcomers === true}
+        onChange={(welcomeNewcomers) => change({ terms: { ...draft.terms, welcomeNewcomers } })}
+      >
+        Welcome newcomers.{" "}
+        <span className="soft">
+          Up to two can read your program, data and result, but can't decide it. You pay for one more provider.
+        </span>
+      </Checkbox>
       {candidates.length >= seats ? undefined : (
         <Note tone="warn">
           {candidates.length === 0 ? (

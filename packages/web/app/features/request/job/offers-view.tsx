@@ -21,7 +21,7 @@ import { sentence } from "./words.ts";
  * A request that isn't paid yet. After a checkout it only waits. Otherwise it lists the offers and asks for payment.
  */
 export function OffersView({ record, page }: { readonly record: JobRecord; readonly page: PageRun }): ReactNode {
-  const { jobId, request } = record;
+  const { jobId, request, welcomeNewcomers } = record;
   const now = useChainTime();
   const { policy, history, choose } = page.trust;
   const { received, error, isListening } = useOffers(record);
@@ -29,8 +29,17 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
   const { symbol, decimals } = unit;
   const state = useMemo(() => {
     const format = (amount: bigint): string => formatAmount(amount, { symbol, decimals });
-    return getOffersState({ jobId, request, policy, history, received, now: now ?? 0, formatAmount: format });
-  }, [jobId, request, policy, history, received, now, symbol, decimals]);
+    return getOffersState({
+      jobId,
+      request,
+      welcomeNewcomers,
+      policy,
+      history,
+      received,
+      now: now ?? 0,
+      formatAmount: format,
+    });
+  }, [jobId, request, welcomeNewcomers, policy, history, received, now, symbol, decimals]);
   const { profiles } = useProfiles();
   const getLabel = useNames();
   const choosing = useTask();

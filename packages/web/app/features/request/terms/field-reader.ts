@@ -5,7 +5,7 @@ import { parseAmount } from "../../../lib/parse-amount.ts";
 import type { DraftTerms } from "../draft.ts";
 
 /** The terms that are typed as text. */
-export type TermsField = Exclude<keyof DraftTerms, "token" | "acceptProbation" | "setVotes">;
+export type TermsField = Exclude<keyof DraftTerms, "token" | "acceptProbation" | "welcomeNewcomers" | "setVotes">;
 
 /** A text for some of the fields. */
 export type FieldTexts = { [Field in TermsField]?: string };

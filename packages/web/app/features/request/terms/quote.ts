@@ -1,3 +1,4 @@
+import { sortByLikelyPanel } from "@quorate/sdk/internal";
 import { type CostEstimate, estimateCost, getPanelCost, type RunTerms } from "@quorate/sdk/jobs";
 import { type Candidate, listPrices } from "../../../parts/supply.ts";
 
@@ -20,11 +21,15 @@ export type Quote = CostEstimate & {
  * @param selected - Cheapest first, which is the order in which offers are taken.
  */
 export function getQuote(selected: readonly Candidate[], terms: RunTerms & { readonly jobs: number }): Quote {
-  const able = selected.filter(({ needs }) => needs === undefined);
+  const able = sortByLikelyPanel(
+    selected.filter(({ needs }) => needs === undefined),
+    terms.options,
+  );
   const estimate = estimateCost(listPrices(able), terms);
   const { options } = estimate;
   const { seats, spares, shadows, priceCeiling } = options;
   const size = seats + spares + shadows;
+  const trustedPlaces = options.welcomeNewcomers ? size - 1 : size;
 
   const bound = getPanelCost(Array<bigint>(size).fill(priceCeiling), options);
   const jobs = BigInt(terms.jobs);
@@ -32,7 +37,7 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
 
   return {
     ...estimate,
-    panel: able.slice(0, size).map((candidate, place) => {
+    panel: able.slice(0, trustedPlaces).map((candidate, place) => {
       const extraRole = place < seats + spares ? "spare" : "shadow";
       const role = place < seats ? "seat" : extraRole;
       const { price } = candidate;
@@ -42,7 +47,7 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
         price: role === "spare" && price !== undefined ? getStandbyFee(price) : price,
       };
     }),
-    reserve: able.slice(size),
+    reserve: able.slice(trustedPlaces),
     takenNow: estimate.parts === undefined ? estimate.maxCost : estimate.parts.escrow * jobs,
     isTakenKnown: estimate.parts !== undefined,
     max: {

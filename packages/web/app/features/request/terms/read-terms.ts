@@ -31,6 +31,8 @@ export type TermsContext = Unit & {
   readonly selected?: readonly KnownProvider[];
   /** The program's time limit. */
   readonly wallTimeMs: number;
+  /** The windows that fit a single job. */
+  readonly fitted?: ReturnType<typeof getDefaultWindows> | undefined;
 };
 
 /** The form's terms, with every default filled in. */
@@ -49,7 +51,7 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
   const { fields, problems, amount, percent, seconds } = reader;
   const isValid = (): boolean => Object.keys(problems).length === 0;
 
-  const panel = readPanel(reader, context);
+  const panel = readPanel(reader, context, typed);
   const size = isValid() ? panel : JOB_DEFAULTS;
   const suggested = suggestMaxPrice(trustedAsking.length >= size.seats ? trustedAsking : asking, size);
   const priceCeiling = amount("priceCeiling", suggested === undefined ? "" : amountText(suggested, decimals));
@@ -63,7 +65,7 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
     priceCeiling,
     carrierFee,
     calloutBps: suggestNoResultFee(context.selected ?? [], { ...job, carrierFee }),
-    ...getDefaultWindows(context.wallTimeMs, windows),
+    ...(context.fitted ?? getDefaultWindows(context.wallTimeMs, windows)),
   });
   // These default to a share of the maximum price, so they stay empty until there is one.
   const readShare = (field: "bond" | "carrierFee"): bigint =>
@@ -80,6 +82,7 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
     commitWindow: seconds("commitWindow", defaults.commitWindow, window),
     revealWindow: seconds("revealWindow", defaults.revealWindow, window),
     offerWindow: seconds("offerWindow", defaults.offerWindow, { ...window, min: MIN_OFFER_WINDOW_S }),
+    welcomeNewcomers: typed.welcomeNewcomers === true,
     acceptProbation: typed.acceptProbation === true,
     ...(typed.setVotes === undefined ? {} : { setVotes: typed.setVotes }),
   });
@@ -89,6 +92,7 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
 function readPanel(
   { integer, problems }: FieldReader,
   { plan }: TermsContext,
+  { welcomeNewcomers }: DraftTerms,
 ): Pick<ResolvedJobOptions, "seats" | "quorum" | "spares" | "shadows"> {
   const seats = integer("seats", Math.max(plan.seats, JOB_DEFAULTS.seats), JOB_LIMITS.seats);
   const bounds = problems.seats === undefined ? getQuorumBounds(seats) : JOB_LIMITS.quorum;
@@ -98,7 +102,8 @@ function readPanel(
   // The default spare never makes a panel too large.
   const room = Math.max(0, JOB_LIMITS.panel.max - (seats || 0));
   const spares = integer("spares", Math.min(Math.max(plan.spares, JOB_DEFAULTS.spares), room), JOB_LIMITS.spares);
-  const shadows = integer("shadows", JOB_DEFAULTS.shadows, JOB_LIMITS.shadows);
+  const minShadows = welcomeNewcomers ? 1 : JOB_DEFAULTS.shadows;
+  const shadows = Math.max(minShadows, integer("shadows", minShadows, JOB_LIMITS.shadows));
   if (seats + spares + shadows > JOB_LIMITS.panel.max) {
     problems.spares = `The total number of providers can't exceed ${JOB_LIMITS.panel.max}.`;
   }

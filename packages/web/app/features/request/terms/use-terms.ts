@@ -1,6 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { defaultWindowLimits, type WindowLimits } from "@quorate/core";
 import { listProviders, parseTrustPolicy } from "@quorate/sdk";
+import { fitWindows, sortByLikelyPanel } from "@quorate/sdk/internal";
 import { JOB_DEFAULTS, JOB_LIMITS } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useState } from "react";
@@ -58,7 +59,8 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
   }, [isForeign, typed, change]);
 
   // A batch goes by the trust list, never by a choice for one job.
-  const chosen = draft.each === undefined ? draft.companies : undefined;
+  const isBatch = draft.each !== undefined;
+  const chosen = isBatch ? undefined : draft.companies;
   return useMemo(() => {
     if (windows === undefined || !isFetched || !isLoaded || isForeign || parts === undefined) return undefined;
     const planned = requester.plan();
@@ -69,10 +71,13 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     const supply = getSupply(known ?? [], policy, parts);
     const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen, seats });
     const all = listCandidates(supply, { token, seats: Math.min(seats, JOB_LIMITS.seats.max) });
-    const [asking, trustedAsking] = [listPrices(all), listPrices(filterSelected(all, selection))];
+    const likely = sortByLikelyPanel(filterSelected(all, selection), { seats: Math.min(seats, JOB_LIMITS.seats.max) });
+    const [asking, trustedAsking] = [listPrices(all), listPrices(likely)];
     const { wallTimeMs } = parts.manifest.limits;
     const selected = listSelected(supply, selection);
-    const context = { token, symbol, decimals, windows, plan, asking, trustedAsking, selected, wallTimeMs };
+    const factors = { ...supply, chainId: network.chainId, wallTimeMs, providers: selected, limits: windows };
+    const fitted = isBatch ? undefined : fitWindows(factors);
+    const context = { token, symbol, decimals, windows, plan, asking, trustedAsking, selected, wallTimeMs, fitted };
     const terms = readTerms(typed, context);
     const candidates = terms.options ? listCandidates(supply, terms.options) : all;
     return { ...terms, context: { ...context, quoted: listPrices(candidates) }, selection, candidates };
@@ -88,6 +93,7 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     known,
     network,
     chosen,
+    isBatch,
     token,
     symbol,
     decimals,

@@ -45,12 +45,7 @@ export function describeDiagnosis(diagnosis: OfferDiagnosis, facts: DiagnosisFac
         isWait: false,
       };
     case "NO_PROVIDER_ONLINE":
-      return {
-        code,
-        title: "Nobody is online",
-        text: "No provider is online right now. Wait, or come back before time runs out.",
-        isWait: true,
-      };
+      return { code, title: "Too few providers are online", text: diagnosis.message, isWait: true };
     case "NO_ENGINE":
       return {
         code,

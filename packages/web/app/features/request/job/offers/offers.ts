@@ -50,13 +50,14 @@ export function getOffersState(input: {
   readonly jobId: Hex;
   readonly request: Request;
   readonly policy: TrustPolicy;
+  readonly welcomeNewcomers?: boolean | undefined;
   readonly history: TrustedHistory;
   readonly received: readonly ReceivedOffer[];
   /** Unix s. */
   readonly now: number;
   readonly formatAmount?: (amount: bigint) => string;
 }): OffersState {
-  const { jobId, request, policy, history, received, now } = input;
+  const { jobId, request, policy, history, received, now, welcomeNewcomers } = input;
   const good = received.filter((item) => item.kind === "offer");
   const all = good.map((item): JudgedOffer & GoodOffer => ({
     ...item,
@@ -65,13 +66,14 @@ export function getOffersState(input: {
       faults: item.faults,
       onProbation: item.facts.onProbation,
       backing: item.backing,
+      newcomer: item.newcomer,
       history: getProviderHistory(history, item.offer.provider),
       now,
       formatAmount: input.formatAmount,
     }),
   }));
   const judged = keepNewestOffers(all);
-  const selection = selectOffers({ jobId, request, policy, offers: judged });
+  const selection = selectOffers({ jobId, request, policy, offers: judged, welcomeNewcomers });
   const rows = judged.map((item): OfferRow => {
     const place = selection.chosen.findIndex(({ offer }) => offer.signature === item.offer.signature);
     const role = place === -1 ? undefined : roleOfPlace({ seats: request.seats, spares: selection.spares }, place);
