@@ -173,7 +173,7 @@ function priceGas(perMegagas: bigint, gas: number): bigint {
 /** The no-result fee is at most half of the price, and has to be able to pay for committing after gas rose a quarter. */
 function addGasToPrice(work: bigint, { commitment, charge }: JobGas): bigint {
   const floor = divideRoundingUp(5n * commitment, 2n);
-  return work + charge > floor ? work + charge : floor;
+  return floor + getExcess(work + charge, floor);
 }
 
 /**
