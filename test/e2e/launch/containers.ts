@@ -11,6 +11,7 @@ import type { Party } from "./guide.ts";
 
 type Service = {
   readonly command: readonly string[];
+  readonly user?: string;
   readonly build?: { readonly context: string; readonly dockerfile: string; readonly args: { NODE_VERSION: string } };
   readonly volumes: readonly { type: string; source: string; target: string; read_only?: boolean }[];
   readonly healthcheck?: { readonly test: readonly string[] };
@@ -54,9 +55,21 @@ async function startService(user: User, party: Party, service: Service): Promise
     "/image:/usr/bin",
     ...SYSTEM,
   ];
-  const scratch = ["--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp", "--setenv", "HOME", "/tmp"];
+  const scratch = [
+    "--proc",
+    "/proc",
+    "--dev",
+    "/dev",
+    "--perms",
+    "1777",
+    "--tmpfs",
+    "/tmp",
+    "--setenv",
+    "HOME",
+    "/tmp",
+  ];
   const inside = (words: readonly string[]): string =>
-    [...sandbox, ...scratch, ...image.options, ...mounts, ...words].map(shellWord).join(" ");
+    [...sandbox, ...scratch, ...image.options, ...mounts, ...switchUser(service), ...words].map(shellWord).join(" ");
 
   const running = user.open(inside([...image.entrypoint, ...command]));
   await running.waitFor(/certificate obtained|Press Ctrl-C/);
@@ -67,6 +80,14 @@ async function startService(user: User, party: Party, service: Service): Promise
     await until(async () => (await user.shell(probe)).code === 0, { ...PATIENCE, what: "a healthy container" });
   }
   return { ...running, mounts: volumes.map(({ source }) => source) };
+}
+
+/** Anyone but root already is the service's user. */
+function switchUser({ build, user = "" }: Service): readonly string[] {
+  if (build === undefined) return [];
+
+  const [, uid = "", gid = ""] = /^([1-9]\d*):(\d+)$/.exec(user) ?? assert.fail(`it runs as "${user}"`);
+  return process.getuid?.() === 0 ? ["setpriv", "--reuid", uid, "--regid", gid, "--clear-groups"] : [];
 }
 
 function getCaddyImage() {
@@ -82,5 +103,8 @@ function getQuorateImage({ context, dockerfile, args }: NonNullable<Service["bui
 
   const files = ["--ro-bind", process.execPath, "/image/node", "--ro-bind", context, read(/^COPY \. (.+)$/m)];
   const trust = ["--ro-bind", authority, "/image/ca.pem", "--setenv", "NODE_EXTRA_CA_CERTS", "/image/ca.pem"];
-  return { options: [...files, ...trust], entrypoint: JSON.parse(read(/^ENTRYPOINT (.+)$/m)) as string[] };
+  return {
+    options: ["--dir", "/image", "--dir", "/opt", ...files, ...trust],
+    entrypoint: JSON.parse(read(/^ENTRYPOINT (.+)$/m)) as string[],
+  };
 }

@@ -1,7 +1,9 @@
 // Writes a Compose project for a state folder's servers. Each container gets a state folder of its own, with only what
 // its command needs, so none of them ever has the account's key or its passphrase.
+
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Address, FatalError, shellWord } from "@quorate/core";
 import { copyKeystore } from "@quorate/service";
@@ -15,7 +17,7 @@ import { findKeyFolder } from "../network/key-files.ts";
 import { getInstallation } from "../parts.ts";
 import { hasProvider, providerFolder, readProvider, writeProvider } from "../provider/settings.ts";
 import { readRelaySettings, relaySettingsFile } from "../server/relay-settings.ts";
-import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
+import { CONTAINER_ID, SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { writeConfig } from "../state/config.ts";
 import { HEADER, type Mount, renderCaddyfile, renderCompose, type Service } from "./compose-file.ts";
 
@@ -68,14 +70,25 @@ export async function writeCompose(context: Context, folder: string): Promise<re
 
   const services = plans.map((plan) => toService(context, plan));
   const { root, node } = getInstallation();
-  const user = `${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`;
+  const user = chooseUser(context.home);
   safeWriteFile(join(folder, "compose.yaml"), renderCompose(services, { context: root, node, user }), SHARED);
   safeWriteFile(join(folder, ".gitignore"), "/state\n", SHARED);
   const caddyfile = renderCaddyfile(services);
   if (caddyfile !== undefined) safeWriteFile(join(folder, "Caddyfile"), caddyfile, SHARED);
 
   for (const plan of plans) await writeState(context, plan, join(folder, "state", plan.name));
+  if (process.getuid?.() === 0) {
+    const mounted = services.flatMap(({ mounts }) => mounts.map(({ source }) => resolve(folder, source)));
+    // It doesn't follow the links that a container may have left.
+    execFileSync("chown", ["-hR", user, ...mounted]);
+  }
   return plans.map(({ name }) => name);
+}
+
+/** Containers run as the state folder's owner, unless that's root. */
+function chooseUser(home: string): string {
+  const { uid, gid } = statSync(home);
+  return uid === 0 ? `${CONTAINER_ID}:${CONTAINER_ID}` : `${uid}:${gid}`;
 }
 
 function requireOwnFolder(folder: string): void {
