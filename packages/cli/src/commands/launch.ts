@@ -30,6 +30,8 @@ export function joinCommand(command: Command): void {
     .option("--records <file>", "a data provider's records to import")
     .option("--url <url>", "a data provider's public URL")
     .option("--port <number>", "a data provider's port behind a TLS proxy (default: 7500, or no change)")
+    .option("--service", "run the agent as a systemd service (default at a terminal, with the usual state folder)")
+    .option("--no-service", "run the agent until Ctrl-C")
     .option("--no-start", "only set up the agent")
     .option("-y, --yes", "pay without asking first. It never confirms the founders")
     .action(lazyAction(async () => (await import("../launch/join.ts")).join));

@@ -96,7 +96,7 @@ export async function createDataProvider(
   }
   requireKeyFile(home, agentKey);
   if (!listKeyNames(home).includes(agentKey)) {
-    await context.createKey(agentKey);
+    await context.createAgentKey(agentKey);
     output.step(`made the agent's key ${agentKey}`);
   }
   const agent = readKeyAddress(home, agentKey);

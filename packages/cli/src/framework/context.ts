@@ -72,6 +72,8 @@ export type Context = {
    * Creates a key file with a new passphrase, for a random key by default. This command can sign with it right away.
    */
   createKey(name: string, privateKey?: Hex): Promise<Address>;
+  /** Creates an agent's key file. At a terminal, it shares the passphrase of the selected key, if that has one. */
+  createAgentKey(name: string): Promise<Address>;
   /** The selected key's address. Needs no passphrase. */
   address(): Address;
   /** Runs code that sends transactions under the state folder's lock. */
@@ -166,14 +168,16 @@ export function createContext(
     passphrase: () => passphraseFor(chooseAccount(config, home, options.account)),
     async createKey(name, privateKey) {
       newKeyFile(home, name);
-      const passphrase = await getNewPassphrase(context, name);
-      const { address } = await (await keys()).createKeystore(keyFolder(home), {
-        passphrase,
-        name: `${name}.json`,
-        ...omitUndefined({ privateKey }),
-      });
-      passphrases.set(name, Promise.resolve(passphrase));
-      return address;
+      return await writeKey(name, await getNewPassphrase(context, name), privateKey);
+    },
+    async createAgentKey(name) {
+      if (!isPassphraseTyped(context) || readExternalAccount(home, choose()) !== undefined)
+        return await context.createKey(name);
+
+      newKeyFile(home, name);
+      // This catches a typo.
+      await context.account();
+      return await writeKey(name, await context.passphrase());
     },
     address: () => readKeyAddress(home, chooseAccount(config, home, options.account)),
     async sending(body) {
@@ -196,9 +200,37 @@ export function createContext(
     return opened;
   }
 
+  async function writeKey(name: string, passphrase: string, privateKey?: Hex): Promise<Address> {
+    const { createKeystore } = await keys();
+    const settings = { passphrase, name: `${name}.json`, ...omitUndefined({ privateKey }) };
+    const { address } = await createKeystore(keyFolder(home), settings);
+    passphrases.set(name, Promise.resolve(passphrase));
+    return address;
+  }
+
+  /** Tries what was typed for other keys, before asking again. */
+  async function openWithTyped(name: string, file: string): Promise<KeyAccount | undefined> {
+    const { loadKeystore } = await keys();
+    for (const passphrase of new Set(await Promise.all(passphrases.values()))) {
+      const account = await loadKeystore(file, passphrase).catch(() => undefined);
+      if (account === undefined) continue;
+
+      passphrases.set(name, Promise.resolve(passphrase));
+      return account;
+    }
+    return undefined;
+  }
+
   async function openAccount(name: string, file: string): Promise<KeyAccount> {
+    const mayShare = isPassphraseTyped(context) && passphrases.size > 0 && !passphrases.has(name);
+    const shared = mayShare ? await openWithTyped(name, file) : undefined;
+    if (shared !== undefined) return shared;
+
     try {
-      return await (await keys()).loadKeystore(file, await passphraseFor(name));
+      const passphrase = await passphraseFor(name);
+      const { isServicePassphrase, loadKeystore, loadServiceKey } = await keys();
+      const isService = isServicePassphrase(passphrase);
+      return await (isService ? loadServiceKey(home, name, passphrase) : loadKeystore(file, passphrase));
     } catch (error) {
       const isText = isQuorateError(error, "PASSPHRASE_WRONG") || isQuorateError(error, "USAGE_PASSPHRASE_FILE");
       if (options.passphraseFile === undefined || !isText) throw error;
@@ -246,6 +278,12 @@ function passphraseSources({ options }: Pick<Context, "options">): PassphraseSou
   };
 }
 
+/** Whether passphrases come from a prompt. */
+export function isPassphraseTyped(context: Pick<Context, "options">): boolean {
+  const { file, variable, terminal } = passphraseSources(context);
+  return file === undefined && !variable && terminal !== undefined;
+}
+
 /** Gets the passphrase for an existing key file. */
 export function getPassphrase(context: Pick<Context, "options" | "signal">, prompt: string): Promise<string> {
   return readPassphrase(passphraseSources(context), prompt, context.signal);
@@ -259,7 +297,7 @@ export function getPassphrase(context: Pick<Context, "options" | "signal">, prom
 async function getNewPassphrase(context: Pick<Context, "options" | "signal">, name: string): Promise<string> {
   const sources = passphraseSources(context);
   const first = await readPassphrase(sources, `New passphrase of ${name}: `, context.signal);
-  if (sources.file !== undefined || sources.variable || sources.terminal === undefined) return first;
+  if (!isPassphraseTyped(context)) return first;
   if (first !== (await readPassphrase(sources, "Again: ", context.signal))) {
     throw new FatalError("USAGE_PASSPHRASES_DIFFER", "The two passphrases don't match. Try again.");
   }

@@ -123,7 +123,7 @@ export const helpLayouts: Readonly<Record<string, HelpLayout>> = {
     example: "LINK --provider --name Aurora",
     usual: "rpc agreement name yes",
     groups: {
-      "Offering a service": "provider data-provider price coin-rate deposit no-start",
+      "Offering a service": "provider data-provider price coin-rate deposit service no-service no-start",
       "Data providers": "records url port",
     },
   },

@@ -37,7 +37,7 @@ export type JoinOptions = RoleOptions & Pick<NetworkOptions, "rpc" | "agreement"
 /** `quorate join`: adds a link's market, and sets up a role in it. A rerun does whatever is missing. */
 export async function join(typed: Context, link: string, options: JoinOptions): Promise<void> {
   const { server } = parseLink(link);
-  checkRoleOptions(options);
+  checkRoleOptions(typed, options);
 
   const { directory: offered, relays, rpc } = await findMarket(typed, link, options);
   const { deployment, listing } = offered;

@@ -7,7 +7,7 @@ import { findEntry, isMemberName, parseOrigin, type Role } from "@quorate/sdk/in
 import { zeroAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { findKey, listKeyNames } from "../account/key-files.ts";
-import { dataProviderFolder, findDataProviderSettings } from "../data-provider/settings.ts";
+import { dataProviderFolder, findDataProviderSettings, readDataProviderSettings } from "../data-provider/settings.ts";
 import { adoptFounders, confirmFounders } from "../directory/founders.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { syncDirectory, updateEntry } from "../directory/sync.ts";
@@ -20,6 +20,7 @@ import { requirePart } from "../parts.ts";
 import { hasProvider, providerFolder, readProvider } from "../provider/settings.ts";
 import { ask, createAccountKey } from "../server/guided-setup.ts";
 import { findAgent } from "../server/running.ts";
+import { enableUserServices, refuseRoot, startService, wantsService } from "../server/start-service.ts";
 import { isLocal } from "../state/config.ts";
 import { fillWallet, hasTestMoney, waitForGas } from "./test-money.ts";
 
@@ -35,6 +36,7 @@ export type RoleOptions = {
   readonly coinRate?: string;
   readonly deposit?: string;
   readonly start: boolean;
+  readonly service?: boolean;
   readonly yes?: boolean;
 };
 
@@ -44,7 +46,7 @@ function getRole({ provider, dataProvider }: RoleOptions): Role {
 }
 
 /** Reports mistakes before anything is asked or saved. A missing part restarts the command, so that comes first too. */
-export function checkRoleOptions(options: RoleOptions): void {
+export function checkRoleOptions(context: Context, options: RoleOptions): void {
   const role = getRole(options);
   const { dataProvider, records, url, port, price, coinRate, deposit, name } = options;
   if (role !== "data-provider" && (records ?? url ?? port) !== undefined)
@@ -54,6 +56,14 @@ export function checkRoleOptions(options: RoleOptions): void {
       "USAGE_COMMAND_LINE",
       "--price, --coin-rate and --deposit go with --provider or --data-provider.",
     );
+
+  const startsAgent = role !== "requester" && options.start;
+  if (options.service === true && !startsAgent)
+    throw new FatalError(
+      "USAGE_COMMAND_LINE",
+      "--service goes with --provider or --data-provider, and without --no-start.",
+    );
+  if (startsAgent && wantsService(context, options.service)) refuseRoot();
 
   const missing = [dataProvider, records].find((file) => file !== undefined && !existsSync(file));
   if (missing !== undefined) throw new FatalError("USAGE_FILE", `There's no file ${missing}. Check its path.`);
@@ -128,10 +138,7 @@ async function joinAsProvider(joined: Context, options: RoleOptions): Promise<vo
     adoptFounders(context, confirmed);
     context.output.step("your policy now knows the founders that you confirmed meanwhile");
   }
-  if (!starts) return;
-
-  showHowToKeepRunning(context, "provider");
-  await (await import("../provider/run.ts")).start(reloadContext(context));
+  if (starts) await startAgent(reloadContext(context), "provider", options);
 }
 
 async function joinAsDataProvider(joined: Context, options: RoleOptions): Promise<void> {
@@ -169,10 +176,7 @@ async function joinAsDataProvider(joined: Context, options: RoleOptions): Promis
     const { importRecords } = await import("../data-provider/import.ts");
     await importRecords(withoutResult(context, "as steps"), records, omitUndefined({ yes }));
   }
-  if (!starts) return;
-
-  showHowToKeepRunning(context, "data-provider");
-  await (await import("../data-provider/run.ts")).start(reloadContext(context));
+  if (starts) await startAgent(reloadContext(context), "data-provider", options);
 }
 
 async function chooseName(context: Context, options: RoleOptions): Promise<string> {
@@ -216,6 +220,26 @@ async function findGas(context: Context): Promise<boolean> {
   return true;
 }
 
-function showHowToKeepRunning({ output, next }: Context, role: Role): void {
-  output.step(`starting your agent. To run it as a service instead: ${next(`${role} install`)}, or ${next("compose")}`);
+/** Starts the agent as a service, or else runs it until the command is stopped. */
+async function startAgent(context: Context, role: Exclude<Role, "requester">, { service }: RoleOptions): Promise<void> {
+  const { home, output, next } = context;
+  const isProvider = role === "provider";
+
+  if (wantsService(context, service)) {
+    const { agentKey: key } = isProvider ? readProvider(home) : readDataProviderSettings(home);
+    const folder = isProvider ? providerFolder(home) : dataProviderFolder(home);
+    const problem = await enableUserServices();
+    if (problem === undefined) return await startService(context, { name: isProvider ? role : "domain", key }, folder);
+
+    const message = `Your agent is set up, but can't run as a service. ${problem}`;
+    if (service === true) throw new FatalError("USAGE_SERVICE", message);
+    output.warn(message);
+  }
+
+  if (isProvider && process.getuid?.() === 0)
+    output.warn("You're about to run strangers' programs as root. Beyond a rehearsal, use another user or Compose.");
+  output.step(`starting your agent. To have it survive a reboot, join with --service, or run ${next("compose")}`);
+
+  const { start } = await (isProvider ? import("../provider/run.ts") : import("../data-provider/run.ts"));
+  await start(context);
 }

@@ -6,6 +6,7 @@ import { loadPolicyFile, parsePolicy } from "@quorate/service";
 import { profileSchema } from "@quorate/wire";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
+import { hasServiceKey } from "../account/service-key.ts";
 import { chooseToken, type Token } from "../chain/token.ts";
 import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
@@ -101,10 +102,12 @@ export async function createProvider(context: Context, options: InitOptions): Pr
           "quorate provider agent list, then quorate provider agent revoke ADDRESS",
       );
     }
-    await context.createKey(agentKey);
+    await context.createAgentKey(agentKey);
     output.step(`made the agent's key ${agentKey}`);
   }
   const agent = readKeyAddress(home, agentKey);
+  if (known !== undefined && hasServiceKey(home, known.agentKey) && !hasServiceKey(home, agentKey))
+    output.warn(`Before you restart your service, give it the new key: ${context.next("provider install")}`);
 
   const profile = hasProfile
     ? await createSignedProfile(context, { name: options.name, url: url || undefined }, agent, policy)

@@ -2,15 +2,19 @@ import { chownSync, existsSync, mkdirSync, readFileSync, statSync } from "node:f
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { FatalError, shellWord } from "@quorate/core";
-import { loadKeystore } from "@quorate/service";
 import type { Command } from "commander";
-import { keyFile } from "../account/key-files.ts";
-import { type Context, getPassphrase } from "../framework/context.ts";
+import { createServiceKey } from "../account/service-key.ts";
+import { type Context, isPassphraseTyped, reloadContext } from "../framework/context.ts";
 import { getProxyVariables } from "../framework/proxy.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { renderEnvironment, renderUnit, type ServiceUnit } from "./service-unit.ts";
 
-export type InstallOptions = { readonly print?: boolean; readonly force?: boolean };
+export type InstallOptions = {
+  readonly print?: boolean;
+  readonly force?: boolean;
+  /** Whether the service gets a passphrase of its own. By default, only in place of one that is typed. */
+  readonly copiesKey?: boolean;
+};
 
 /** A server that can run as a systemd service. */
 export type Server = {
@@ -63,10 +67,10 @@ export async function install(
   const { isSystem } = place;
   const unit = `quorate-${name}`;
   const file = join(place.units, `${unit}.service`);
+  const { copiesKey = isPassphraseTyped(context) } = options;
+  const givenFile = copiesKey ? undefined : context.options.passphraseFile;
   const passphraseFile =
-    key === undefined
-      ? undefined
-      : resolve(context.options.passphraseFile ?? join(place.secrets, `${unit}.passphrase`));
+    key === undefined ? undefined : resolve(givenFile ?? join(place.secrets, `${unit}.passphrase`));
   const folders = [home, ...(folder === undefined || folder.startsWith(join(home, "/")) ? [] : [folder])];
   const owner = statSync(home, { throwIfNoEntry: false });
   const variables = getProxyVariables(process.env);
@@ -102,11 +106,11 @@ export async function install(
     throw new FatalError(
       "SERVICE_EXISTS",
       `${file} already exists with different content. ` +
-        "See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.",
+        "See the new one with install --print, or replace it with install --force. What you changed with systemctl edit stays.",
     );
   }
 
-  if (key !== undefined && passphraseFile !== undefined) await savePassphrase(context, key, passphraseFile);
+  if (key !== undefined && passphraseFile !== undefined) await savePassphrase(context, key, passphraseFile, copiesKey);
   if (environmentFile !== undefined) {
     safeWriteFile(environmentFile, renderEnvironment(variables));
     output.step(`wrote ${names} to ${environmentFile}, which only you can read`);
@@ -144,10 +148,15 @@ function buildStartCommand(context: Context, { name, options = [] }: Server): Se
 }
 
 /** A service can't prompt, so the passphrase goes into a private file. */
-async function savePassphrase(context: Context, key: string, file: string): Promise<void> {
-  const passphrase = await getPassphrase(context, `Passphrase of ${key}: `);
-  await loadKeystore(keyFile(context.home, key), passphrase);
-  if (context.options.passphraseFile === undefined) {
+async function savePassphrase(context: Context, key: string, file: string, copiesKey: boolean): Promise<void> {
+  const agent = reloadContext(context, { account: key });
+  await agent.account();
+  const passphrase = await agent.passphrase();
+
+  if (copiesKey) {
+    safeWriteFile(file, `${await createServiceKey(context.home, key, passphrase)}\n`);
+    context.output.step(`wrote a passphrase that opens only ${key} to ${file}, which only you can read`);
+  } else if (context.options.passphraseFile === undefined) {
     safeWriteFile(file, `${passphrase}\n`);
     context.output.step(`wrote the passphrase of ${key} to ${file}, which only you can read`);
   } else if ((statSync(file).mode & 0o077) !== 0) {
