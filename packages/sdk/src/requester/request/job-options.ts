@@ -35,7 +35,7 @@ export type JobOptions = {
    * It implies at least one shadow, and never applies to a second panel. Default false.
    */
   readonly welcomeNewcomers?: boolean;
-  /** No-result fee, in basis points of the price. Default 1000. */
+  /** No-result fee, in basis points of the price. Default 1000, which a run raises to cover gas. */
   readonly calloutBps?: number;
   /** Standby fee of an unused spare, in basis points of its price. Default 500. */
   readonly standbyBps?: number;
