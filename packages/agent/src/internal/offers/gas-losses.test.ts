@@ -54,5 +54,6 @@ test("one stranger can't shut out the others, and all of them can't shut out a k
   assert.deepEqual(listRefused([[requester, 1_000_000]]), [false, false, false]);
   assert.deepEqual(listRefused([[requester, 9_000_000]]), [true, false, false]);
   assert.deepEqual(listRefused(sybils), [true, true, false]);
+  assert.equal(judgeGasLosses(policy, new Map(sybils), requester, true, [requester]), undefined, "a member is known");
   assert.deepEqual(listRefused([[friend, 5_000_001]]), [false, false, true]);
 });

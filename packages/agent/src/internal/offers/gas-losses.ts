@@ -112,14 +112,17 @@ export function readGasLosses(db: DatabaseSync, now: number): GasLosses {
  * requester has its own, which strangers can't use up.
  *
  * @param isCovered Whether the job's fees pay for its gas if it has no result.
+ * @param members Those whom the market's founders admitted.
  */
 export function judgeGasLosses(
   { gas, requesters, panel }: Policy,
   losses: GasLosses,
   requester: Address,
   isCovered: boolean,
+  members: readonly Address[] = [],
 ): Reason | undefined {
-  const known = new Set([...requesters.allow, ...panel.known.flatMap(({ providers }) => providers)]);
+  const listed = [...members, ...requesters.allow, ...panel.known.flatMap(({ providers }) => providers)];
+  const known = new Set(listed.map((account) => account.toLowerCase()));
   const limit = (gas.maxDailyLoss ?? DEFAULT_MAX_DAILY_LOSS) * (isCovered ? 1 : UNCOVERED_SHARE);
 
   const check = (whose: string, lost: number, max: number): Reason | undefined => {

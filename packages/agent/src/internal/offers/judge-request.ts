@@ -51,6 +51,8 @@ export type RequestFacts = {
   readonly dataFeePerGas?: bigint | undefined;
   /** The last day's unpaid gas by requester. None if omitted. */
   readonly gasLosses?: GasLosses | undefined;
+  /** The accounts that the market's founders admitted. */
+  readonly members?: readonly Address[] | undefined;
   /** Open jobs that include this provider. Each still needs gas. */
   readonly openJobs: number;
   /** Total callback gas of those jobs and of live offers. */
@@ -153,7 +155,8 @@ export function judgeRequest(
   const { perMegagas = 0n } = tokens[request.token.toLowerCase() as Address]?.gas ?? {};
   const isCovered = shareOf(price, request.calloutBps) >= priceJobGas(perMegagas, request).charge;
   // An order's consumer can't choose the fees.
-  const loss = facts.gasLosses && judgeGasLosses(policy, facts.gasLosses, requester, isCovered || isOrdered);
+  const loss =
+    facts.gasLosses && judgeGasLosses(policy, facts.gasLosses, requester, isCovered || isOrdered, facts.members);
   if (loss !== undefined) reasons.push(loss);
 
   if (facts.wasOpened)

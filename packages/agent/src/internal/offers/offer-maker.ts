@@ -149,8 +149,15 @@ export class OfferMaker {
     this.#gasPrice = facts.gasPrice + (facts.dataFeePerGas ?? 0n);
     this.#ports.prices?.noteGasPrice(this.#gasPrice);
 
-    const gasLosses = readGasLosses(this.#ports.db, facts.now);
-    return judgeRequest(policy, request, requirements, { ...facts, gasLosses }, this.#ports.getFormat?.(request.token));
+    const { db, members } = this.#ports;
+    const gasLosses = readGasLosses(db, facts.now);
+    return judgeRequest(
+      policy,
+      request,
+      requirements,
+      { ...facts, gasLosses, members },
+      this.#ports.getFormat?.(request.token),
+    );
   }
 
   /** Whether the request needs no new offer right now. */

@@ -22,6 +22,8 @@ export type AgentPorts = {
   readonly provider: Address;
   readonly domain: MarketDomain;
   readonly policy: Policy;
+  /** The accounts that the market's founders admitted. Each has a loss limit of its own. */
+  readonly members?: readonly Address[] | undefined;
   /** The agent's key, or the provider's own. */
   readonly signer: EnvelopeSigner;
   /** A 32-byte secret from which salts and offer keys are derived. */

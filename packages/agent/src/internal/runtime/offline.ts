@@ -239,6 +239,7 @@ export async function judgeOnce(
     policy,
     dataDir,
     isolation,
+    members,
   } = await parseConfig(config);
 
   const invalid = findStaticProblem(request, requirements);
@@ -269,7 +270,7 @@ export async function judgeOnce(
   const hasJournal = existsSync(join(dataDir, "agent.db"));
   const gasLosses = hasJournal ? withJournal(dataDir, (db) => readGasLosses(db, now)) : undefined;
 
-  const judgement = judgeRequest(policy, request, requirements, { ...facts, gasLosses }, format);
+  const judgement = judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format);
   const { price, expiry = 0 } = state.jobs.get(jobIdOf(request, domain))?.offer ?? {};
   const liveOffer = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
   if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...liveOffer };

@@ -143,6 +143,7 @@ async function lead(
     const following = prices.followGas(reader, inner);
 
     const agent = createAgent({
+      members: config.members,
       provider: config.provider,
       domain,
       policy,
