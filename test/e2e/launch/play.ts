@@ -76,7 +76,7 @@ export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched)
   const firstServer = await composeUp(user, getParty(up.party), up.line);
 
   const agents = new Map(take("2. Join").map((step) => [step.party, type(step)]));
-  for (const joining of agents.values()) await joining.waitFor(/ask the launcher to admit you|Ready for jobs/);
+  for (const joining of agents.values()) await joining.waitFor(/ask a founder to admit you|Ready for jobs/);
   await succeed(agents.get("Lender") as Running);
   agents.delete("Lender");
 

@@ -106,12 +106,12 @@ async function joinAsRequester(context: Context, options: RoleOptions): Promise<
   const isFunded = await findGas(context);
   if (isFunded && canSign) await fillWallet(context, account);
 
-  // Requesters are only listed while they could use the launcher's test money.
+  // Requesters are only listed while they could use a founder's test money.
   const asksForGas = !isFunded && canSign && hasTestMoney(network.chainId);
   if (asksForGas) await announce(context, { roles: ["requester"], name: options.name && parseName(options.name) });
 
   const funding = asksForGas
-    ? "For gas and tokens, ask the launcher to admit you. Or get gas from a faucet, and run this command again."
+    ? "For gas and tokens, ask a founder to admit you. Or get gas from a faucet, and run this command again."
     : "To pay for jobs or queries, it needs tokens and gas.";
   context.output.result({ name, role: "requester", account, chainId: network.chainId, market: network.market }, [
     `You've joined ${name}. Your account is ${account}.`,
@@ -148,7 +148,7 @@ async function joinAsDataProvider(joined: Context, options: RoleOptions): Promis
   if (queryMarket === undefined)
     throw new FatalError(
       "CONFIG_NO_QUERY_MARKET",
-      "This market takes no queries yet. Its launcher has to add a ceremony's keys.",
+      "This market takes no queries yet. Its founders have to add a ceremony's keys.",
     );
 
   const { readDefinition } = await import("../data-provider/create.ts");
@@ -198,7 +198,7 @@ async function announce(context: Context, entry: Parameters<typeof updateEntry>[
 /** Gets test money where there is any, and has the founders confirmed before a policy is written. */
 async function prepareAccount(context: Context): Promise<Context> {
   if (hasTestMoney(context.network().network.chainId) && !(await findGas(context))) {
-    context.output.step(`your account ${context.address()} needs gas: use a faucet, or ask the launcher to admit you`);
+    context.output.step(`your account ${context.address()} needs gas: use a faucet, or ask a founder to admit you`);
     await waitForGas(context, 1n, () => syncDirectory(context));
     await syncDirectory(context);
   }
