@@ -45,7 +45,7 @@ const termsSchema: z.ZodType<ProviderTerms, unknown> = z.object({
           perMebibytePackage: uint96,
         }),
         bond: z.object({ least: uint96, most: uint96 }),
-        gas: z.object({ perMegagas: uint96, included: uint96 }).optional(),
+        gas: z.object({ perMegagas: uint96, included: uint96, coinRate: uint96.exactOptional() }).optional(),
       }),
     )
     .refine((tokens) => Object.keys(tokens).length <= 16, "expected at most 16 tokens"),

@@ -37,6 +37,8 @@ export type TokenTerms = {
         readonly perMegagas: bigint;
         /** The part of `prices.base` that stands in for gas, for clients that don't compute it. */
         readonly included: bigint;
+        /** What one native coin is worth to the provider in base units, for pricing gas after it has moved. */
+        readonly coinRate?: bigint;
       }
     | undefined;
 };

@@ -15,7 +15,10 @@ export function applyGasPrice({ tokens }: Policy, gasPrice: bigint): ProviderTer
 
     const perMegagas = convertGasCost(1_000_000n * gasPrice, coinRate);
     const included = priceJobGas(perMegagas, { seats, spares }).charge;
-    return [token, { prices: { ...prices, base: prices.base + included }, bond, gas: { perMegagas, included } }];
+    return [
+      token,
+      { prices: { ...prices, base: prices.base + included }, bond, gas: { perMegagas, included, coinRate } },
+    ];
   });
   return Object.fromEntries(priced);
 }

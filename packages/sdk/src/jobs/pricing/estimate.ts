@@ -47,7 +47,7 @@ const UNPRICED_TIMEOUT_MS = 45_000;
  *   `REPLICATION_INVALID`.
  */
 export async function estimateJob(
-  client: Pick<JobClient, "relays" | "trustPolicy" | "clock">,
+  client: Pick<JobClient, "relays" | "trustPolicy" | "clock"> & Partial<Pick<JobClient, "client">>,
   { package: { manifest, files }, ...parameters }: EstimateParameters,
   call: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<JobEstimate> {
@@ -60,6 +60,7 @@ export async function estimateJob(
   const timeout = AbortSignal.timeout(hasPrice ? TIMEOUT_MS : UNPRICED_TIMEOUT_MS);
   const providers = await listProviders(client.relays, {
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
+    node: client.client?.public,
     ...(client.clock && { clock: client.clock }),
   }).catch((cause: unknown) => {
     signal?.throwIfAborted();

@@ -20,7 +20,7 @@ const LIMITS: readonly string[] = ["wallTimeMs", "fuel", "memoryBytes", "outputB
 
 /** The trusted providers that are online. None if no relay answers. */
 export async function listTrusted({ client, relays, trustPolicy }: JobClient): Promise<readonly KnownProvider[]> {
-  const list = () => listProviders(relays, { signal: AbortSignal.timeout(TERMS_MS) });
+  const list = () => listProviders(relays, { signal: AbortSignal.timeout(TERMS_MS), node: client.public });
   const providers = await shareRead(client, `providers ${relays.urls}`, TERMS_MS, list).catch(() => []);
   return filterTrusted(providers, trustPolicy).filter(({ isOnline }) => isOnline);
 }

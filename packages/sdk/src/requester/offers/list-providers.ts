@@ -1,7 +1,8 @@
 import { type Clock, type ProviderTerms, systemClock, unixSeconds } from "@quorate/core";
 import { type Profile, type ProviderStatus, type RelayClient, readProviderStatus, readTerms } from "@quorate/wire";
-import { isAddressEqual } from "viem";
+import { isAddressEqual, type PublicClient } from "viem";
 import type { TrustPolicy } from "../../trust/policy.ts";
+import { followGas } from "./follow-gas.ts";
 
 /** A provider that has a profile on the relays. */
 export type KnownProvider = ProviderStatus & {
@@ -20,7 +21,16 @@ export type KnownProvider = ProviderStatus & {
  */
 export async function listProviders(
   relays: RelayClient,
-  { signal, clock = systemClock }: { readonly signal?: AbortSignal; readonly clock?: Clock } = {},
+  {
+    signal,
+    clock = systemClock,
+    node,
+  }: {
+    readonly signal?: AbortSignal;
+    readonly clock?: Clock;
+    /** With it, the terms are for the chain's current gas price. */
+    readonly node?: PublicClient | undefined;
+  } = {},
 ): Promise<readonly KnownProvider[]> {
   const options = signal === undefined ? {} : { signal };
   const records = await relays.listProfiles(options);
@@ -34,13 +44,14 @@ export async function listProviders(
   // Use each provider's first entry.
   const makeStatement = new Map(statements.toReversed().map((each) => [each.provider.toLowerCase(), each]));
   const now = unixSeconds(clock);
-  return records.map(({ profile, presence }) => {
+  const providers = records.map(({ profile, presence }) => {
     const statement = makeStatement.get(profile.provider.toLowerCase());
     const terms = statement && readTerms(statement);
     const status = statement && readProviderStatus(statement);
     const isOnline = presence !== undefined && presence.expiry > now && status?.notReady === undefined;
     return { profile, isOnline, ...status, ...(terms === undefined ? {} : { terms }) };
   });
+  return node === undefined ? providers : followGas(providers, node, signal);
 }
 
 /**

@@ -35,7 +35,7 @@ const DEFAULT_RULE = parseTrustPolicy({ version: 1 }).replication;
 
 /** Reads the form's terms against the market. Undefined until there's a package to price and the market answers. */
 export function useTerms({ draft, change }: StoredDraft, current: Parts | undefined): Terms | undefined {
-  const { networkKey, network, relays } = useSession();
+  const { networkKey, network, relays, publicClient } = useSession();
   const typed = draft.terms;
   const configured = network.tokens.find(({ address }) => address.toLowerCase() === typed.token?.toLowerCase());
   const token = (configured ?? network.tokens[0])?.address as Address;
@@ -45,7 +45,7 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
   const windows = useWindowLimits();
   const { data: known, isFetched } = useQuery({
     queryKey: ["providers", networkKey],
-    queryFn: ({ signal }) => listProviders(relays, { signal }),
+    queryFn: ({ signal }) => listProviders(relays, { signal, node: publicClient }),
     refetchInterval: REFRESH_MS,
   });
   // The card keeps its last price while the form is being edited, but can't be paid.
