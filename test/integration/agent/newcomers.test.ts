@@ -83,7 +83,7 @@ describe("a market of four founders, one of which is out of gas, and two newcome
   async function run(client: JobClient, welcomeNewcomers = false): Promise<readonly string[]> {
     const proposals: RunProposal[] = [];
     const options = { token: market.token, priceCeiling: 1_000_000n, welcomeNewcomers };
-    const confirm = (proposal: RunProposal): void => void proposals.push(proposal);
+    const confirm = (proposal: RunProposal): boolean => proposals.push(proposal) > 0;
     const minOffers = welcomeNewcomers ? undefined : client.trustPolicy.allow.length - 1;
     await runJob(client, { package: pkg, options }, { confirm, minOffers });
 

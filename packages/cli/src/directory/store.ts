@@ -1,8 +1,9 @@
 // What a state folder keeps of a market that it launched or joined.
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
-import { type Directory, directorySchema, readMarketFile } from "@quorate/sdk/internal/directory";
+import { type Directory, directorySchema, listAdmitted, readMarketFile } from "@quorate/sdk/internal/directory";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";
 import type { WebOptions } from "../network/options.ts";
@@ -56,6 +57,12 @@ export function getMarketFolder({ home, network }: Place): string {
 /** The selected network's directory, unless the network was added by hand. */
 export function findDirectory(place: Place): Directory | undefined {
   return read(place, "directory.json", directorySchema);
+}
+
+/** The accounts that the market's founders admitted. Undefined if the network was neither launched nor joined. */
+export function findMembers(place: Place): ReturnType<typeof listAdmitted> | undefined {
+  const directory = findDirectory(place);
+  return directory && listAdmitted(directory);
 }
 
 /** @throws FatalError `USAGE_NETWORK` if the selected network was neither launched nor joined. */

@@ -8,6 +8,7 @@ import { readExternalAccount } from "../account/external-accounts.ts";
 import { connect, withMarket } from "../chain/connect.ts";
 import type { Token } from "../chain/token.ts";
 import { openMarket } from "../directory/market.ts";
+import { findMembers } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { encryptLegacyJobs } from "../legacy/encrypt-jobs.ts";
 import { requireRelays } from "../network/relay-client.ts";
@@ -88,7 +89,13 @@ export async function connectForJobs(context: Context, token: Token, via?: Publi
   requireRelays(context);
   await encryptLegacyJobs(context);
 
-  const history = await readHistory(connection, readTrust(context.home), context.address(), context.signal);
+  const network = { ...connection.network, members: findMembers(context) };
+  const history = await readHistory(
+    { ...connection, network },
+    readTrust(context.home),
+    context.address(),
+    context.signal,
+  );
   return connect(context, { token, jobs: { ...getRunners(context), history, ...(via && { via }) } });
 }
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Address } from "@quorate/core";
-import { findDirectory } from "../directory/store.ts";
+import { findMembers } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { policyFile, providerFolder, readProvider, readRunning } from "./settings.ts";
@@ -24,11 +24,6 @@ export async function warnOfOldCopy({ home, output }: Context): Promise<void> {
     );
 }
 
-/** The accounts that the market's founders admitted. */
-export function listAdmitted(context: Context): readonly Address[] | undefined {
-  return findDirectory(context)?.roster?.members;
-}
-
 /** The agent's configuration, from the network and the provider's settings. */
 export function agentConfig(
   context: Context,
@@ -47,7 +42,7 @@ export function agentConfig(
     rpcUrls: network.rpc,
     ...(network.rpcLimits === undefined ? {} : { rpcLimits: network.rpcLimits }),
     relays: network.relays,
-    members: listAdmitted(context),
+    members: findMembers(context),
     dataDir: dataFolder(home),
     isolation,
     workers: readWorkers(home),

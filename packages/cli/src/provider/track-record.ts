@@ -4,8 +4,9 @@ import type { Policy } from "@quorate/agent";
 import type { Address } from "@quorate/core";
 import { PROVING_JOBS } from "@quorate/sdk/internal";
 import { isAddressEqual } from "viem";
+import { findMembers } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
-import { dataFolder, listAdmitted, loadAgent } from "./agent-config.ts";
+import { dataFolder, loadAgent } from "./agent-config.ts";
 
 /** How far a provider is from being hired. */
 export type TrackRecord = {
@@ -30,7 +31,7 @@ export async function readTrackRecord(
   const folder = dataFolder(context.home);
   const { readOwnRecord } = await loadAgent();
   const { credited, uncredited } = existsSync(join(folder, "agent.db"))
-    ? readOwnRecord(folder, { provider, policy, members: listAdmitted(context) })
+    ? readOwnRecord(folder, { provider, policy, members: findMembers(context) })
     : { credited: 0, uncredited: 0 };
 
   return {

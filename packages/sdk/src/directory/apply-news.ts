@@ -5,7 +5,7 @@ import { type Address, isAddressEqual } from "viem";
 import type { Network } from "../network.ts";
 import { addNewerKeys } from "../queries/replaced-verifier.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
-import { type Directory, followServers, getNetworkFile, getRoster } from "./directory.ts";
+import { type Directory, followServers, getNetworkFile, getRoster, listAdmitted } from "./directory.ts";
 import { formatLink } from "./link.ts";
 
 /** What a member has chosen and confirmed. */
@@ -41,6 +41,7 @@ export function updateNetwork({ network, directory }: Membership, latest: Direct
     ...(hasNewKeys(directory, latest) ? addNewerKeys(network, getNetworkFile(latest)) : network),
     relays: followServers(network.relays, directory, latest),
     foundingProviders: getRoster(latest)?.founders ?? network.foundingProviders,
+    members: listAdmitted(latest),
   };
 }
 

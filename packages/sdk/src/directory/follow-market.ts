@@ -46,7 +46,14 @@ export async function followMarket(options: FollowOptions): Promise<Required<Mar
   await follower.restore();
   scheduleSync(new WeakRef(follower), options.intervalMs ?? INTERVAL_MS, options.signal);
 
-  const settings = ["relays", "foundingProviders", "verifiers", "verifierAddresses", "verificationKeys"] as const;
+  const settings = [
+    "relays",
+    "foundingProviders",
+    "members",
+    "verifiers",
+    "verifierAddresses",
+    "verificationKeys",
+  ] as const;
   return {
     network: createView(() => follower.network, settings),
     trustPolicy: createView(() => follower.trustPolicy, ["allow", "deny"]),

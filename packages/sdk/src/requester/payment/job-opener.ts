@@ -136,11 +136,18 @@ export class JobOpener {
     const { accept, allow, deny } = this.#context.policy;
     const allowed = allow.map(({ provider }) => provider);
     const excluded = [...deny.map(({ provider }) => provider), ...(getRules(record).exclude ?? [])];
-    const isAllowed = (provider: Address): boolean =>
-      !hasAddress(excluded, provider) && (accept !== "allow-list" || hasAddress(allowed, provider));
+    const { offers = [], spares = 0 } = record.selection ?? {};
+    if (offers.some(({ provider }) => hasAddress(excluded, provider))) return false;
 
-    const offers = record.selection?.offers ?? [];
-    return offers.every(({ provider }) => isAllowed(provider)) && fitsBudget?.(storedEscrow(record)) !== false;
+    const { seats, quorum } = record.request;
+    const countUnlisted = (places: typeof offers): number =>
+      accept === "allow-list" ? places.filter(({ provider }) => !hasAddress(allowed, provider)).length : 0;
+    const welcomed = record.welcomeNewcomers === true ? 1 : 0;
+    const isTrusted =
+      countUnlisted(offers.slice(0, seats + spares)) <= Math.min(welcomed, seats - quorum) &&
+      countUnlisted(offers.slice(seats + spares)) <= welcomed;
+
+    return isTrusted && fitsBudget?.(storedEscrow(record)) !== false;
   }
 
   async #openStored(jobId: Hex, signal: AbortSignal | undefined, options?: OpenSelectedJobOptions): Promise<OpenedJob> {
