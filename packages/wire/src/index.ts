@@ -18,5 +18,6 @@ export * from "./profile.ts";
 export * from "./profile-url.ts";
 export * from "./provider-status.ts";
 export * from "./provider-terms.ts";
+export * from "./redelivery-notice.ts";
 export * from "./routes.ts";
 export * from "./sealed-offer.ts";

@@ -13,6 +13,7 @@ import {
   until,
 } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
+import { draftRedeliveryNotice } from "@quorate/wire";
 import { createTestAgent, settledJob, subscribeTo } from "../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
@@ -129,6 +130,7 @@ test("archives a job an hour after settlement, and restores it to redeliver or c
   // One block per second, with block 0 at time 1000.
   let height = 200;
   const relays = new FakeRelays();
+  const notices: Envelope[] = [];
   const start = () => {
     const end = new AbortController();
     const signal = AbortSignal.any([stop.signal, end.signal]);
@@ -137,7 +139,7 @@ test("archives a job an hour after settlement, and restores it to redeliver or c
       db,
       policy: buildPolicy({ retentionSeconds: 7_200 }),
       sources: [fakeSource(() => height), fakeSource(() => height)],
-      relays: { ...relays.client(), subscribe: subscribeTo(signal) },
+      relays: { ...relays.client(), subscribe: subscribeTo(signal, notices) },
     });
     const running = agent.run(signal);
     const ended = async (): Promise<void> => {
@@ -166,6 +168,13 @@ test("archives a job an hour after settlement, and restores it to redeliver or c
   await until(() => relays.messages.some(({ kind }) => kind === "delivery"));
   height = 4_001;
   await until(() => store.counts().restingJobs === 1, { what: "its next rest" });
+
+  const asked = relays.messages.find(({ kind }) => kind === "redelivery") as Envelope;
+  relays.messages.push({ ...asked, createdAt: 6 });
+  notices.push(draftRedeliveryNotice(jobId, 6) as Envelope);
+  height = 4_100;
+  await until(() => relays.messages.filter(({ kind }) => kind === "delivery").length === 2, { what: "the notice" });
+
   height = 8_400;
   await until(() => store.getEntries(jobId).at(-1)?.kind === "job-closed");
   const { openJobs, restingJobs } = store.counts();
@@ -204,7 +213,8 @@ test("skips blocks once its work is done, but not while a bond is locked", async
   const searched = async (): Promise<number> => {
     [world.read, world.height] = [0, world.height + 1_000];
     await agent.wouldTake(createRequest(1n), requirements, stop.signal);
-    await until(() => agent.status().head?.number === world.height);
+    // An offer doesn't need the 15 blocks that aren't final.
+    await until(() => agent.status().head?.number === world.height - 15);
     return world.read;
   };
   await until(() => agent.status().caughtUp);

@@ -2,7 +2,7 @@ import { type Batch, type BlockSource, type ChainWarning, createFollower, type F
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core";
 import { decodeOrderLog } from "@quorate/sdk/orders";
-import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient } from "@quorate/wire";
+import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient, readRedeliveryNotice } from "@quorate/wire";
 import { getPolicyWaits, listWaitWarnings } from "./config/policy-waits.ts";
 import { awaitsFinality, findJobsToArchive } from "./journal/archiving.ts";
 import type { ChainFact, ExplainingEventName, FactEventName, JournalEntry } from "./journal/journal-entry.ts";
@@ -105,10 +105,12 @@ class ProviderAgent implements Agent {
       getState,
       getFollower: () => this.#follower,
       isCaughtUp: () => this.#isCaughtUp,
+      applyHorizons: () => this.#applyHorizons(),
     });
     this.#stats = new JobStats(provider, getState);
     this.#redeliveries = new RedeliveryWatcher(ports, this.#store, {
       getState,
+      estimateChainTime: () => this.#polling.estimateChainTime(),
       dispatch: (message) => this.#dispatch(message),
       restore: (jobId, message) => this.#restore(jobId, message),
     });
@@ -252,6 +254,7 @@ class ProviderAgent implements Agent {
       ...sources.map((source) => caughtUp.then(() => this.#followFinality(source, signal))),
       this.#redeliveries.watchSettled(relays, signal),
       this.#redeliveries.watchArchived(relays, signal),
+      this.#redeliveries.watchNotices(relays, signal),
       ...(this.#ports.chain === undefined
         ? []
         : [this.#polling.watchBonds(signal), this.#polling.watchForWork(signal)]),
@@ -271,7 +274,8 @@ class ProviderAgent implements Agent {
 
   /** Timestamps an entry with chain time, persists it and applies it. */
   #record(entry: Unstamped, also?: () => void): void {
-    const stamped = { ...entry, at: this.#state.horizons?.head.timestamp ?? 0 } as JournalEntry;
+    const at = entry.kind === "offer-fixed" ? this.#polling.getHeadTime() : (this.#state.horizons?.head.timestamp ?? 0);
+    const stamped = { ...entry, at } as JournalEntry;
     this.#store.transaction(() => {
       also?.();
       this.#store.append([stamped]);
@@ -443,7 +447,10 @@ class ProviderAgent implements Agent {
   }
 
   async #watchCancellations(relays: RelayClient, signal: AbortSignal): Promise<void> {
-    for await (const envelope of relays.subscribe(CANCELLATIONS_TOPIC, { signal })) {
+    for await (const envelope of relays.subscribe(CANCELLATIONS_TOPIC, { signal, isQuiet: true })) {
+      const noticed = readRedeliveryNotice(envelope);
+      if (noticed !== undefined) this.#redeliveries.notice(noticed);
+
       const cancellation = await authenticateCancellation(envelope, this.#ports.domain);
       if (cancellation !== undefined) this.#cancel(cancellation.jobId);
     }
@@ -460,12 +467,12 @@ class ProviderAgent implements Agent {
   }
 
   async #watchRequests(relays: RelayClient, signal: AbortSignal): Promise<void> {
-    for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal })) {
+    for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal, isQuiet: true })) {
       if (envelope.kind === "request") this.#requests.add(envelope.body.request, envelope.body.requirements);
       else if (envelope.kind === "requirements") {
         this.#requests.addRequirements(envelope.body.requirements);
         // An announcement follows, which an idle agent would see minutes late.
-        this.#polling.expectEvent();
+        this.#polling.expectAnnouncement();
       }
     }
   }

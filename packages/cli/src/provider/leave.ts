@@ -29,7 +29,7 @@ export async function leaveJobMarket(context: Context, options: LeaveOptions): P
     ],
     folder: providerFolder(home),
     dataDir: dataFolder(home),
-    listWork: async () => readOpenWork(dataFolder(home), Number((await reader.public.getBlock()).timestamp)),
+    listWork: async () => readOpenWork(dataFolder(home), Number((await reader.public.getBlock()).timestamp), provider),
   };
   await leave(context, server, options);
 }

@@ -42,7 +42,9 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { waiting, gasOfDay: dailyGas } = hasJournal
     ? readPendingCalls(dataFolder(home))
     : { waiting: [], gasOfDay: 0n };
-  const open = jobs.filter(({ isOpen, isSettled }) => isOpen && !isSettled);
+  // A stopped agent may not know yet that it was hired.
+  const mayBeHired = running === undefined || chain?.account.locked !== 0n;
+  const open = jobs.filter(({ isOpen, isSettled, wasHired }) => isOpen && !isSettled && (wasHired || mayBeHired));
   const done = jobs.filter(({ isSettled, wasHired }) => isSettled && wasHired);
   const unhired = jobs.length - open.length - done.length;
   const locked =

@@ -96,16 +96,18 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         subscribeOptions,
       ),
 
-    list: (topic, { signal }: CallOptions = {}) =>
+    list: (topic, { signal, cursors } = {}) =>
       withSignal(signal, async (inner) => {
-        const { values, errors } = await askAll<ReadonlyMap<Hex, Envelope>>(inner, neverSufficient, (url) =>
-          withDeadline(inner, timeoutMs, (limited) =>
-            readTopic({ fetch: fetch_, url, topic, timeoutMs, signal: limited }, domain, unixSeconds(clock), verified),
-          ),
+        const { values, errors } = await askAll(inner, neverSufficient, (url) =>
+          withDeadline(inner, timeoutMs, async (limited) => {
+            const request = { fetch: fetch_, url, topic, after: cursors?.get(url), timeoutMs, signal: limited };
+            return { url, ...(await readTopic(request, domain, unixSeconds(clock), verified)) };
+          }),
         );
         if (values.length === 0) throw noneAnswered(`The topic ${topic}`, errors);
+        for (const { url, cursor } of values) if (cursor !== undefined) cursors?.set(url, cursor);
 
-        const merged = new Map<Hex, Envelope>(values.flatMap((found) => [...found]));
+        const merged = new Map<Hex, Envelope>(values.flatMap(({ found }) => [...found]));
         return [...merged]
           .sort(([a, first], [b, second]) => first.createdAt - second.createdAt || (a < b ? -1 : 1))
           .map(([, envelope]) => envelope);

@@ -12,6 +12,7 @@ import type { Cursor } from "../pages.ts";
 import { type CheckedMessage, checkPage, readPage, type VerifiedMessages } from "./topic.ts";
 import { getJitteredBackoffMs } from "./transport.ts";
 import type { RelayCursors, SubscribeOptions, Subscription } from "./types.ts";
+import { waitForMessage } from "./wait-for-message.ts";
 
 /** What a subscription needs from its client. */
 export type SubscriptionContext = {
@@ -25,6 +26,7 @@ export type SubscriptionContext = {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
   readonly waitMs: number;
+  readonly isQuiet?: boolean | undefined;
   /** Shared with whatever else the client reads. */
   readonly verified: VerifiedMessages;
 };
@@ -37,6 +39,9 @@ const INSTANT_MS = 250;
 
 /** How often a subscription looks for added and removed relays. */
 const URLS_POLL_MS = 1_000;
+
+/** How long to use only long polls after an event stream has failed. */
+const STREAM_RETRY_MS = 600_000;
 
 const MIN_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 30_000;
@@ -86,7 +91,7 @@ export function createSubscription(
     [Symbol.asyncIterator]: () => {
       if (started) throw new TypeError("a subscription can only be iterated once. Call subscribe again");
       started = true;
-      return follow(context, topic, options.signal, cursors);
+      return follow({ ...context, isQuiet: options.isQuiet }, topic, options.signal, cursors);
     },
   };
 }
@@ -183,6 +188,7 @@ async function readRelay(
   const logger = context.logger.child({ relay: url });
   let cursor = start;
   let fruitless = 0;
+  let streamFrom = 0;
   while (!signal.aborted) {
     try {
       const startedAt = performance.now();
@@ -208,6 +214,11 @@ async function readRelay(
       else if (waited || fresh.length > 0) fruitless = 0;
       // The page had only messages for others. Continue, but slowly enough that endless such pages cause no load.
       else fruitless = moved ? 1 : fruitless + 1;
+
+      if (waited && context.isQuiet === true && performance.now() >= streamFrom) {
+        const hasWorked = await waitForMessage({ fetch: context.fetch, url, topic, after: cursor, signal });
+        if (!hasWorked) streamFrom = performance.now() + STREAM_RETRY_MS;
+      }
     } catch (error) {
       if (signal.aborted) return;
       if (!isQuorateError(error)) throw error;

@@ -150,32 +150,34 @@ function isFresh(envelope: Envelope, nowS: number): boolean {
 const MAX_LIST_MESSAGES = 5_000;
 
 /**
- * Reads all of a topic's messages from one relay.
+ * Reads a topic's messages from one relay, up to the newest.
  *
  * @param nowS The current time in Unix seconds.
  * @throws QuorateError if the first page fails. After a later failure, earlier pages are kept.
  */
 export async function readTopic(
-  request: Omit<PageRequest, "after" | "waitMs">,
+  request: Omit<PageRequest, "waitMs">,
   domain: MarketDomain,
   nowS: number,
   known: VerifiedMessages,
-): Promise<ReadonlyMap<Hex, Envelope>> {
+): Promise<{ readonly found: ReadonlyMap<Hex, Envelope>; readonly cursor: Cursor | undefined }> {
   const found = new Map<Hex, Envelope>();
-  let after: Cursor | undefined;
+  let { after } = request;
+  let cursor: Cursor | undefined;
   let read = 0;
   do {
     let page: MessagePage;
     try {
       page = await readPage({ ...request, after, waitMs: 0 });
     } catch (error) {
-      if (after === undefined || request.signal.aborted) throw error;
+      if (cursor === undefined || request.signal.aborted) throw error;
       break;
     }
     const before = found.size;
     const checked = await checkPage(page, request.topic, domain, nowS, known);
     for (const { digest, envelope } of checked.messages) found.set(digest, envelope);
     read += page.messages.length;
+    cursor = page.cursor;
     // Stop if the relay repeats itself, or reports more but returns nothing.
     if (
       !page.more ||
@@ -186,7 +188,7 @@ export async function readTopic(
       break;
     after = page.cursor;
   } while (read < MAX_LIST_MESSAGES);
-  return found;
+  return { found, cursor };
 }
 
 /**

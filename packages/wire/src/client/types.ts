@@ -51,6 +51,8 @@ export type SubscribeOptions = {
   readonly signal?: AbortSignal | undefined;
   /** The cursors to resume from. Default: the oldest stored message. */
   readonly after?: RelayCursors | undefined;
+  /** For a topic that is silent for hours: waits on an event stream instead of long polls. Default false. */
+  readonly isQuiet?: boolean | undefined;
 };
 
 /**
@@ -102,7 +104,13 @@ export type RelayClient = {
    *
    * @throws RetryableError `RELAYS_UNREACHABLE` when no relay answered
    */
-  list(topic: Hex, options?: CallOptions): Promise<readonly Envelope[]>;
+  list(
+    topic: Hex,
+    options?: CallOptions & {
+      /** By relay. It reads only what came after these, and moves them on. Start with an empty map. */
+      readonly cursors?: Map<string, Cursor> | undefined;
+    },
+  ): Promise<readonly Envelope[]>;
   /**
    * Uploads a block to every relay. Succeeds when one accepts.
    * @throws QuorateError `BLOCK_MISMATCH` when the bytes are not those of the CID, `RELAY_PUBLISH_FAILED`

@@ -169,3 +169,9 @@ export function findPlace(
   const place = facts.terms.places.findIndex((candidate) => candidate.provider.toLowerCase() === own);
   return place < 0 ? undefined : place;
 }
+
+/** Whether a job was opened without this provider. An idle agent is in no hurry to close it. */
+export function wentToOthers(job: JobState, provider: Address): boolean {
+  const facts = getJobFacts(job);
+  return facts !== undefined && findPlace(facts, provider) === undefined;
+}

@@ -22,10 +22,8 @@ import { registerAgentMetrics } from "./metrics.ts";
 /** What `/health` says about the service. */
 export const HEALTH_INFO: Readonly<Record<string, string>> = { name: "quorate-agent" };
 
-/** The agent isn't ready after this long without a new block. When idle, it polls every 3 minutes. */
-const STALE_MS = 300_000;
-/** After this long without a block, the check adds a troubleshooting hint. */
-const QUIET_MS = 120_000;
+/** The agent isn't ready after this long without a new block. When idle, it polls about every 10 minutes. */
+const STALE_MS = 900_000;
 
 /**
  * Serves an agent's status page, health, readiness and metrics until aborted, which also works during startup.
@@ -102,7 +100,7 @@ export async function serveHealth(
         const block = head === undefined ? "last block" : `block ${head.number}`;
         const detail = age === undefined ? "no block yet" : `${block}, read ${Math.round(age / 1000)} s ago`;
         const advice =
-          age !== undefined && age >= QUIET_MS ? ". Check your RPC endpoints: the log says which one fails" : "";
+          age !== undefined && age >= STALE_MS ? ". Check your RPC endpoints: the log says which one fails" : "";
         return {
           ok: caughtUp && age !== undefined && age < STALE_MS,
           detail: `${caughtUp ? "" : "catching up: "}${detail}${advice}`,

@@ -1,7 +1,7 @@
 import { isLocalChain } from "@quorate/chain";
 import { type Address, type Hex, type PanelRule, type Request, type Requirements, RetryableError } from "@quorate/core";
 import { applyGasPrice } from "../config/gas-pricing.ts";
-import type { AgentState } from "../journal/state.ts";
+import { type AgentState, wentToOthers } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
 import { isExposed } from "../newcomers/exposure.ts";
 import type { OrderRequests } from "../orders/order-requests.ts";
@@ -23,7 +23,7 @@ const UNBOUNDED: bigint = 2n ** 256n;
 /** What an {@link OfferMaker} needs from the running agent. */
 export type OfferHost = {
   readonly orders?: OrderRequests | undefined;
-  readonly polling: Pick<PollingPolicy, "catchUp" | "estimateChainTime" | "isBehind">;
+  readonly polling: Pick<PollingPolicy, "refresh" | "getHeadTime" | "estimateChainTime" | "isBehind">;
   readonly ledger: GasLedger;
   getState(): AgentState;
   /** Why finality has stalled, if it has. */
@@ -86,7 +86,7 @@ export class OfferMaker {
       if (!judgement.takes && isTemporary(judgement.reasons)) return judgement;
     }
 
-    await Promise.all([polling.catchUp(signal), this.#ports.newcomers?.refresh(request.requester)]);
+    await Promise.all([polling.refresh(signal), this.#ports.newcomers?.refresh(request.requester)]);
     return this.#evaluate(request, requirements, signal, isNewest);
   }
 
@@ -120,8 +120,9 @@ export class OfferMaker {
       return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: stallReason }] };
     // Refusing now is free, while a decline would come after the requester has paid.
     const slots = this.#ports.workers?.slots(requirements) ?? policy.maxConcurrentJobs;
-    const now = state.horizons.head.timestamp;
-    const expected = [...state.jobs.values()].filter(
+    const now = this.#host.polling.getHeadTime();
+    const own = [...state.jobs.values()].filter((job) => !wentToOthers(job, provider));
+    const expected = own.filter(
       (job) =>
         job.request?.requester === request.requester && job.panel === undefined && (job.offer?.expiry ?? 0) > now,
     );

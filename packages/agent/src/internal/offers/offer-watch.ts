@@ -5,7 +5,10 @@ import type { AgentPorts } from "../runtime/agent-ports.ts";
 
 /** Most jobs are opened this soon after their first offer. */
 const PROMPT_OPENING_MS = 60_000;
-/** Later, the market is asked at intervals of a twentieth of the offer's age, up to this. */
+/** With more new offers than this, the agent has to know at once which of them no longer count against its limits. */
+const MAX_NEW_OFFERS = 2;
+/** The market is asked at intervals of a tenth of the offer's age, within these bounds. */
+const MIN_CHECK_INTERVAL_MS = 2_000;
 const MAX_CHECK_INTERVAL_MS = 15_000;
 const CHECK_TIMEOUT_MS = 5_000;
 /** A seat can only be declined in the first quarter of the commit window, which must leave time to catch up. */
@@ -14,15 +17,15 @@ const MIN_COMMIT_WINDOW_S = 600;
 const MAX_CHECKED_OFFERS = 16;
 
 /** In local milliseconds since the epoch. */
-type OfferTimes = { readonly firstSeenAt: number; checkedAt: number };
+type OfferTimes = { readonly firstSeenAt: number; checkedAt: number; openedAt?: number };
 
-/** Watches offers that stay unopened with one view call each, so that the agent needn't follow every block for them. */
+/** Watches offers with view calls, so that the agent needn't follow every block for them. */
 export class OfferWatch {
-  readonly #ports: Pick<AgentPorts, "clock" | "logger" | "reader">;
+  readonly #ports: Pick<AgentPorts, "clock" | "logger" | "provider" | "reader">;
   readonly #getState: () => AgentState;
   readonly #times = new Map<Hex, OfferTimes>();
 
-  constructor(ports: Pick<AgentPorts, "clock" | "logger" | "reader">, getState: () => AgentState) {
+  constructor(ports: Pick<AgentPorts, "clock" | "logger" | "provider" | "reader">, getState: () => AgentState) {
     this.#ports = ports;
     this.#getState = getState;
   }
@@ -38,31 +41,43 @@ export class OfferWatch {
     if (offers.length === 0) return false;
     if (offers.length > MAX_CHECKED_OFFERS || this.#ports.reader.wasOpened === undefined) return true;
 
-    return offers.some(({ job, times }) => {
-      const isNew = this.#getElapsedMs(times.firstSeenAt) < PROMPT_OPENING_MS;
-      return isNew || (job.request?.commitWindow ?? 0) < MIN_COMMIT_WINDOW_S;
-    });
+    const fresh = offers.filter(({ times }) => this.#getElapsedMs(times.firstSeenAt) < PROMPT_OPENING_MS);
+    const isUrgent = offers.some(({ job }) => (job.request?.commitWindow ?? 0) < MIN_COMMIT_WINDOW_S);
+    return isUrgent || fresh.length > MAX_NEW_OFFERS;
   }
 
-  /** Asks the market about the offers that are due. Without an answer, their jobs may have been opened too. */
-  async mayHaveOpened(signal: AbortSignal): Promise<boolean> {
-    const { clock, logger, reader } = this.#ports;
+  /** Asks the market about the offers that are due. Without an answer, they may have been taken too. */
+  async mayBeHired(signal: AbortSignal): Promise<boolean> {
+    const { clock, logger } = this.#ports;
     const due = this.#listOffers().filter(({ times }) => this.#isDue(times));
     if (due.length === 0) return false;
     for (const { times } of due) times.checkedAt = clock.now();
 
     try {
-      const ask = () => Promise.all(due.map(({ job }) => reader.wasOpened?.(job.jobId, { anyEndpoint: true })));
-      const opened = await withTimeout(CHECK_TIMEOUT_MS, signal, ask);
-      return opened.includes(true);
+      const ask = () => Promise.all(due.map(({ job, times }) => this.#mayBeTaken(job, times)));
+      return (await withTimeout(CHECK_TIMEOUT_MS, signal, ask)).includes(true);
     } catch (error) {
       logger.debug("offers_not_checked", { error });
       return true;
     }
   }
 
-  #isDue({ firstSeenAt, checkedAt }: OfferTimes): boolean {
-    return this.#getElapsedMs(checkedAt) >= Math.min(MAX_CHECK_INTERVAL_MS, this.#getElapsedMs(firstSeenAt) / 20);
+  /** Every place locks a bond. An endpoint may lag, so this goes on until the follower has the job's panel. */
+  async #mayBeTaken({ jobId, request }: JobState, times: OfferTimes): Promise<boolean> {
+    const { clock, provider, reader } = this.#ports;
+    if (times.openedAt === undefined && !(await reader.wasOpened?.(jobId, { anyEndpoint: true }))) return false;
+    times.openedAt ??= clock.now();
+
+    if (request === undefined || request.bond === 0n || reader.locked === undefined) return true;
+    return (await reader.locked(request.token, provider)) > 0n;
+  }
+
+  #isDue({ firstSeenAt, checkedAt, openedAt }: OfferTimes): boolean {
+    const intervalMs =
+      openedAt === undefined
+        ? Math.min(MAX_CHECK_INTERVAL_MS, this.#getElapsedMs(firstSeenAt) / 10)
+        : Math.min(PROMPT_OPENING_MS, 3 * (checkedAt - openedAt));
+    return this.#getElapsedMs(checkedAt) >= Math.max(MIN_CHECK_INTERVAL_MS, intervalMs);
   }
 
   /** The clock may have been set back. */

@@ -1,6 +1,5 @@
-import { type Hex, pause } from "@quorate/core";
-import type { RelayClient } from "@quorate/wire";
-import { ARCHIVE_AFTER_S } from "../journal/archiving.ts";
+import { type Hex, Pulse, pause } from "@quorate/core";
+import type { Cursor, RelayClient } from "@quorate/wire";
 import { type Message, replay } from "../journal/reduce.ts";
 import { type AgentState, getJobFacts, type JobState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
@@ -11,9 +10,15 @@ import { getRedeliveryPollMs } from "./redelivery-poll.ts";
 /** Delay between checks of two archived jobs. */
 const ARCHIVE_POLL_DELAY_MS = 200;
 
+/** How often all archived jobs are checked. Requesters up to 0.3.0 send no notice, and a relay may drop one. */
+const SWEEP_MS = 3_600_000;
+/** Anyone can send notices. */
+const NOTICE_PAUSE_MS = 5_000;
+
 /** What a {@link RedeliveryWatcher} needs from the running agent. */
 export type RedeliveryHost = {
   getState(): AgentState;
+  estimateChainTime(): number;
   dispatch(message: Message): void;
   /** Loads an archived job back into memory, then applies the message. */
   restore(jobId: Hex, message: Message): void;
@@ -24,6 +29,10 @@ export class RedeliveryWatcher {
   readonly #ports: AgentPorts;
   readonly #store: AgentStore;
   readonly #host: RedeliveryHost;
+  /** How far each job's topic has been read, by relay. */
+  readonly #cursors = new Map<Hex, Map<string, Cursor>>();
+  readonly #noticed = new Set<Hex>();
+  readonly #newNotice = new Pulse();
 
   constructor(ports: AgentPorts, store: AgentStore, host: RedeliveryHost) {
     this.#ports = ports;
@@ -42,7 +51,7 @@ export class RedeliveryWatcher {
         const facts = getJobFacts(job);
         if (signal.aborted || facts?.settled === undefined || job.deliveredAt === undefined) continue;
         const before = polledAt.get(job.jobId);
-        const ageS = (this.#host.getState().horizons?.head.timestamp ?? 0) - facts.settled.settledAt;
+        const ageS = this.#host.estimateChainTime() - facts.settled.settledAt;
         const isDue = before === undefined || performance.now() >= before + getRedeliveryPollMs(ageS);
         polled.set(job.jobId, isDue ? performance.now() : before);
         if (!isDue) continue;
@@ -53,31 +62,61 @@ export class RedeliveryWatcher {
     }
   }
 
+  /** Has an archived job checked soon. */
+  notice(jobId: Hex): void {
+    if (!this.#store.isArchived(jobId)) return;
+    this.#noticed.add(jobId);
+    this.#newNotice.fire();
+  }
+
+  async watchNotices(relays: RelayClient, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.#newNotice.wait(signal);
+      for (const jobId of this.#noticed) {
+        if (signal.aborted) return;
+        this.#noticed.delete(jobId);
+        await this.#checkArchived(jobId, relays, signal);
+        await pause(NOTICE_PAUSE_MS, signal).catch(() => {});
+      }
+    }
+  }
+
   /** Polls archived jobs slowly. There may be thousands, and relays must not be flooded. */
   async watchArchived(relays: RelayClient, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      for (const jobId of this.#store.listArchived(Number.MAX_SAFE_INTEGER)) {
+      const archived = new Set(this.#store.listArchived(Number.MAX_SAFE_INTEGER));
+      for (const jobId of this.#cursors.keys()) if (!archived.has(jobId)) this.#cursors.delete(jobId);
+
+      for (const jobId of archived) {
         await pause(ARCHIVE_POLL_DELAY_MS, signal).catch(() => {});
         if (signal.aborted) return;
-        const job = replay(this.#store.getEntries(jobId)).jobs.get(jobId);
-        const [message] = job === undefined ? [] : await this.#fetchRequests(job, relays, signal);
-        if (message !== undefined && this.#store.isArchived(jobId)) this.#host.restore(jobId, message);
+        await this.#checkArchived(jobId, relays, signal);
       }
-      await pause(getRedeliveryPollMs(ARCHIVE_AFTER_S), signal).catch(() => {});
+      await pause(SWEEP_MS, signal).catch(() => {});
     }
+  }
+
+  async #checkArchived(jobId: Hex, relays: RelayClient, signal: AbortSignal): Promise<void> {
+    const job = replay(this.#store.getEntries(jobId)).jobs.get(jobId);
+    const [message] = job === undefined ? [] : await this.#fetchRequests(job, relays, signal);
+    if (message !== undefined && this.#store.isArchived(jobId)) this.#host.restore(jobId, message);
   }
 
   /** Fetches a job's redelivery requests that haven't been served yet. */
   async #fetchRequests(job: JobState, relays: RelayClient, signal: AbortSignal): Promise<readonly Message[]> {
     const facts = getJobFacts(job);
     const found: Message[] = [];
+    const cursors = new Map(this.#cursors.get(job.jobId));
     try {
-      for (const envelope of await relays.list(job.jobId, { signal })) {
+      for (const envelope of await relays.list(job.jobId, { signal, cursors })) {
         if (envelope.kind !== "redelivery" || facts === undefined) continue;
         const message = await checkPeerMessage(envelope, facts, 0, this.#ports);
         if (message === undefined || message === "later" || message.type !== "redelivery-asked") continue;
         if (message.askedAt > (job.servedAskedAt ?? 0)) found.push(message);
       }
+
+      // A request is read again until it has been served.
+      if (found.length === 0) this.#cursors.set(job.jobId, cursors);
     } catch (error) {
       this.#ports.logger.debug("redeliveries_not_read", { jobId: job.jobId, error });
     }

@@ -1,7 +1,7 @@
 import type { ChainWarning } from "@quorate/chain";
 import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core";
 import { ARCHIVE_AFTER_S } from "../journal/archiving.ts";
-import { type AgentState, findPlace, getJobFacts, type JobState } from "../journal/state.ts";
+import { type AgentState, findPlace, getJobFacts, type JobState, wentToOthers } from "../journal/state.ts";
 import type { Refusals } from "../offers/refusals.ts";
 
 /** A snapshot of what the agent is doing. */
@@ -80,17 +80,21 @@ export class JobStats {
   }
 
   countByPhase(): Record<JobPhase, number> {
-    const { jobs, horizons } = this.#getState();
+    const { horizons } = this.#getState();
     const counts: Record<JobPhase, number> = { offered: 0, committing: 0, revealing: 0, settleable: 0, settled: 0 };
-    for (const job of jobs.values()) counts[getPhase(getJobFacts(job), horizons?.head.timestamp ?? 0)] += 1;
+    for (const job of this.#listOwn()) counts[getPhase(getJobFacts(job), horizons?.head.timestamp ?? 0)] += 1;
     return counts;
   }
 
   listRunning(): readonly RunningJob[] {
-    const { jobs, horizons } = this.#getState();
-    return [...jobs.values()]
+    const { horizons } = this.#getState();
+    return this.#listOwn()
       .map((job) => ({ jobId: job.jobId, phase: getPhase(getJobFacts(job), horizons?.head.timestamp ?? 0) }))
       .filter(({ phase }) => phase !== "offered" && phase !== "settled");
+  }
+
+  #listOwn(): readonly JobState[] {
+    return [...this.#getState().jobs.values()].filter((job) => !wentToOthers(job, this.#provider));
   }
 
   countIncome(jobId: Hex): void {

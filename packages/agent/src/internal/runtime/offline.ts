@@ -170,14 +170,16 @@ function hasTable(db: DatabaseSync, name: string): boolean {
  *
  * @param now Chain time in Unix seconds.
  */
-export function readOpenWork(dataDir: string, now: number): readonly OpenWork[] {
+export function readOpenWork(dataDir: string, now: number, provider?: Address): readonly OpenWork[] {
   if (!existsSync(join(dataDir, "agent.db"))) return [];
 
   const rows = withJournal(dataDir, (db) =>
     hasTable(db, "canceled_request") ? db.prepare("SELECT job_id FROM canceled_request").all() : [],
   );
   const canceled = new Set(rows.map((row) => row.job_id));
-  const work = listOpenWork(readState(dataDir), now).filter(({ kind, id }) => kind !== "offer" || !canceled.has(id));
+  const work = listOpenWork(readState(dataDir), now, provider).filter(
+    ({ kind, id }) => kind !== "offer" || !canceled.has(id),
+  );
   return [...work, ...readKeptOrders(dataDir).map(({ orderId }): OpenWork => ({ kind: "order", id: orderId }))];
 }
 

@@ -1,14 +1,17 @@
-import { longestLock } from "@quorate/core";
+import { type Address, longestLock } from "@quorate/core";
 import type { OpenWork } from "@quorate/service";
-import { type AgentState, getJobFacts } from "../journal/state.ts";
+import { type AgentState, getJobFacts, wentToOthers } from "../journal/state.ts";
 
 /**
  * Lists the offers that can still be opened, and the jobs that the agent hasn't finished.
  *
  * @param now Chain time in Unix seconds.
+ * @param provider Leaves out the jobs that were opened without it.
  */
-export function listOpenWork({ jobs }: AgentState, now: number): readonly OpenWork[] {
+export function listOpenWork({ jobs }: AgentState, now: number, provider?: Address): readonly OpenWork[] {
   return [...jobs.values()].flatMap((job): OpenWork[] => {
+    if (provider !== undefined && wentToOthers(job, provider)) return [];
+
     const { jobId: id, offer } = job;
     const facts = getJobFacts(job);
     if (facts === undefined)

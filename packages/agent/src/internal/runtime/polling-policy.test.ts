@@ -18,9 +18,22 @@ const outbox = { run: untilAborted, pending: () => [] } as unknown as AgentOutbo
 
 function createPolicy(subject: TestAgent, changes: Record<string, unknown> = {}) {
   const clock = fakeClock();
-  const ports = { chain, clock, outbox, policy: buildPolicy(changes), reader: fakeReader(), logger: silentLogger };
-  const host = { getState: () => subject.state, getFollower: () => undefined, isCaughtUp: () => true };
-  const polling = new PollingPolicy({ ...ports, domain: subject.world.settings.domain } as unknown as AgentPorts, host);
+  const ports = {
+    chain,
+    clock,
+    outbox,
+    policy: buildPolicy(changes),
+    reader: fakeReader({ locked: async () => 0n }),
+    sources: [],
+    logger: silentLogger,
+  };
+  const host = {
+    getState: () => subject.state,
+    getFollower: () => undefined,
+    isCaughtUp: () => true,
+    applyHorizons() {},
+  };
+  const polling = new PollingPolicy({ ...ports, ...subject.world.settings } as unknown as AgentPorts, host);
   return { clock, polling, rests: () => polling.getFollowerOptions(chain).isCalm?.() };
 }
 
@@ -57,20 +70,31 @@ describe("the polling policy", () => {
     assert.deepEqual([subject.types(), rests()], [["deliver"], true]);
   });
 
-  it("rests a minute after an offer without skipping blocks, unless the commit window is short", () => {
+  it("rests after an offer without skipping blocks, unless the commit window is short", () => {
     for (const commitWindow of [599, 600]) {
       const subject = new TestAgent(new World({ commitWindow }));
-      const { clock, polling, rests } = createPolicy(subject);
+      const { polling, rests } = createPolicy(subject);
       subject.record(subject.world.offerFixed());
-      assert.equal(rests(), false);
-
-      clock.advance(60_000);
       assert.equal(rests(), commitWindow === 600);
       assert.equal(polling.getFollowerOptions(chain).readFrom?.(10 ** 7, 5, { blockMs: 2_000, tipBlocks: 15 }), 0);
 
       subject.mine([subject.world.opened()]);
       assert.equal(rests(), false);
     }
+  });
+
+  it("is dormant once no bond is locked, but not after a start or the notice of an on-chain request", async () => {
+    const { clock, polling } = createPolicy(new TestAgent(new World()));
+    const getIntervalAfter = (ms: number): number | undefined => {
+      clock.advance(ms);
+      return polling.getFollowerOptions(chain).calmPollIntervalMs?.();
+    };
+
+    await polling.checkLockedBonds(new AbortController().signal);
+    assert.deepEqual([0, 300_000].map(getIntervalAfter), [60_000, 600_000]);
+
+    polling.expectAnnouncement();
+    assert.deepEqual([1_800_000, 1_800_000].map(getIntervalAfter), [60_000, 600_000]);
   });
 
   it("polls less often in the middle of a wait for finality, but never while seats commit", () => {
@@ -116,7 +140,10 @@ async function restWithOffer(t: TestContext) {
   const clock = fakeClock();
   const logger = recordingLogger();
   const calm = t.mock.method(PollingPolicy.prototype, "getFollowerOptions");
-  const market: Required<Pick<ChainReader, "wasOpened">> = { wasOpened: async () => false };
+  const market: Required<Pick<ChainReader, "wasOpened" | "locked">> = {
+    wasOpened: async () => false,
+    locked: async () => 1n,
+  };
   const requirements = requirementsOf(buildManifest());
   const request = buildRequest({ requirementsHash: hashRequirements(requirements), commitWindow: 3_600 });
   const envelope = { kind: "request", body: { request, requirements } } as Envelope;
@@ -128,7 +155,10 @@ async function restWithOffer(t: TestContext) {
     logger,
     outbox,
     sources: [fakeSource(() => height)],
-    reader: fakeReader({ wasOpened: (jobId) => market.wasOpened(jobId) }),
+    reader: fakeReader({
+      wasOpened: (jobId) => market.wasOpened(jobId),
+      locked: (...asked) => market.locked(...asked),
+    }),
     policy: buildPolicy({ finality: { endpoints: 1 } }),
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal, [envelope]) },
   });
@@ -146,11 +176,9 @@ async function restWithOffer(t: TestContext) {
 
   await until(() => listExpiries().length === 1);
   const polling = calm.mock.calls[0]?.this as PollingPolicy;
-  pass(1);
-  await until(() => agent.status().head?.number === 201 && !polling.isBehind(), { what: "the next block" });
-  pass(61);
+  pass(62);
   await until(() => polling.isBehind(), { what: "the agent to rest" });
-  return { agent, market, pass, listExpiries };
+  return { agent, market, pass, listExpiries, polling };
 }
 
 describe("an idle agent with an unopened offer", () => {
@@ -163,6 +191,19 @@ describe("an idle agent with an unopened offer", () => {
       await until(() => agent.status().head?.number === 277);
     });
   }
+
+  it("rests while an opened job has locked none of its bonds, and keeps asking", async (t) => {
+    const { agent, market, pass, polling } = await restWithOffer(t);
+    const locked = t.mock.method(market, "locked", async () => 0n);
+    market.wasOpened = async () => true;
+    pass(15);
+    await until(() => locked.mock.callCount() === 1);
+    assert.equal(polling.getFollowerOptions(chain).isCalm?.(), true);
+
+    locked.mock.restore();
+    pass(2);
+    await until(() => agent.status().head?.number === 279);
+  });
 
   it("renews it before it expires, from the current chain time", async (t) => {
     const { pass, listExpiries } = await restWithOffer(t);

@@ -1,7 +1,14 @@
-import type { ChainProfile, createFollower, Follower } from "@quorate/chain";
+import type { ChainProfile, createFollower, Follower, FollowerStatus } from "@quorate/chain";
 import { type Address, JobStatus, pause, pauseUnlessAborted, statusAt } from "@quorate/core";
 import { getPolicyWaits } from "../config/policy-waits.ts";
-import { type AgentState, type BlockRef, getJobFacts, type Horizons, type JobState } from "../journal/state.ts";
+import {
+  type AgentState,
+  type BlockRef,
+  getJobFacts,
+  type Horizons,
+  type JobState,
+  wentToOthers,
+} from "../journal/state.ts";
 import { OfferWatch } from "../offers/offer-watch.ts";
 import { REDELIVERY_PAUSE_SECONDS } from "../planning/delivering.ts";
 import type { AgentPorts } from "./agent-ports.ts";
@@ -9,14 +16,22 @@ import type { AgentPorts } from "./agent-ports.ts";
 /** How often to check whether the woken follower has caught up. */
 const CATCH_UP_POLL_MS = 100;
 const CATCH_UP_TIMEOUT_MS = 60_000;
-/** Poll interval while idle. It's longer for endpoints with a small log range. */
-const IDLE_POLL_MS = { usual: 60_000, costly: 180_000 } as const;
+/** Poll interval while idle. It's longer for endpoints with a small log range, and longest with nothing at stake. */
+const IDLE_POLL_MS = { usual: 60_000, costly: 180_000, dormant: 600_000 } as const;
+/**
+ * How long the agent isn't dormant: after a start, when offers of a lost data folder may be live, and after the notice
+ * of an on-chain request, which a multisig may be slow to send.
+ */
+const WAKEFUL_MS = { start: 300_000, announcement: 3_600_000 } as const;
+const MIN_REFRESH_INTERVAL_MS = 2_000;
+/** Offers are made from final blocks if those are at most this much older than the head. */
+const MAX_FINAL_AGE_S = 180;
 /** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
 const COSTLY_LOG_RANGE = 100;
 /** Maximum number of log queries per idle poll. */
 const MAX_IDLE_LOG_QUERIES = 8;
 /** How far back a new or returning agent looks for on-chain requests. */
-const LOOKBACK_MS = 600_000;
+const LOOKBACK_MS = 900_000;
 /** Orders wait for a keeper much longer. */
 const KEEPER_LOOKBACK_MS = 86_400_000;
 /** How long the agent follows every block when it expects an event. */
@@ -43,6 +58,8 @@ export type PollingHost = {
   getFollower(): Follower | undefined;
   /** Whether the agent has reached the head since it started. */
   isCaughtUp(): boolean;
+  /** Updates the state with the blocks that the idle follower has delivered. */
+  applyHorizons(): void;
 };
 
 /** Decides how much of the chain the agent reads, and how often. An idle agent polls rarely and skips blocks. */
@@ -52,6 +69,8 @@ export class PollingPolicy {
   readonly #offers: OfferWatch;
   /** When an event was last expected, in local milliseconds since the epoch. */
   #expectedAt = Number.NEGATIVE_INFINITY;
+  #refreshedAt = Number.NEGATIVE_INFINITY;
+  #wakefulUntil: number;
   /** Whether the follower has been idle since it last caught up. */
   #isBehind = false;
   /** How many callers are waiting for the follower to catch up. */
@@ -62,6 +81,7 @@ export class PollingPolicy {
   constructor(ports: AgentPorts, host: PollingHost) {
     this.#ports = ports;
     this.#host = host;
+    this.#wakefulUntil = ports.clock.now() + WAKEFUL_MS.start;
     this.#offers = new OfferWatch(ports, () => host.getState());
   }
 
@@ -80,9 +100,13 @@ export class PollingPolicy {
         return isCalm;
       },
       calmPollIntervalMs: () => {
+        // An offer usually follows a refresh.
+        const isOffering = Math.abs(this.#ports.clock.now() - this.#refreshedAt) < IDLE_POLL_MS.usual / 2;
+        if (isOffering || this.hasWork()) return IDLE_POLL_MS.usual;
+        if (this.#isDormant()) return IDLE_POLL_MS.dormant;
+
         // Some limits are only known after the endpoint has rejected a query.
-        const savesCalls = range() < COSTLY_LOG_RANGE && !this.hasWork();
-        return savesCalls ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual;
+        return range() < COSTLY_LOG_RANGE ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual;
       },
       sleep: (ms, signal) => pauseUnlessAborted(Math.max(ms, this.getMinPollMs()), signal),
       readFrom: (head, logRange, { blockMs = chain.blockMs }) => {
@@ -101,7 +125,15 @@ export class PollingPolicy {
 
   #isBusy(): boolean {
     const { jobs, horizons } = this.#host.getState();
-    return this.#ports.outbox.pending().length > 0 || [...jobs.values()].some((job) => isActive(job, horizons));
+    const { outbox, provider } = this.#ports;
+    // The idle follower reads only blocks that no reorg will replace, so a job that went to others stays theirs.
+    const own = [...jobs.values()].filter((job) => !this.#isBehind || !wentToOthers(job, provider));
+    return outbox.pending().length > 0 || own.some((job) => isActive(job, horizons));
+  }
+
+  /** Requests come through relays, so with nothing at stake a poll only shows that the endpoints still work. */
+  #isDormant(): boolean {
+    return this.#mayRest() && !this.hasWork() && !this.#hasBondsLocked && this.#ports.clock.now() >= this.#wakefulUntil;
   }
 
   #expectsEvent(): boolean {
@@ -146,8 +178,52 @@ export class PollingPolicy {
     return head.timestamp + Math.floor(Math.abs(this.#ports.clock.now() - lastPollAt) / 1_000);
   }
 
+  /** The timestamp of the newest block that the endpoints agreed on, even if the idle follower hasn't read it. */
+  getHeadTime(): number {
+    const known = this.#host.getState().horizons?.head.timestamp ?? 0;
+    return this.#isBehind ? Math.max(known, this.#host.getFollower()?.status().head?.timestamp ?? 0) : known;
+  }
+
+  expectAnnouncement(): void {
+    this.#wakefulUntil = this.#ports.clock.now() + WAKEFUL_MS.announcement;
+    this.#expectEvent();
+  }
+
+  /** Learns the chain's time before an offer. An idle agent skips the newest blocks, which take a call each. */
+  async refresh(signal: AbortSignal): Promise<void> {
+    const follower = this.#host.getFollower();
+    if (!this.#isBehind || follower === undefined) return;
+
+    const { clock } = this.#ports;
+    const isRecent = Math.abs(clock.now() - this.#refreshedAt) < MIN_REFRESH_INTERVAL_MS;
+    // In a burst of requests, one catch-up serves many.
+    if (isRecent || !this.#mayRest()) return this.catchUp(signal);
+
+    this.#refreshedAt = clock.now();
+    await this.#poll(follower, () => true, signal);
+    this.#host.applyHorizons();
+
+    const finalAge = this.getHeadTime() - (this.#host.getState().horizons?.head.timestamp ?? 0);
+    if (finalAge > MAX_FINAL_AGE_S) await this.catchUp(signal);
+  }
+
+  /** Wakes the follower, and waits for a poll that gets far enough. */
+  async #poll(
+    follower: Follower,
+    isFarEnough: (status: FollowerStatus) => boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { clock } = this.#ports;
+    const wokenAt = clock.now();
+    const isDone = (status: FollowerStatus): boolean => (status.lastPollAt ?? 0) >= wokenAt && isFarEnough(status);
+
+    follower.wake();
+    do await pause(CATCH_UP_POLL_MS, signal);
+    while (!isDone(follower.status()) && Math.abs(clock.now() - wokenAt) < CATCH_UP_TIMEOUT_MS);
+  }
+
   /** Follows every block for a while. */
-  expectEvent(): void {
+  #expectEvent(): void {
     this.#expectedAt = this.#ports.clock.now();
   }
 
@@ -156,29 +232,20 @@ export class PollingPolicy {
     const follower = this.#host.getFollower();
     if (!this.#isBehind || follower === undefined) return;
 
-    const { clock } = this.#ports;
-    const wokenAt = clock.now();
-    const isFresh = (): boolean => {
-      const { caughtUp, cursor, head, lastPollAt = 0 } = follower.status();
-      return caughtUp && cursor?.number === head?.number && lastPollAt >= wokenAt;
-    };
-
     this.#waiting += 1;
     try {
-      follower.wake();
-      do await pause(CATCH_UP_POLL_MS, signal);
-      while (!isFresh() && Math.abs(clock.now() - wokenAt) < CATCH_UP_TIMEOUT_MS);
+      await this.#poll(follower, ({ caughtUp, cursor, head }) => caughtUp && cursor?.number === head?.number, signal);
       this.#isBehind = false;
     } finally {
       this.#waiting -= 1;
     }
   }
 
-  /** Wakes the idle follower as soon as there is work, or an offer's job has been opened. */
+  /** Wakes the idle follower as soon as there is work, or an offer may have been taken. */
   async watchForWork(signal: AbortSignal): Promise<void> {
     const { pollIntervalMs = FINALITY_POLL_MS } = this.#ports;
     while (!signal.aborted) {
-      if (this.#mayRest() && (await this.#offers.mayHaveOpened(signal))) this.expectEvent();
+      if (this.#mayRest() && (await this.#offers.mayBeHired(signal))) this.#expectEvent();
       if (!this.#mayRest()) await this.catchUp(signal).catch(() => {});
       await pause(Math.min(pollIntervalMs, FINALITY_POLL_MS), signal).catch(() => {});
     }
@@ -226,6 +293,7 @@ export class PollingPolicy {
   /** How often to poll finality when no job waits for it. */
   getIdleFinalityPollMs(): number {
     if (this.#ports.chain === undefined) return IDLE_FINALITY_POLL_MS;
+    if (this.#isDormant()) return 3 * IDLE_POLL_MS.dormant;
     return this.#isBusy() ? JOB_FINALITY_POLL_MS : IDLE_POLL_MS.costly;
   }
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   type Address,
   type Clock,
@@ -11,6 +12,7 @@ import {
 } from "@quorate/core";
 import {
   type EnvelopeSigner,
+  MAX_PRESENCE_LIFETIME_S,
   type Profile,
   profileSchema,
   type RelayClient,
@@ -26,9 +28,11 @@ import type { PublicStatus } from "./public-status.ts";
 
 /** The heartbeat interval. A heartbeat is valid for three intervals, in local time, which relays use. */
 const HEARTBEAT_MS = 600_000;
+/** An unchanged profile and terms are sent again after this long, which is two heartbeats before the terms expire. */
+const RESEND_S = MAX_PRESENCE_LIFETIME_S - (2 * HEARTBEAT_MS) / 1_000;
 const RETRY_MS = 15_000;
 /** A relay keeps the newest heartbeat, so one that is about to expire withdraws the last. */
-const WITHDRAWAL_S = 10;
+const WITHDRAWAL_S = 30;
 const PROFILE_LIFETIME_S = 30 * 86_400;
 
 /**
@@ -53,25 +57,28 @@ export async function publishPresence(
 ): Promise<void> {
   const { relays, logger, signer, domain, clock } = input;
   let misses = 0;
+  let sent: { readonly content: unknown; readonly at: number } | undefined;
   while (!signal.aborted) {
     let waitMs = HEARTBEAT_MS;
     try {
       const now = unixSeconds(clock);
-      await relays.putProfile(await resolveProfile(input, now), { signal });
-      const expiry = now + Math.ceil((3 * HEARTBEAT_MS) / 1000);
-      const draft = { provider: input.config.provider, createdAt: now, expiry };
+      const draft = { provider: input.config.provider, createdAt: now };
       const status = input.status?.current;
-      const terms = getPublicTerms(input.policy, input.engines, input.prices.gasPrice);
-      const leastCommitSeconds = Math.max(terms.windows.leastCommitSeconds, input.status?.minCommitWindow ?? 0);
-      const statement = { ...draft, status, terms: { ...terms, windows: { ...terms.windows, leastCommitSeconds } } };
-      const heartbeat = status?.notReady === undefined ? draft : { ...draft, expiry: now + WITHDRAWAL_S };
+      const terms = getCurrentTerms(input);
+      const profile = await resolveProfile(input, now);
 
-      const signedTerms = await signTerms(statement, signer, domain);
-      const signedPresence = await signPresence(heartbeat, signer, domain);
-      const [, { failed }] = await Promise.all([
-        relays.putTerms?.(signedTerms, { signal }),
-        relays.putPresence(signedPresence, { signal }),
-      ]);
+      const content = [status, terms, profile.body];
+      const isSent =
+        sent !== undefined && Math.abs(now - sent.at) < RESEND_S && isDeepStrictEqual(sent.content, content);
+      if (!isSent || misses > 0) {
+        await relays.putProfile(profile, { signal });
+        const statement = { ...draft, expiry: now + MAX_PRESENCE_LIFETIME_S, status, terms };
+        const stored = await relays.putTerms?.(await signTerms(statement, signer, domain), { signal });
+        sent = stored?.failed.length ? undefined : { content, at: now };
+      }
+
+      const expiry = now + (status?.notReady === undefined ? (3 * HEARTBEAT_MS) / 1_000 : WITHDRAWAL_S);
+      const { failed } = await relays.putPresence(await signPresence({ ...draft, expiry }, signer, domain), { signal });
 
       // A relay that was still starting shouldn't have to wait for the next heartbeat.
       misses = failed.length === 0 ? 0 : misses + 1;
@@ -80,11 +87,18 @@ export async function publishPresence(
       if (signal.aborted) return;
       logger.warn("presence_not_shown", { error });
       waitMs = RETRY_MS;
+      sent = undefined;
     }
     await input.prices.changed.wait(signal, waitMs);
     // Relays tell newer terms by their time in seconds.
     await pause(1_000, signal).catch(() => {});
   }
+}
+
+function getCurrentTerms({ policy, engines, prices, status }: Parameters<typeof publishPresence>[0]): ProviderTerms {
+  const terms = getPublicTerms(policy, engines, prices.gasPrice);
+  const leastCommitSeconds = Math.max(terms.windows.leastCommitSeconds, status?.minCommitWindow ?? 0);
+  return { ...terms, windows: { ...terms.windows, leastCommitSeconds } };
 }
 
 /** The public part of a policy. It doesn't reveal requesters. */

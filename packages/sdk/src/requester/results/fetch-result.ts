@@ -1,6 +1,7 @@
 import { deriveResultKey, FatalError, type Opening, Outcome, Pulse, RetryableError, unixSeconds } from "@quorate/core";
-import { type OpeningBody, signEnvelope } from "@quorate/wire";
+import { draftRedeliveryNotice, type OpeningBody, signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getJob } from "../../actions/get-job.ts";
 import { readAfterObserved } from "../../internal/reading/observed.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
@@ -262,6 +263,12 @@ async function requestRedelivery(
       context.domain,
     );
     await context.relays.publish(envelope, signal === undefined ? {} : { signal });
+
+    // A throwaway key saves a second wallet prompt. Without the notice, agents find the request within the hour.
+    const sender = privateKeyToAccount(generatePrivateKey());
+    const notice = await signEnvelope(draftRedeliveryNotice(record.jobId, now), sender, context.domain);
+    await context.relays.publish(notice, signal === undefined ? {} : { signal }).catch(() => signal?.throwIfAborted());
+
     context.logger.info("result.redelivery-asked", { jobId: record.jobId });
     return true;
   } catch (error) {
