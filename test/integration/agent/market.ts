@@ -85,8 +85,9 @@ export class TestMarket implements AsyncDisposable {
 
   static async start(
     relayOf: (config: RelayConfigInput) => Promise<Pick<RunningRelay, "url" | "close">> = startRelay,
+    chainId: number = localChain.id,
   ): Promise<TestMarket> {
-    const anvil = await startAnvil();
+    const anvil = await startAnvil("--chain-id", String(chainId));
     try {
       await anvil.rpc("evm_setAutomine", true);
       const deployed = async (
@@ -98,15 +99,15 @@ export class TestMarket implements AsyncDisposable {
           bytecode: artifact.bytecode as Hex,
           args: args as never,
           account: anvil.wallet.account ?? null,
-          chain: localChain,
+          chain: { ...localChain, id: chainId },
         });
         const { contractAddress } = await anvil.public.waitForTransactionReceipt({ hash });
         if (!contractAddress) throw new Error("not deployed");
         return contractAddress;
       };
-      const market = await deployed(jobMarketArtifact, [5, 604_800]);
+      const market = await deployed(jobMarketArtifact, [chainId === localChain.id ? 5 : 300, 604_800]);
       const token = await deployed(testTokenArtifact, ["Test", "TST", 6]);
-      const domain = { chainId: 31337, market };
+      const domain = { chainId, market };
       const dir = mkdtempSync(join(tmpdir(), "quorate-agent-"));
       const relay = await relayOf({
         dataDir: join(dir, "relay"),
@@ -201,7 +202,8 @@ export class TestMarket implements AsyncDisposable {
     address: Address = this.domain.market,
   ): Promise<void> {
     const abi = address === this.token ? testTokenAbi : jobMarketAbi;
-    const wallet = createWalletClient({ account, chain: localChain, transport: http(this.anvil.url) });
+    const chain = { ...localChain, id: this.domain.chainId };
+    const wallet = createWalletClient({ account, chain, transport: http(this.anvil.url) });
     const next = (this.#sending.get(account.address) ?? Promise.resolve()).then(async () => {
       const { request } = await this.anvil.public.simulateContract({
         account,
