@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { pause } from "@quorate/core";
+import { pause, RetryableError } from "@quorate/core";
 import { recordingLogger, until } from "@quorate/testkit";
 import { createFanOut } from "./fan-out.ts";
 
@@ -14,8 +14,8 @@ function holdOneRelay(t: TestContext) {
   };
   t.after(release);
 
-  const limits = { timeoutMs: 3_600_000, attempts: 1, graceMs: 5, signal: undefined };
-  const { askAll } = createFanOut({ getUrls: () => [HELD, QUICK], logger: recordingLogger(), ...limits });
+  const limits = { timeoutMs: 3_600_000, attempts: 3, graceMs: 5, signal: undefined };
+  const { askAll, writeAll } = createFanOut({ getUrls: () => [HELD, QUICK], logger: recordingLogger(), ...limits });
   const read = async (quickAnswer: string, signal = t.signal): Promise<readonly string[]> => {
     const call = async (url: string): Promise<string> =>
       url === QUICK ? quickAnswer : new Promise((resolve) => waiting.push(() => resolve("held")));
@@ -23,7 +23,7 @@ function holdOneRelay(t: TestContext) {
   };
   const readSlowly = async (quickAnswer: string) =>
     (await Promise.all([read(quickAnswer), pause(100).then(release)]))[0];
-  return { read, readSlowly };
+  return { read, readSlowly, writeAll };
 }
 
 function abortSoon(name: string): AbortSignal {
@@ -35,6 +35,22 @@ function abortSoon(name: string): AbortSignal {
 describe("a relay that doesn't answer a read", { timeout: 60_000 }, () => {
   it("doesn't hold up another relay's data", async (t) => {
     assert.deepEqual(await holdOneRelay(t).read("quick"), ["quick"]);
+  });
+
+  it("isn't retried in the background once another relay has taken a write", async (t) => {
+    const { read, writeAll } = holdOneRelay(t);
+    await read("quick");
+
+    const held = Promise.withResolvers<void>();
+    const write = t.mock.fn(async (url: string) => (url === HELD ? held.promise : undefined));
+    await writeAll("A message", t.signal, write);
+
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    held.reject(new RetryableError("RELAY_SLOW", "Timed out."));
+    await new Promise(setImmediate);
+    t.mock.timers.runAll();
+    await new Promise(setImmediate);
+    assert.equal(write.mock.callCount(), 2);
   });
 
   it("is waited for after an empty answer, even if it missed the last read", async (t) => {

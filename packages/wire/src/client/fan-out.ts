@@ -196,7 +196,18 @@ export function createFanOut(options: FanOutOptions): FanOut {
     write: (url: string, signal: AbortSignal) => Promise<unknown>,
   ): Promise<PublishReport> {
     return withSignal(signal, async (inner) => {
-      const outcomes = await gather(inner, (url) => withRetries(attempts, inner, () => write(url, inner)), getGraceMs);
+      // Retrying a hung relay in the background would keep a finished command from exiting.
+      let hasReturned = false;
+      const writeTo = (url: string): Promise<unknown> =>
+        withRetries(
+          attempts,
+          inner,
+          () => write(url, inner),
+          () => hasReturned && isUnresponsive(url),
+        );
+
+      const outcomes = await gather(inner, writeTo, getGraceMs);
+      hasReturned = true;
       inner.throwIfAborted();
 
       const accepted = outcomes.filter(({ error }) => error === undefined).map(({ url }) => url);

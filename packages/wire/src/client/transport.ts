@@ -204,11 +204,12 @@ export function getJitteredBackoffMs(failures: number, baseMs: number, maxMs: nu
   return full / 2 + (Math.random() * full) / 2;
 }
 
-/** Retries a call on transient errors, up to `attempts` times in all. */
+/** Retries a call on transient errors, up to `attempts` times in all, unless it `isHopeless`. */
 export async function withRetries<T>(
   attempts: number,
   signal: AbortSignal | undefined,
   call: () => Promise<T>,
+  isHopeless: () => boolean = () => false,
 ): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -216,7 +217,7 @@ export async function withRetries<T>(
     } catch (error) {
       // "Not found" is a definite response, so an immediate retry wouldn't help.
       const final = !(error instanceof RetryableError) || error.details?.status === 404 || attempt >= attempts;
-      if (final || signal?.aborted) throw error;
+      if (final || signal?.aborted || isHopeless()) throw error;
       const asked = error.details?.retryAfterMs;
       await pause(Math.max(getJitteredBackoffMs(attempt, 200, 5_000), typeof asked === "number" ? asked : 0), signal);
     }
