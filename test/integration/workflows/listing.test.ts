@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { directoryCalls, formatLink, sendCall } from "@quorate/sdk/internal/directory";
 import { connect } from "@quorate/sdk/node";
-import { testAddress, testHash } from "@quorate/testkit";
+import { testAddress, testHash, until } from "@quorate/testkit";
 import { temporaryFolder } from "../sdk/fixture.ts";
 import { startRelayMarket } from "../sdk/relay-market.ts";
 import { launch, runCommand } from "./launched-market.ts";
@@ -70,6 +70,21 @@ test("founders who name the same accounts vote together, unless one withdraws", 
 
   assert.equal((await run(3, `admit ${a} ${b}`)).isAdopted, false);
   assert.equal((await run(4, `admit ${b} ${a}`)).isAdopted, true);
+});
+
+test("votes that are mined in one block all end well", async (t) => {
+  const { market, run } = await setUp(t);
+  const { test: node } = market.chain;
+  const { proposal } = await run(2, `admit A=${testAddress(800)}`);
+  await run(3, `vote ${proposal}`);
+
+  const next = await run(2, `admit --remove ${testAddress(800)}`);
+  await node.setAutomine(false);
+  const voting = Promise.all([3, 4].map((account) => run(account, `vote ${next.proposal}`)));
+  await until(async () => (await node.getTxpoolStatus()).pending === 2, { timeoutMs: 60_000 });
+  await node.mine({ blocks: 1 });
+  await node.setAutomine(true);
+  assert.ok((await voting).some(({ isAdopted }) => isAdopted));
 });
 
 test("members come back, and newcomers join, after every server that they knew is gone", async (t) => {

@@ -1,7 +1,7 @@
 // Casts one founder's vote.
 import { isDeepStrictEqual } from "node:util";
-import { FatalError, type Hex } from "@quorate/core";
-import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core";
+import { type EncodedCall, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
 import {
   directoryCalls,
   getDocumentId,
@@ -84,8 +84,22 @@ export async function castVote(context: Context, { listing }: Base, roster: Vote
     return void (await writeSafeFile(context, account, "network vote", [step], { result: { proposal } }));
   }
 
-  if (earlier !== proposal) await sendToDirectory(context, "voting", call);
+  if (earlier !== proposal) await sendVote(context, listing, call);
   return await waitUntilVisible(context, () => readTally(context, listing, proposal));
+}
+
+/** Another vote may be mined first. It then decides, or makes this one the deciding vote, which takes more gas. */
+async function sendVote(context: Context, listing: Listing, call: EncodedCall): Promise<void> {
+  try {
+    await sendToDirectory(context, "voting", call);
+  } catch (error) {
+    context.signal.throwIfAborted();
+    const { value: current = listing } = await readListing(await context.reader(), listing);
+    if (current.rosterId !== listing.rosterId) return;
+
+    if (!isQuorateError(error, "TRANSACTION_REVERTED")) throw error;
+    await sendToDirectory(context, "voting again", call);
+  }
 }
 
 async function readTally(context: Context, before: Listing, proposal: Hex): Promise<Tally | undefined> {
