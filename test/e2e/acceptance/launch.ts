@@ -24,7 +24,7 @@ export async function launchAndJoin(host: Terminal, member: Terminal, rpc: strin
   const otherLink = `${url}/join/${"0".repeat(40)}`;
   assert.match(await member.run(`quorate join ${otherLink} --rpc ${rpc} 2>&1`, 2), /another deployment/);
   assert.match(await member.run(`quorate join ${link} --rpc ${rpc} 2>&1`), /answers can be forged.*minted/s);
-  await changeFounders(host, member);
+  await changeFounders(host, member, link);
 
   await host.run(`quorate join ${link}`);
   assert.equal(JSON.parse(await host.run("quorate launch own --json")).link, link);
@@ -34,8 +34,12 @@ export async function launchAndJoin(host: Terminal, member: Terminal, rpc: strin
 }
 
 /** A member's trust changes only when they confirm a list, and their own decisions stand. */
-async function changeFounders(host: Terminal, member: Terminal): Promise<void> {
-  const [kept, removed, denied] = [await addAccount(host, "kept"), testAddress(2), await addAccount(host, "denied")];
+async function changeFounders(host: Terminal, member: Terminal, link: string): Promise<void> {
+  const [kept, removed, denied] = [
+    await addAccount(host, "kept", link),
+    testAddress(2),
+    await addAccount(host, "denied", link),
+  ];
   const listAllowed = (): string[] =>
     JSON.parse(member.read("state/trust.json")).allow.map(({ organization }: { organization: string }) => organization);
 
@@ -58,8 +62,8 @@ async function changeFounders(host: Terminal, member: Terminal): Promise<void> {
   assert.deepEqual(listAllowed(), ["Kept"]);
 }
 
-/** Adds a key beside the launcher's, and returns its address. */
-export async function addAccount({ run }: Terminal, name: string): Promise<string> {
-  await run("quorate account use deployer");
-  return JSON.parse(await run(`quorate account new ${name} --json`)).address;
+/** Adds a key with gas beside the launcher's, and returns its address. */
+export async function addAccount({ run }: Terminal, name: string, link: string): Promise<string> {
+  await run(`quorate account use deployer; quorate account new ${name}`);
+  return JSON.parse(await run(`quorate join ${link} --account ${name} --json`)).account;
 }

@@ -13,7 +13,7 @@ export async function voteForKeys(user: User, rpc: string, ceremony: string): Pr
   const [url, harborUrl] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${port + 1}`];
 
   const launched = JSON.parse(await host.run(`quorate launch keys --rpc ${rpc} --url ${url} --yes --json`));
-  const [a, b] = [await addAccount(host, "a"), await addAccount(host, "b")];
+  const [a, b] = [await addAccount(host, "a", launched.link), await addAccount(host, "b", launched.link)];
   await host.run(`quorate network admit A=${a} B=${b} C=${testAddress(3)} --yes`);
   const server = host.start(["serve"]);
   await server.waitFor(/Members join with/);

@@ -113,7 +113,13 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
   async "a market's follower uses the healthy server"(url) {
     const network = networkSchema.parse({ ...domain, rpc: [url], relays: [url, `${url}/healthy-server`] });
     const member = { network, directory, trustPolicy: parseTrustPolicy({ version: 1 }), founders: "follow" } as const;
-    const market = await followMarket({ readMembership: () => member, store: memoryRunStore(), warn: () => {} });
+    const client = { ...domain, public: createPublicClient({ transport: custom({ request: async () => "0x" }) }) };
+    const market = await followMarket({
+      readMembership: () => member,
+      client,
+      store: memoryRunStore(),
+      warn: () => {},
+    });
     await market.refresh();
     assert.deepEqual(market.network.foundingProviders, founders);
   },
