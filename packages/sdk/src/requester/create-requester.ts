@@ -12,10 +12,10 @@ import { planReplication, type ReplicationPlan } from "../trust/plan-replication
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { KeeperFallback, RequesterContext, RequesterContract } from "./context.ts";
-import { type CollectOffersOptions, collectOffers } from "./offers/collect-offers.ts";
+import type { CollectOffersOptions } from "./offers/collect-offers.ts";
 import type { DiagnoseOffersOptions, OfferDiagnosis } from "./offers/diagnose-offers.ts";
 import type { ReceivedOffer } from "./offers/examine-offer.ts";
-import { type SelectOffersOptions, selectPanel } from "./offers/select-panel.ts";
+import type { SelectOffersOptions } from "./offers/select-panel.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";
 import { makePackage, type PackageMaker, type PreparedPackage } from "./request/make-package.ts";
 import type { MapOptions, MapParameters, MappedJob } from "./request/map-tasks.ts";
@@ -194,14 +194,20 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
   return {
     requestJob: (parameters, call = {}) => requestJob(context, parameters, { ...call, secret: options.secret }),
     continueRequest: (jobId, parameters, call = {}) => continueRequest(context, jobId, parameters, call.signal),
-    collectOffers: (jobId, call) => collectOffers(context, jobId, call),
     // Loaded on first use, because most requests get their offers.
     async diagnoseOffers(jobId, received, call) {
       const { diagnoseOffers } = await import("./offers/diagnose-offers.ts");
       return diagnoseOffers(context, jobId, received, call);
     },
-    selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
-    // The steps that pay are loaded on first use, because most pages only read.
+    // The steps that select and pay are loaded on first use, because most pages only read.
+    async *collectOffers(jobId, call) {
+      const { collectOffers } = await import("./offers/collect-offers.ts");
+      yield* collectOffers(context, jobId, call);
+    },
+    async selectOffers(jobId, received, call) {
+      const { selectPanel } = await import("./offers/select-panel.ts");
+      return selectPanel(context, jobId, received, call);
+    },
     async openJob(jobId, selection, call) {
       const { openSelectedJob } = await import("./payment/open-selected-job.ts");
       return openSelectedJob(context, jobId, selection, call);
