@@ -26,8 +26,8 @@ const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 /** Not counted after a start or a new request. */
 const WARM_UP_MS = 90_000;
-/** Some of an idle agent's calls come only every three minutes. */
-const IDLE_MS = 6 * MINUTE_MS;
+/** Some of an idle agent's calls come only every half hour. */
+const IDLE_MS = 30 * MINUTE_MS;
 /** Counted as part of a job, after its result has arrived. */
 const AFTER_JOB_MS = MINUTE_MS;
 /** Offers are renewed this often. */
