@@ -15,6 +15,11 @@ export type { Bytes } from "./internal/formats/source.ts";
 export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
 export { type OpenText, openText } from "./internal/formats/text.ts";
 export { LEFT_OUT_REASONS } from "./left-out.ts";
+export { createValueCounter, type ValueCounts } from "./mapping/count-values.ts";
+export { type MappingReview, type MappingView, type ReviewedColumn, reviewMapping } from "./mapping/review.ts";
+export { describeColumnChanges } from "./mapping/roles.ts";
+export { createRowFilter, toRowFilter } from "./mapping/row-filter.ts";
+export type { Ranking, RowFilter, RowFilters, TableMapping } from "./mapping/types.ts";
 export { inspectTable, type OpenTable, openTable } from "./open-table.ts";
 export {
   canChooseColumn,

@@ -7,4 +7,5 @@ export const LEFT_OUT_REASONS = {
   skipped: "you said so",
   heading: "it repeats the names of the columns",
   empty: "it's empty in the columns that are used",
+  filtered: "the filter excludes it",
 } as const;

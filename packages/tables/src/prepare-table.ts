@@ -2,16 +2,20 @@ import { FatalError } from "@quorate/core";
 import { type Program, type ProgramColumn, type ProgramDescription, totalLineAsData } from "@quorate/programs";
 import type { Answers } from "./answers.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
-import { chooseColumns, wantedShape } from "./internal/columns/choose-columns.ts";
+import { wantedShape } from "./internal/columns/choose-columns.ts";
 import { markCurrencies } from "./internal/columns/currency-groups.ts";
 import type { Derived } from "./internal/columns/derived-columns.ts";
 import { joinNames, parseJoined } from "./internal/columns/full-names.ts";
-import { readRankedLists } from "./internal/columns/ranked-lists.ts";
-import { isRankedColumn, readGrid } from "./internal/columns/ranking-grid.ts";
+import { readRankedList } from "./internal/columns/ranked-lists.ts";
+import { isRankedColumn, listRanks, readGrid } from "./internal/columns/ranking-grid.ts";
 import type { UsedColumn } from "./internal/columns/require-comparable.ts";
 import { TableProblem } from "./internal/formats/split-csv.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
+import { proposeMapping } from "./mapping/propose.ts";
+import { listDeciding, listRoles, requireSameColumns } from "./mapping/roles.ts";
+import { filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
+import type { RowFilters, TableMapping } from "./mapping/types.ts";
 import type { Cells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
 import { requireValues, unusable } from "./select-columns.ts";
@@ -28,6 +32,10 @@ export type PrepareOptions = Answers & {
   readonly name?: string | undefined;
   /** The program's settings, by name. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
+  /** By column, the values whose rows count. */
+  readonly where?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** A confirmed mapping, which replaces `columns` and `where`. Pass its format options to `readCells` too. */
+  readonly mapping?: TableMapping | undefined;
   /** Always make a copy, so the program never gets a column that it doesn't use. */
   readonly alwaysCopy?: boolean | undefined;
 };
@@ -45,6 +53,12 @@ export type PreparedTable = {
     /** Settings that the program needs to read the table as it was read here. */
     readonly settings: Readonly<Record<string, string>>;
     readonly report: TableReport;
+    /** The mapping that was given, or else proposed. */
+    readonly mapping: TableMapping;
+    /** What a proposal guessed and ignored. Undefined if there is nothing to confirm. Never pass over it in silence. */
+    readonly unconfirmed?: { readonly guessed: TableReport["used"]; readonly ignored: readonly string[] } | undefined;
+    /** Whether the program would read the file itself in the same way. */
+    readonly isReadable: boolean;
   };
 };
 
@@ -79,7 +93,9 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
   if (rows.length === 0) throw unusable(options.name, "it has no lines of data");
 
   try {
-    return prepareRows(cells, program, options);
+    const { mapping } = options;
+    if (mapping === undefined) return applyProposal(cells, program, options);
+    return applyMapping(cells, program, mapping, options);
   } catch (error) {
     throw error instanceof TableProblem ? unusable(options.name, error.message) : error;
   }
@@ -90,57 +106,133 @@ export function canChooseColumn({ columns }: Cells, name: string): boolean {
   return columns.includes(name) || isRankedColumn(name) || parseJoined(columns, name) !== undefined;
 }
 
-function prepareRows(original: Cells, program: TableProgram, options: PrepareOptions): PreparedTable {
-  const { name: file, settings = {} } = options;
-  const needed = neededColumns(program, settings);
-  const derived = deriveColumns(original, needed, options.columns ?? {});
-  if (derived.doubt !== undefined) return { choice: {}, doubts: [derived.doubt] };
+/**
+ * Completes the option `where` with the values that it leaves out.
+ *
+ * @throws FatalError `USAGE_PROGRAM` if the table lacks a column.
+ */
+export function readFilters(cells: Cells, { where = {}, name }: PrepareOptions): RowFilters | undefined {
+  const filters = Object.entries(where).map(([column, keep]) => {
+    if (!cells.columns.includes(column)) throw noSuchColumn(name, column, cells.columns);
+    return [column, toRowFilter(keep, listCells(cells, column))] as const;
+  });
+  return filters.length === 0 ? undefined : Object.fromEntries(filters);
+}
 
-  requireChoices(derived, needed, program, file);
-  const { choice, doubt } = chooseColumns(needed, derived.cells, derived.chosen);
-  if (doubt !== undefined) return { choice, doubts: [doubt] };
+function applyProposal(cells: Cells, program: TableProgram, options: PrepareOptions): PreparedTable {
+  const { columns: given = {}, settings = {} } = options;
+  const needed = neededColumns(program, settings);
+  requireChoices(cells, given, needed, program, options.name);
+
+  const { mapping, doubt } = proposeMapping(cells, needed, given, readFilters(cells, options));
+  if (doubt !== undefined) return { choice: mapping.columns, doubts: [doubt] };
+
+  const { input, ...prepared } = applyMapping(cells, program, mapping, options);
+  if (input === undefined) return prepared;
+
+  const chosen = listRoles({ version: 1, columns: given }, cells.columns).map(({ column }) => column);
+  const { used, unused } = input.report;
+  const guessed = used.filter(
+    ({ column, as }) => column.toLowerCase() !== as.toLowerCase() && !chosen.includes(column),
+  );
+  const ignored = mapping.ignore.filter((column) => unused.includes(column));
+  const unconfirmed = guessed.length + ignored.length === 0 ? undefined : { guessed, ignored };
+  return { ...prepared, input: { ...input, unconfirmed } };
+}
+
+function applyMapping(
+  original: Cells,
+  program: TableProgram,
+  mapping: TableMapping,
+  options: PrepareOptions,
+): PreparedTable {
+  const { name: file, settings = {}, decimal = mapping.decimal, dates = mapping.dates } = options;
+  const needed = neededColumns(program, settings);
+  const counted = selectRows(original, mapping, file);
+  const derived = deriveColumns(counted, needed, mapping);
+  const choice = orderChoice(derived, needed);
 
   const used = listUsed(derived.cells, program, choice, settings);
   const sources = [...derived.sources, ...used.filter(({ column }) => original.columns.includes(column))];
-  requireValues(
-    original,
-    sources.map(({ column }) => column),
-    file,
-  );
+  requireValues(counted, [...sources.map(({ column }) => column), ...listDeciding(mapping, original.columns)], file);
 
-  const values = readValues(derived.cells, program, used, options, settings.decimal);
-  const { doubts, decimal, dates } = values.notation;
-  if (doubts.length > 0) return { choice, doubts };
+  const values = readValues(derived.cells, program, used, { decimal, dates }, settings.decimal);
+  const { notation } = values;
+  if (notation.doubts.length > 0) return { choice, doubts: notation.doubts };
 
-  const empty = findEmptyLines(derived.cells, program, used, values.raw);
-  const mayBeSent = options.alwaysCopy !== true && empty.length === 0 && derived.sources.length === 0;
-  const isSame = mayBeSent && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
-  const isCopy = !isSame && used.length > 0;
+  const kept = new Set(mapping.where === undefined ? [] : counted.rows);
+  const filtered = mapping.where === undefined ? [] : original.rows.filter((row) => !kept.has(row));
+  const dropped = [
+    ...filtered.map(({ line }) => ({ line, why: LEFT_OUT_REASONS.filtered })),
+    ...findEmptyLines(derived.cells, program, used, values.raw).map((line) => ({ line, why: LEFT_OUT_REASONS.empty })),
+  ];
+
+  const isWhole = dropped.length === 0 && derived.sources.length === 0;
+  const isReadable = isWhole && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
+  const isCopy = (options.alwaysCopy === true || !isReadable) && used.length > 0;
 
   const report = createReport(
     original,
-    { decimal: decimal.find(Boolean), dates: dates.find(Boolean) },
+    { decimal: notation.decimal.find(Boolean), dates: notation.dates.find(Boolean) },
     sources.map(({ column, as }) => ({ column, as })),
   );
-  const leftOut = [...report.leftOut, ...empty.map((line) => ({ line, why: LEFT_OUT_REASONS.empty }))];
+  const unused = report.unused.filter((column) => filtered.length === 0 || mapping.where?.[column] === undefined);
+  const leftOut = [...report.leftOut, ...dropped].sort((a, b) => a.line - b.line);
   return {
     choice,
     doubts: [],
     input: {
       bytes: isCopy ? writeCopy(markCurrencies(program, used, values), values) : original.bytes,
       isCopy,
+      isReadable,
       settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
-      report: { ...report, rows: report.rows - empty.length, leftOut: leftOut.sort((a, b) => a.line - b.line) },
+      report: { ...report, rows: report.rows - dropped.length, leftOut, unused },
+      mapping,
     },
   };
 }
 
-function deriveColumns(cells: Cells, needed: readonly ProgramColumn[], chosen: ColumnChoice): Derived {
-  const maxRank = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
-  if (maxRank === 0) return joinNames(cells, needed, chosen);
-  return (
-    readRankedLists(cells, maxRank, chosen) ?? readGrid(cells, maxRank, chosen) ?? joinNames(cells, needed, chosen)
-  );
+/** @throws TableProblem if the table isn't what the mapping was made for. */
+function selectRows(original: Cells, mapping: TableMapping, file: string | undefined): Cells {
+  const filtering = Object.keys(mapping.where ?? {});
+  requireSameColumns(mapping, original.columns);
+  requireValues(original, filtering, file);
+
+  const counted = filterRows(original, mapping.where);
+  if (counted.rows.length === 0)
+    throw new TableProblem(`no row passes the filter on ${quoteAll(filtering)}; check its values`);
+  if (mapping.unique !== undefined) requireUnique(counted, mapping.unique);
+  return counted;
+}
+
+function deriveColumns(cells: Cells, needed: readonly ProgramColumn[], { columns, ranking }: TableMapping): Derived {
+  if (ranking === undefined) return joinNames(cells, needed, columns);
+
+  const maxRank = listRanks(needed).length;
+  if (maxRank === 0) throw new TableProblem("the mapping is for ballots, and this program reads none");
+  if (ranking.layout !== "list") return readGrid(cells, ranking, maxRank, columns);
+
+  const [column, other] = ranking.columns;
+  if (column === undefined || other !== undefined) throw new TableProblem("a ranking of lists takes one column");
+  return readRankedList(cells, column, maxRank, columns);
+}
+
+/**
+ * Puts the chosen columns in the program's order.
+ *
+ * @throws TableProblem unless they're the ones that it reads.
+ */
+function orderChoice({ cells, chosen }: Derived, needed: readonly ProgramColumn[]): ColumnChoice {
+  const names = [...new Set([...listRanks(needed), ...needed.map(({ name }) => name)])];
+  const pairs = Object.entries(chosen).filter(([, column]) => column !== "");
+
+  const odd = pairs.find(([own, column]) => !names.includes(own) || !cells.columns.includes(column));
+  if (odd !== undefined)
+    throw new TableProblem(`the program can't read "${odd[1]}" as "${odd[0]}"; choose another role`);
+
+  const open = needed.filter(({ name, isOptional }) => !isOptional && !chosen[name]).map(({ name }) => name);
+  if (open.length > 0) throw new TableProblem(`it has no column for ${quoteAll(open)}; choose one`);
+  return Object.fromEntries(pairs.sort(([a], [b]) => names.indexOf(a) - names.indexOf(b)));
 }
 
 function listUsed(
@@ -191,23 +283,35 @@ export function neededColumns(
 
 /** @throws FatalError `USAGE_PROGRAM` if the program or the table lacks a chosen column. */
 function requireChoices(
-  { cells, chosen }: Derived,
+  cells: Cells,
+  chosen: ColumnChoice,
   needed: readonly ProgramColumn[],
   program: TableProgram,
-  file = "The table",
+  file: string | undefined,
 ): void {
-  const list = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");
   for (const [own, column] of Object.entries(chosen)) {
     const wanted = findColumn([...needed, ...program.columns], own);
-    if (wanted === undefined) {
-      const names = list(needed.map(({ name }) => name));
-      throw new FatalError("USAGE_PROGRAM", `${program.name} has no column "${own}", only ${names}.`);
-    }
+    if (wanted === undefined)
+      throw noSuchColumn(
+        program.name,
+        own,
+        needed.map(({ name }) => name),
+      );
 
-    const exists = column === "" ? wanted.isOptional === true : cells.columns.includes(column);
-    if (!exists)
-      throw new FatalError("USAGE_PROGRAM", `${file} has no column "${column}", only ${list(cells.columns)}.`);
+    const exists = column === "" ? wanted.isOptional === true : canChooseColumn(cells, column);
+    if (!exists) throw noSuchColumn(file, column, cells.columns);
   }
+}
+
+function noSuchColumn(owner: string | undefined, column: string, columns: readonly string[]): FatalError {
+  return new FatalError(
+    "USAGE_PROGRAM",
+    `${owner ?? "The table"} has no column "${column}", only ${quoteAll(columns)}.`,
+  );
+}
+
+function quoteAll(names: readonly string[]): string {
+  return names.map((name) => `"${name}"`).join(", ");
 }
 
 function findColumn(columns: readonly ProgramColumn[], name: string): ProgramColumn | undefined {

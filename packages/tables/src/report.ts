@@ -76,6 +76,7 @@ const REASONS: Readonly<Record<string, string>> = {
   [LEFT_OUT_REASONS.skipped]: "as you said",
   [LEFT_OUT_REASONS.heading]: "as a repeated heading",
   [LEFT_OUT_REASONS.empty]: "as empty in the columns used",
+  [LEFT_OUT_REASONS.filtered]: "by the filter",
 };
 
 function quoted(name: string): string {

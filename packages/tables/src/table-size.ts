@@ -1,4 +1,5 @@
 import type { Program } from "@quorate/programs";
+import { detectUtf16 } from "./internal/formats/encodings.ts";
 import { unusable } from "./select-columns.ts";
 
 type SizedProgram = Pick<Program, "name" | "maxLines">;
@@ -16,10 +17,23 @@ const [LINE_FEED, RETURN, SPACE, QUOTE, COMMA, SEMICOLON] = [10, 13, 32, 34, 44,
  */
 export function requireTableSize(bytes: Uint8Array, program: SizedProgram, file?: string): void {
   const { maxLines = Number.POSITIVE_INFINITY } = program;
-  // In workbooks and UTF-16, a byte says nothing about lines.
-  if (bytes.length <= maxLines || bytes.subarray(0, 1_024).includes(0)) return;
+  if (bytes.length <= maxLines) return;
 
-  requireLineCount(countLines(bytes) - MAX_OTHER_LINES, program, file);
+  const units = toCodeUnits(bytes);
+  if (units !== undefined) requireLineCount(countLines(units) - MAX_OTHER_LINES, program, file);
+}
+
+/** Undefined for a workbook or another binary file, whose bytes say nothing about lines. */
+function toCodeUnits(bytes: Uint8Array): Uint8Array | Uint16Array | undefined {
+  const start = bytes.subarray(0, 1_024);
+  const encoding = detectUtf16(start);
+  if (encoding === undefined) return start.includes(0) ? undefined : bytes;
+
+  const isLittleEndian = encoding === "utf-16le";
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const units = new Uint16Array(Math.floor(bytes.length / 2));
+  for (let at = 0; at < units.length; at += 1) units[at] = view.getUint16(2 * at, isLittleEndian);
+  return units;
 }
 
 /** @throws FatalError `TABLE_UNREADABLE` for more lines of data than the program takes. */
@@ -34,16 +48,16 @@ export function requireLineCount(lines: number, { name, maxLines }: SizedProgram
 }
 
 /** Counts neither blank lines nor line breaks within quotes. */
-function countLines(bytes: Uint8Array): number {
+function countLines(units: Uint8Array | Uint16Array): number {
   let lines = 0;
   let isFilled = false;
   let isQuoted = false;
 
-  for (let at = 0; at < bytes.length; at += 1) {
-    const byte = bytes[at] as number;
-    if (byte === QUOTE) isQuoted = !isQuoted;
-    else if (byte > SPACE) isFilled ||= byte !== COMMA && byte !== SEMICOLON;
-    else if (isFilled && !isQuoted && (byte === LINE_FEED || byte === RETURN)) {
+  for (let at = 0; at < units.length; at += 1) {
+    const unit = units[at] as number;
+    if (unit === QUOTE) isQuoted = !isQuoted;
+    else if (unit > SPACE) isFilled ||= unit !== COMMA && unit !== SEMICOLON;
+    else if (isFilled && !isQuoted && (unit === LINE_FEED || unit === RETURN)) {
       lines += 1;
       isFilled = false;
     }

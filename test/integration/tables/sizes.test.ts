@@ -31,3 +31,12 @@ test("only lines of data count toward the size, in any encoding", async () => {
   for (const bytes of [utf8(larger), Buffer.from(larger, "utf16le")])
     await assert.rejects(loadSmall(bytes), { code: "USAGE_FILE", message: /more than the 3 lines/ });
 });
+
+test("an oversized UTF-16 file is refused without parsing it, in either byte order, with or without its mark", async () => {
+  for (const mark of ["\ufeff", ""]) {
+    // Parsing would end at the quote.
+    const bytes = Buffer.from(`${mark}${"Ada\n".repeat(2_000)}"`, "utf16le");
+    for (const table of [bytes, Buffer.from(bytes).swap16()])
+      await assert.rejects(loadSmall(table), { code: "USAGE_FILE", message: /more than the 3 lines/ });
+  }
+});

@@ -20,6 +20,7 @@ type Matching = {
   readonly plain: readonly ProgramColumn[];
   readonly ranks: readonly string[];
   readonly isHeadless: boolean;
+  readonly reserved: readonly string[];
   /** The table's column for each of the program's, so far. */
   readonly choice: Map<string, string>;
 };
@@ -31,6 +32,7 @@ type Outcome = Column | TableDoubt | undefined;
  * Matches a program's columns to a table's, by name or because only one is plausible. Anything else is a doubt.
  *
  * @param chosen The user's choices. An empty string means none.
+ * @param reserved Columns that are read in another way.
  * @returns The settled matches in the program's order, and the next doubt.
  * @throws TableProblem if the table lacks a column.
  */
@@ -38,6 +40,7 @@ export function chooseColumns(
   needed: readonly ProgramColumn[],
   table: Cells,
   chosen: ColumnChoice,
+  reserved: readonly string[],
 ): { readonly choice: ColumnChoice; readonly doubt?: TableDoubt | undefined } {
   const maxRank = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
   const matching: Matching = {
@@ -45,6 +48,7 @@ export function chooseColumns(
     plain: needed.filter(({ seriesUpTo }) => seriesUpTo === undefined),
     ranks: Array.from({ length: maxRank }, (_, n) => String(n + 1)),
     isHeadless: table.source.known.headerLine === 0,
+    reserved,
     choice: new Map(Object.entries(chosen)),
   };
 
@@ -56,8 +60,8 @@ export function chooseColumns(
 }
 
 /** The table's columns that have cells, and aren't matched yet. */
-function listFree({ columns, choice }: Matching): readonly Column[] {
-  const taken = new Set(choice.values());
+function listFree({ columns, choice, reserved }: Matching): readonly Column[] {
+  const taken = new Set([...choice.values(), ...reserved]);
   return columns.filter(({ name, shape }) => !taken.has(name) && shape !== "empty");
 }
 
@@ -77,12 +81,12 @@ function isContested(matching: Matching, column: ProgramColumn): boolean {
   return others.some((other) => wantedShape(other) === wantedShape(column));
 }
 
-function matchByHeading({ columns, plain, ranks, choice }: Matching): TableDoubt | undefined {
+function matchByHeading({ columns, plain, ranks, choice, reserved }: Matching): TableDoubt | undefined {
   let doubt: TableDoubt | undefined;
   for (const name of [...plain.map((column) => column.name), ...ranks]) {
     if (choice.has(name)) continue;
 
-    const taken = new Set(choice.values());
+    const taken = new Set([...choice.values(), ...reserved]);
     const unused = columns.filter((column) => !taken.has(column.name));
     const exact = unused.filter(({ heading }) => heading.toLowerCase() === name);
     const similar = unused.filter(({ heading }) =>

@@ -1,7 +1,6 @@
 import type { ColumnChoice } from "../../columns.ts";
 import type { Cells } from "../../read-table.ts";
 import type { TableReport } from "../../report.ts";
-import type { TableDoubt } from "../../types.ts";
 import type { RawRow } from "../formats/split-csv.ts";
 
 /** A table in which some columns were replaced with ones that a program can read. */
@@ -11,8 +10,6 @@ export type Derived = {
   readonly chosen: ColumnChoice;
   /** The file's columns that were replaced, and how they're read. */
   readonly sources: TableReport["used"];
-  /** Set if the user has to decide whether to derive them. */
-  readonly doubt?: TableDoubt;
 };
 
 /**

@@ -15,8 +15,8 @@ export type Column = {
 /** Cells to sample per column. */
 const SAMPLE = 500;
 /** Headings of numeric columns that aren't meant to be summed. */
-const LABEL =
-  /(?:^|[^\p{L}])(?:id|nr|no|year|jahr|zip|plz|phone|telefon|age|alter|row|index)(?:$|[^\p{L}])|nummer$|number$|^#$/iu;
+const LABEL = /(?:^|[^\p{L}])(?:id|nr|zip|plz|phone|telefon|age|alter|row|index)(?:$|[^\p{L}])|nummer$|number$|^#$/iu;
+const YEAR_HEADING = /(?:^|[^\p{L}])(?:year|jahr)(?:$|[^\p{L}])/iu;
 const ID = /(?:^|[^\p{L}])(?:id|nr|no)\.?$|nummer$|^#$/iu;
 /** The place before `Id` in `tokenId`. */
 const BEFORE_ID = /(?<=\p{Ll})(?=I[dD]$)/u;
@@ -46,8 +46,10 @@ export function describeColumns({ columns, rows, source }: Cells): readonly Colu
 }
 
 /** Whether the heading says that a column's numbers aren't meant to be summed. */
-export function isLabel({ heading }: Column): boolean {
-  return LABEL.test(heading.replace(BEFORE_ID, " "));
+export function isLabel({ heading, cells }: Column): boolean {
+  // "Sales this year" has amounts, and "School year" has grades.
+  const hasYears = YEAR_HEADING.test(heading) && cells.every((cell) => YEAR.test(cell) || cell.length <= 2);
+  return hasYears || ID.test(heading) || LABEL.test(heading.replace(BEFORE_ID, " "));
 }
 
 /** Whether a column only counts the rows from 0 or 1, as a rank or an index does. */

@@ -25,10 +25,9 @@ export function parseJoined(columns: readonly string[], name: string): readonly 
   return isJoined ? parts : undefined;
 }
 
-/** Joins the columns that the user chose to join, or else first and last names where nothing else is plausible. */
-export function joinNames(table: Cells, needed: readonly ProgramColumn[], given: ColumnChoice): Derived {
+/** Joins the columns that a choice such as `First+Last` names. */
+export function joinNames(table: Cells, needed: readonly ProgramColumn[], chosen: ColumnChoice): Derived {
   const names = needed.filter(({ holds, seriesUpTo }) => holds === "name" && seriesUpTo === undefined);
-  const chosen = { ...findFullName(table, needed, given), ...given };
 
   let derived: Derived = { cells: table, chosen, sources: [] };
   for (const { name } of names) {
@@ -42,7 +41,8 @@ export function joinNames(table: Cells, needed: readonly ProgramColumn[], given:
   return derived;
 }
 
-function findFullName(table: Cells, needed: readonly ProgramColumn[], chosen: ColumnChoice): ColumnChoice {
+/** Proposes joining first and last names, where nothing else is plausible. */
+export function findFullName(table: Cells, needed: readonly ProgramColumn[], chosen: ColumnChoice): ColumnChoice {
   const [wanted, ...others] = needed.filter(({ holds }) => holds === "name");
   if (wanted === undefined || others.length > 0) return {};
 

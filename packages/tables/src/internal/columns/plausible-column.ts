@@ -15,6 +15,8 @@ import {
 
 /** Fewer amounts may well be 1, 2, 3 by chance. */
 const MIN_COUNTED_ROWS = 5;
+/** Unix time from 2017 to 2033, in seconds or milliseconds. */
+const TIMESTAMP = /^1[5-9]\d{8}(?:\d{3})?$/;
 
 /** The one item of a list, if it has no other. */
 function getOnly(columns: readonly Column[]): Column | undefined {
@@ -36,11 +38,13 @@ export function findNumbers(name: string, free: readonly Column[], isOnlyInput: 
 }
 
 /**
- * Whether the only column of plain numbers may just identify its rows: it counts them, or it stands before numbers with
- * units, as in `Runner,Bib,Time`.
+ * Whether the only column of plain numbers may just identify its rows: it counts or dates them, or it stands before
+ * numbers with units, as in `Runner,Bib,Time`.
  */
 export function mayIdentifyRows(column: Column, name: string, free: readonly Column[]): boolean {
   if (mentions(column, name) || !hasIntegers(column)) return false;
+
+  if (column.cells.length > 1 && column.cells.every((cell) => TIMESTAMP.test(cell))) return true;
 
   const later = free.slice(free.indexOf(column) + 1);
   return hasRowNumbers(column, MIN_COUNTED_ROWS) || later.some(hasQuantities);

@@ -1,22 +1,20 @@
 // Microsoft Forms exports a ranking as one cell, `Ada;Bela;Dev;`. `stv` reads a column per rank.
+
 import type { ColumnChoice } from "../../columns.ts";
+import { listCells } from "../../mapping/row-filter.ts";
 import type { Cells } from "../../read-table.ts";
 import { parseRank } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
 import type { Derived } from "./derived-columns.ts";
 import { type Column, describeColumns } from "./describe-columns.ts";
-import { isRankedColumn, toRankedColumns } from "./ranking-grid.ts";
+import { type FoundRanking, toRankedColumns } from "./ranking-grid.ts";
 
 /**
- * Replaces a column of ranked lists with a column for each rank.
+ * Finds a column of ranked lists, unless the table has another one for the first choices.
  *
- * @returns Undefined if the table has no such column, or has another one for the first choices.
- * @throws TableProblem if it has several, or a ballot lists other candidates than the rest.
+ * @throws TableProblem if it has several.
  */
-export function readRankedLists(table: Cells, maxRank: number, chosen: ColumnChoice): Derived | undefined {
-  const first = chosen["1"];
-  if (first !== undefined && !isRankedColumn(first)) return undefined;
-
+export function findRankedList(table: Cells): FoundRanking | undefined {
   const columns = describeColumns(table);
   const [ranking, other] = columns.filter(hasRankings);
   if (ranking === undefined || columns.some(({ heading }) => parseRank(heading) === 1)) return undefined;
@@ -25,13 +23,22 @@ export function readRankedLists(table: Cells, maxRank: number, chosen: ColumnCho
     throw new TableProblem(`it has ranks for ${names}; keep the column of one question, and delete the others`);
   }
 
-  const example = ranking.cells[0] as string;
+  return { ranking: { layout: "list", columns: [ranking.name] } };
+}
+
+/**
+ * Replaces a column of ranked lists with a column for each rank.
+ *
+ * @throws TableProblem if a ballot lists other candidates than the rest.
+ */
+export function readRankedList(table: Cells, column: string, maxRank: number, chosen: ColumnChoice): Derived {
+  const example = listCells(table, column).find(Boolean) ?? "";
   const toBallot = ([cell = ""]: readonly string[], line: number): readonly string[] => {
     if (cell === "" || hasSameCandidates(cell, example)) return splitList(cell);
-    throw new TableProblem(`line ${line} has other candidates in the column "${ranking.name}"; correct the cell`);
+    throw new TableProblem(`line ${line} has other candidates in the column "${column}"; correct the cell`);
   };
 
-  const sources = [{ column: ranking.name, as: "ranked candidates" }];
+  const sources = [{ column, as: "ranked candidates" }];
   return toRankedColumns(table, { sources, candidates: splitList(example).length, maxRank, chosen, toBallot });
 }
 

@@ -1,12 +1,14 @@
 // A ranking grid has a column per candidate, with ranks in its cells. `stv` reads a column per rank.
+import type { ProgramColumn } from "@quorate/programs";
 import type { ColumnChoice } from "../../columns.ts";
+import type { Ranking } from "../../mapping/types.ts";
 import type { Cells } from "../../read-table.ts";
 import type { TableDoubt } from "../../types.ts";
 import { isChoiceWord, isPlaceholder, parseRank, splitWords } from "../cells/cell-shapes.ts";
 import { TableProblem } from "../formats/split-csv.ts";
 import { columnDoubt } from "./choose-columns.ts";
 import { type Derived, replaceColumns } from "./derived-columns.ts";
-import { type Column, describeColumns, isLabel } from "./describe-columns.ts";
+import { type Column, describeColumns, hasRepeats, isLabel } from "./describe-columns.ts";
 
 type Candidate = Column & {
   /** The heading without the form's question. */
@@ -26,23 +28,48 @@ export function isRankedColumn(name: string): boolean {
   return RANKED.test(name);
 }
 
-/**
- * Replaces a ranking grid with a column for each rank, or asks if its cells could also be numbered candidates.
- *
- * @returns Undefined if the table has no grid, or the user chose one of its own columns for the first choices.
- * @throws TableProblem if a ballot has no clear order.
- */
-export function readGrid(table: Cells, maxRank: number, chosen: ColumnChoice): Derived | undefined {
-  const first = chosen["1"];
-  if (first !== undefined && (table.columns.includes(first) || !isRankedColumn(first))) return undefined;
+/** Lists the ranks of a program that reads ballots, from `1` on. */
+export function listRanks(needed: readonly ProgramColumn[]): readonly string[] {
+  const length = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
+  return Array.from({ length }, (_, n) => String(n + 1));
+}
 
+/** A proposed ranking, with a doubt if its cells could also be numbered candidates. */
+export type FoundRanking = { readonly ranking: Ranking; readonly doubt?: TableDoubt | undefined };
+
+/** @throws TableProblem if the table has several grids. */
+export function findRankingGrid(table: Cells, chosen: ColumnChoice): FoundRanking | undefined {
   const columns = describeColumns(table).filter(({ name }) => name !== chosen.ballots);
   const grid = findGrid(columns.map(withoutPlaceholders));
   if (grid === undefined) return undefined;
-  if (first === undefined && !isCertain(grid)) return { cells: table, chosen, sources: [], doubt: gridDoubt(grid) };
 
-  const sources = grid.map(({ name, label }) => ({ column: name, as: `ranks of ${label}` }));
-  const toBallot: Ballots["toBallot"] = (cells, line) => sortByRank(grid, cells, line);
+  const ranking: Ranking = { layout: "ranks", columns: grid.map(({ name }) => name) };
+  return { ranking, doubt: chosen["1"] === undefined && !isCertain(grid) ? gridDoubt(grid) : undefined };
+}
+
+/**
+ * Replaces a ranking grid with a column for each rank.
+ *
+ * @throws TableProblem if a ballot has no clear order.
+ */
+export function readGrid(table: Cells, { layout, columns }: Ranking, maxRank: number, chosen: ColumnChoice): Derived {
+  const all = describeColumns(table)
+    .filter(({ name }) => columns.includes(name))
+    .map(toCandidate);
+  // A question that only one column has is part of that candidate's name.
+  const isOfForm = ({ question }: Candidate): boolean =>
+    question !== "" && all.filter((other) => other.question === question).length > 1;
+  const grid = all.map((column) => (isOfForm(column) ? column : { ...column, label: column.heading || column.name }));
+
+  const isReversed = layout === "reversed";
+  const sources = grid.map(({ name, label }) => ({
+    column: name,
+    as: `${isReversed ? "reversed " : ""}ranks of ${label}`,
+  }));
+  const toBallot: Ballots["toBallot"] = (cells, line) => {
+    const ballot = sortByRank(grid, cells, line);
+    return isReversed ? [...ballot].reverse() : ballot;
+  };
   return toRankedColumns(table, { sources, candidates: grid.length, maxRank, chosen, toBallot });
 }
 
@@ -132,7 +159,10 @@ function findFormGrid(all: readonly Candidate[]): readonly Candidate[] | undefin
 
 /** Finds columns whose headings are only the candidates' names. */
 function findPlainGrid(all: readonly Candidate[]): readonly Candidate[] | undefined {
-  const named = all.filter((column) => !isLabel(column) && !NOT_A_CANDIDATE.test(column.heading));
+  // Whatever its heading, a column of ranks is no ID: ranks repeat, or are words, and stay small.
+  const isId = (column: Column): boolean =>
+    isLabel(column) && !(hasRanks([column], all.length) && (hasRepeats(column) || hasWordedRanks([column])));
+  const named = all.filter((column) => !isId(column) && !NOT_A_CANDIDATE.test(column.heading));
   // Most voters may have passed over a candidate.
   const isRank = (cell: string): boolean => (parseRankCell(cell) ?? Number.NaN) <= named.length;
   const grid = named.filter(({ cells, shape }) => shape !== "date" && cells.some(isRank));

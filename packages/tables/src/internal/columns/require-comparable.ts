@@ -94,7 +94,9 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
     const cells = cellsOf(column);
     const isAll = (test: (cell: string) => boolean): boolean => cells.every((cell) => cell === "" || test(cell));
     const hasUnits = isAll(isMoney) || (!isConverted && hasTokens(column, cells));
-    const currencies = hasUnits ? findConflict(cells) : undefined;
+    // Among token addresses, an empty cell stands for the chain's own coin.
+    const blank = hasUnits && cells.some((cell) => cell.startsWith("0x")) ? "native" : "";
+    const currencies = hasUnits ? findConflict(cells.map((cell) => cell || blank)) : undefined;
     if (currencies !== undefined)
       throw new TableProblem(
         `${currencies} have different currencies in the column "${column}"; convert the amounts to one currency, and delete that column`,

@@ -104,11 +104,9 @@ export function createEncodingCheck(): EncodingCheck {
     },
     end() {
       if (marked !== undefined) return { encoding: marked, evidence: "the file begins with its mark" };
-      const { all, zeroEven, zeroOdd, ebcdic } = counts;
-      if (zeroOdd > all / 8 && zeroEven < zeroOdd / 8)
-        return { encoding: "utf-16le", evidence: "every second byte is zero" };
-      if (zeroEven > all / 8 && zeroOdd < zeroEven / 8)
-        return { encoding: "utf-16be", evidence: "every second byte is zero" };
+      const { all, ebcdic } = counts;
+      const utf16 = findByteOrder(counts);
+      if (utf16 !== undefined) return { encoding: utf16, evidence: "every second byte is zero" };
       take(new Uint8Array(), true);
       if (utf8 !== undefined)
         return {
@@ -130,6 +128,19 @@ export function createEncodingCheck(): EncodingCheck {
       };
     },
   };
+}
+
+/** Recognizes `utf-16le` and `utf-16be` by the start of a file. */
+export function detectUtf16(start: Uint8Array): string | undefined {
+  const counts = { all: 0, zeroEven: 0, zeroOdd: 0, ebcdic: 0 };
+  countBytes(start, counts);
+  const encoding = detectBom(start) ?? findByteOrder(counts);
+  return encoding === "utf-8" ? undefined : encoding;
+}
+
+function findByteOrder({ all, zeroEven, zeroOdd }: Record<"all" | "zeroEven" | "zeroOdd", number>): string | undefined {
+  if (zeroOdd > all / 8 && zeroEven < zeroOdd / 8) return "utf-16le";
+  return zeroEven > all / 8 && zeroOdd < zeroEven / 8 ? "utf-16be" : undefined;
 }
 
 function detectBom(bytes: Uint8Array): string | undefined {

@@ -1,0 +1,48 @@
+import type { ProgramColumn } from "@quorate/programs";
+import type { ColumnChoice } from "../columns.ts";
+import { chooseColumns } from "../internal/columns/choose-columns.ts";
+import { findFullName, parseJoined } from "../internal/columns/full-names.ts";
+import { findRankedList } from "../internal/columns/ranked-lists.ts";
+import { findRankingGrid, isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";
+import type { Cells } from "../read-table.ts";
+import type { TableDoubt } from "../types.ts";
+import { ignoreRest } from "./roles.ts";
+import type { RowFilters, TableMapping } from "./types.ts";
+
+/** A guess at a mapping. It's incomplete if there is a doubt. */
+type Proposal = { readonly mapping: TableMapping; readonly doubt?: TableDoubt | undefined };
+
+/**
+ * Guesses the roles that the user left open.
+ *
+ * @throws TableProblem if the table doesn't seem to have what the program needs.
+ */
+export function proposeMapping(
+  table: Cells,
+  needed: readonly ProgramColumn[],
+  given: ColumnChoice,
+  where: RowFilters | undefined,
+): Proposal {
+  const complete = (found: Pick<TableMapping, "columns" | "ranking">): TableMapping =>
+    ignoreRest({ version: 1, ...found, where }, table.columns);
+
+  const ranks = listRanks(needed);
+  const first = given["1"];
+  const mayBeRanking =
+    ranks.length > 0 && (first === undefined || (isRankedColumn(first) && !table.columns.includes(first)));
+  const ballots = mayBeRanking ? (findRankedList(table) ?? findRankingGrid(table, given)) : undefined;
+
+  if (ballots === undefined) {
+    const chosen = { ...findFullName(table, needed, given), ...given };
+    const joined = Object.values(chosen).flatMap((name) => parseJoined(table.columns, name) ?? []);
+    const { choice, doubt } = chooseColumns(needed, table, chosen, joined);
+    return { mapping: complete({ columns: choice }), doubt };
+  }
+
+  const { ranking } = ballots;
+  const withoutRanks = { ...given, ...Object.fromEntries(ranks.map((rank) => [rank, ""])) };
+  const { choice, doubt } = chooseColumns(needed, table, withoutRanks, ranking.columns);
+  const overrides = Object.entries(given).filter(([own, name]) => ranks.includes(own) && name !== `ranked ${own}`);
+  const columns = { ...Object.fromEntries(overrides), ...choice };
+  return { mapping: complete({ columns, ranking }), doubt: ballots.doubt ?? doubt };
+}

@@ -1,0 +1,149 @@
+import { isQuorateError } from "@quorate/core";
+import type { ProgramColumn } from "@quorate/programs";
+import type { ColumnChoice } from "../columns.ts";
+import { splitWords } from "../internal/cells/cell-shapes.ts";
+import { isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";
+import { TableProblem } from "../internal/formats/split-csv.ts";
+import { neededColumns, type PrepareOptions, prepareTable, readFilters, type TableProgram } from "../prepare-table.ts";
+import type { Cells } from "../read-table.ts";
+import type { TableDoubt } from "../types.ts";
+import { createValueCounter, type ValueCounts } from "./count-values.ts";
+import { proposeMapping } from "./propose.ts";
+import { assignRole, ignoreRest, LAYOUTS, listRoles } from "./roles.ts";
+import { filterRows, listCells, toRowFilter } from "./row-filter.ts";
+import type { RowFilters, TableMapping } from "./types.ts";
+
+/** A column on the screen that confirms a mapping. It holds the table's values, so don't log it. */
+export type ReviewedColumn = ValueCounts & {
+  readonly name: string;
+  /** `ignore` if nothing reads it. It may still filter the rows. */
+  readonly role: string;
+  /** The values whose rows count, if it filters them. */
+  readonly keep?: readonly string[] | undefined;
+};
+
+/** What to show of a mapping before the user accepts it. */
+export type MappingView = {
+  readonly columns: readonly ReviewedColumn[];
+  /** The roles that a column can get. */
+  readonly roles: readonly string[];
+  /** The program's columns that the mapping goes without. */
+  readonly open: readonly ProgramColumn[];
+  readonly rows: number;
+  /** How many of the rows count. */
+  readonly counted: number;
+  /** Why the mapping can't be accepted. */
+  readonly problem?: string | undefined;
+};
+
+/** Lets a front end show and edit the mapping of one table. */
+export type MappingReview = {
+  readonly headings: readonly string[];
+  readonly proposal: TableMapping;
+  view(mapping: TableMapping): MappingView;
+  /** @param role One of the view's `roles`. */
+  setRole(mapping: TableMapping, column: string, role: string): TableMapping;
+  /** @param keep The values whose rows count. Undefined removes the filter. */
+  setFilter(mapping: TableMapping, column: string, keep: readonly string[] | undefined): TableMapping;
+};
+
+/**
+ * Proposes a mapping for a person to confirm. Unlike `prepareTable`, it never asks about a column: a role that it
+ * can't guess stays open.
+ *
+ * @param cells From `readCells`, without doubts.
+ * @throws FatalError `USAGE_PROGRAM` for a filter on a column that doesn't exist.
+ */
+export function reviewMapping(cells: Cells, program: TableProgram, options: PrepareOptions = {}): MappingReview {
+  const names = cells.columns;
+  const needed = neededColumns(program, options.settings ?? {});
+  const counts = names.map((name) => {
+    const counter = createValueCounter();
+    for (const cell of listCells(cells, name)) counter.see(cell);
+    return { name, ...counter.end() };
+  });
+
+  const tryMapping = (mapping: TableMapping): Pick<MappingView, "counted" | "problem"> => {
+    const kept = Object.entries(mapping.where ?? {}).map(([name, { keep }]) => [name, { keep }]);
+    const counted = filterRows(cells, Object.fromEntries(kept)).rows.length;
+    try {
+      const { input } = prepareTable(cells, program, { ...options, mapping });
+      return { counted: input?.report.rows ?? counted };
+    } catch (error) {
+      if (!isQuorateError(error)) throw error;
+      return { counted, problem: error.message };
+    }
+  };
+
+  return {
+    headings: names,
+    proposal: proposeWithoutDoubts(cells, needed, options.columns ?? {}, readFilters(cells, options)),
+    view(mapping) {
+      const roles = new Map(listRoles(mapping, names).map(({ column, role }) => [column, role]));
+      const isOpen = ({ name, seriesUpTo }: ProgramColumn): boolean =>
+        !mapping.columns[name] && (seriesUpTo === undefined || mapping.ranking === undefined);
+
+      return {
+        columns: counts.map((column) => ({
+          ...column,
+          role: roles.get(column.name) ?? "ignore",
+          keep: mapping.where?.[column.name]?.keep,
+        })),
+        roles: listChoices(needed, mapping),
+        open: needed.filter(isOpen),
+        rows: cells.rows.length,
+        ...tryMapping(mapping),
+      };
+    },
+    setRole: (mapping, column, role) => assignRole(mapping, names, column, role),
+    setFilter(mapping, column, keep) {
+      const filters = Object.entries(mapping.where ?? {}).filter(([name]) => name !== column);
+      if (keep !== undefined) filters.push([column, toRowFilter(keep, listCells(cells, column))]);
+      return ignoreRest({ ...mapping, where: filters.length === 0 ? undefined : Object.fromEntries(filters) }, names);
+    },
+  };
+}
+
+function proposeWithoutDoubts(
+  cells: Cells,
+  needed: readonly ProgramColumn[],
+  given: ColumnChoice,
+  where: RowFilters | undefined,
+): TableMapping {
+  try {
+    const { mapping, doubt } = proposeMapping(cells, needed, given, where);
+    if (doubt?.column === undefined) return mapping;
+
+    return proposeWithoutDoubts(cells, needed, { ...given, [doubt.column]: pickReading(doubt) }, where);
+  } catch (error) {
+    if (!(error instanceof TableProblem)) throw error;
+    return ignoreRest({ version: 1, columns: given, where }, cells.columns);
+  }
+}
+
+/** Returns the likeliest answer to a doubt about a column, or none. */
+function pickReading({ column = "", readings }: TableDoubt): string {
+  const names = readings.map(({ value }) => String(value));
+  const [first = "", second] = names;
+  // An optional column's last reading is "none".
+  if (isRankedColumn(first) || second === "") return first;
+
+  const [named = "", other] = names.filter((name) => splitWords(name).includes(column));
+  return other === undefined ? named : "";
+}
+
+function listChoices(needed: readonly ProgramColumn[], { columns }: TableMapping): readonly string[] {
+  const ranks = listRanks(needed);
+  const nextRank = ranks.findLastIndex((rank) => columns[rank]) + 2;
+  const plain = needed.filter(({ seriesUpTo }) => seriesUpTo === undefined);
+  const joinable = plain.filter(({ name, holds }) => holds === "name" && columns[name]);
+
+  return [
+    ...ranks.slice(0, nextRank),
+    ...plain.map(({ name }) => name),
+    ...joinable.map(({ name }) => `+${name}`),
+    ...(ranks.length === 0 ? [] : LAYOUTS),
+    "unique",
+    "ignore",
+  ];
+}

@@ -1,0 +1,88 @@
+// A mapping, seen column by column. A role is a program's column, a layout of ballots, `unique` or `ignore`.
+import { parseJoined } from "../internal/columns/full-names.ts";
+import { isRankedColumn } from "../internal/columns/ranking-grid.ts";
+import { TableProblem } from "../internal/formats/split-csv.ts";
+import type { Ranking, TableMapping } from "./types.ts";
+
+export const LAYOUTS: readonly Ranking["layout"][] = ["ranks", "reversed", "list"];
+
+/** Lists the columns that a mapping reads, with their roles. */
+export function listRoles(
+  { columns, ranking, unique }: Omit<TableMapping, "ignore">,
+  names: readonly string[],
+): readonly { readonly column: string; readonly role: string }[] {
+  const isOfFile = (name: string): boolean => name !== "" && !(ranking !== undefined && isRankedColumn(name));
+  const plain = Object.entries(columns)
+    .filter(([, name]) => isOfFile(name))
+    .flatMap(([role, name]) => (parseJoined(names, name) ?? [name]).map((column) => ({ column, role })));
+
+  return [
+    ...(ranking?.columns.map((column) => ({ column, role: ranking.layout })) ?? []),
+    ...plain,
+    ...(unique === undefined ? [] : [{ column: unique, role: "unique" }]),
+  ];
+}
+
+/** Lists the columns that a mapping reads or filters by. */
+export function listDeciding(mapping: Omit<TableMapping, "ignore">, names: readonly string[]): readonly string[] {
+  return [...listRoles(mapping, names).map(({ column }) => column), ...Object.keys(mapping.where ?? {})];
+}
+
+/** Completes a mapping by ignoring all other columns. */
+export function ignoreRest(mapping: Omit<TableMapping, "ignore">, names: readonly string[]): TableMapping {
+  const deciding = new Set(listDeciding(mapping, names));
+  return { ...mapping, ignore: names.filter((name) => !deciding.has(name)) };
+}
+
+/** Names the columns that a table has gained or lost since it was mapped. Undefined if it has the same. */
+export function describeColumnChanges(known: readonly string[], found: readonly string[]): string | undefined {
+  const describe = (these: readonly string[], those: readonly string[], what: string): readonly string[] => {
+    const names = [...new Set(these)].filter((name) => !those.includes(name)).map((name) => `"${name}"`);
+    if (names.length === 0) return [];
+    return [names.length === 1 ? `the column ${names} is ${what}` : `the columns ${names.join(", ")} are ${what}`];
+  };
+  return [...describe(found, known, "new"), ...describe(known, found, "missing")].join(", and ") || undefined;
+}
+
+/** @throws TableProblem unless a mapping names exactly these columns. */
+export function requireSameColumns(mapping: TableMapping, names: readonly string[]): void {
+  const deciding = listDeciding(mapping, names);
+  const changes = describeColumnChanges([...deciding, ...mapping.ignore], names);
+  if (changes !== undefined) throw new TableProblem(`${changes}; update the mapping, or confirm a new one`);
+
+  const both = mapping.ignore.find((name) => deciding.includes(name));
+  if (both !== undefined) throw new TableProblem(`the mapping both uses and ignores "${both}"; remove one of the two`);
+}
+
+/** Gives a column a role, which its previous holder loses. `+name` joins it to the column that has that role. */
+export function assignRole(
+  mapping: TableMapping,
+  names: readonly string[],
+  column: string,
+  role: string,
+): TableMapping {
+  const layout = LAYOUTS.find((one) => one === role);
+  const isRank = (name: string): boolean => /^\d+$/.test(name);
+
+  // Ballots have either a column per rank, or a ranking.
+  const columns = new Map<string, string>();
+  for (const [own, name] of Object.entries(mapping.columns)) {
+    const parts = (parseJoined(names, name) ?? [name]).filter((part) => part !== column && names.includes(part));
+    if (parts.length > 0 && !(layout !== undefined && isRank(own))) columns.set(own, parts.join("+"));
+  }
+
+  const previous = isRank(role) ? undefined : mapping.ranking;
+  const others = previous?.columns.filter((name) => name !== column) ?? [];
+  let ranking = previous && others.length > 0 ? { ...previous, columns: others } : undefined;
+  let unique = mapping.unique === column ? undefined : mapping.unique;
+
+  if (layout !== undefined) {
+    const isAlone = layout === "list" || previous?.layout === "list";
+    ranking = { layout, columns: names.filter((name) => name === column || (!isAlone && others.includes(name))) };
+  } else if (role === "unique") unique = column;
+  else if (role.startsWith("+"))
+    columns.set(role.slice(1), [columns.get(role.slice(1)) ?? [], column].flat().join("+"));
+  else if (role !== "ignore") columns.set(role, column);
+
+  return ignoreRest({ ...mapping, columns: Object.fromEntries(columns), ranking, unique }, names);
+}
