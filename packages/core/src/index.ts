@@ -32,6 +32,7 @@ export { isDiskFull } from "./files/disk-full.ts";
 export * from "./logger.ts";
 export * from "./packaging/block.ts";
 export * from "./packaging/content-hash.ts";
+export * from "./packaging/data-note.ts";
 export * from "./packaging/failure.ts";
 export { type FileRoot, MAX_LEAVES } from "./packaging/file-root.ts";
 export * from "./packaging/manifest.ts";

@@ -14,6 +14,6 @@ export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
 export { download } from "./internal/download.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
-export { nameInPackage } from "./load/read-files.ts";
+export { nameInPackage, readInput } from "./load/read-files.ts";
 export { describeAmbiguity } from "./load/table-ambiguities.ts";
 export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";

@@ -49,6 +49,7 @@ export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { MAX_LABEL } from "./requester/storage/record.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
+export { encodeTableRecord, getFormatOptions, isPlainReading, parseTableMapping } from "./tables/record.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";
 export { findCreditedNewcomer, getKnownAccounts, type KnownAccounts, PROVING_JOBS } from "./trust/track-record.ts";
 export { verifyRecord } from "./trust/verify-record.ts";

@@ -60,11 +60,13 @@ export {
 } from "./load/table-ambiguities.ts";
 export type {
   AskAboutTable,
+  ConfirmMapping,
   FileReport,
   LoadedProgram,
   LoadOptions,
   OptionSpelling,
   ProgramSource,
+  TableOptions,
 } from "./load/types.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */

@@ -8,8 +8,10 @@ import {
   type Manifest,
   type Package,
   type RunLimits,
+  readDataNote,
   shareFile,
   utf8,
+  withDataNote,
 } from "@quorate/core";
 import { type ProgramOption, programOfHash, programs, type ReadySetting } from "@quorate/programs";
 import { engines, runPackage } from "@quorate/sandbox";
@@ -23,7 +25,7 @@ import {
   type ProgramFile,
   parseCertificate,
 } from "@quorate/sdk";
-import { loadProgram } from "@quorate/sdk/node";
+import { loadProgram, type TableOptions } from "@quorate/sdk/node";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { type Random, seededRandom } from "@quorate/testkit";
 import type { JobPart } from "../../../packages/sdk/src/rules/coverage.ts";
@@ -231,6 +233,76 @@ test("no choice of origins for the same data gives a second result without a cav
       expected,
     );
   }
+});
+
+const NET = { version: 1, columns: { group: "group", amount: "Net" }, ignore: ["amount"] } as const;
+const PAID = {
+  version: 1,
+  columns: { group: "group", amount: "amount" },
+  where: { Status: { keep: ["Paid"] } },
+  ignore: [],
+} as const;
+
+/** Published files, each with the options that were announced for it. */
+const ORIGINALS: readonly (readonly [(a: number, b: number) => string, TableOptions])[] = [
+  [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, {}],
+  [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, { keepLines: [4] }],
+  [(a, b) => `group,amount,token\nGrants,${a},ETH\nGrants,${b},USDC\n`, { where: { token: "ETH" } }],
+  [(a, b) => `group,amount,Net\nNorth,${a},${a - 7}\nSouth,${b},${b - 9}\n`, { mapping: NET }],
+  [(a, b) => `group,amount,Status\nNorth,${a},Paid\nSouth,${b},Failed\n`, { mapping: PAID }],
+  [(a, b) => `group;amount\nNorth;1.${a}\nSouth;${b}\n`, { decimal: "." }],
+  [(a, b) => `group,amount\n13.05.2026,${a}\n2026-05-13,${b}\n`, {}],
+];
+const READINGS: readonly TableOptions[] = [
+  ...ORIGINALS.map(([, options]) => options),
+  { columns: { amount: "" } },
+  { where: { group: "North" } },
+  { where: { Status: ["Paid", "Failed"] } },
+  { decimal: "," },
+];
+
+test(`one published file and one rules hash give only one result without a caveat (seed ${SEED})`, async (t) => {
+  const market = mockJobMarket();
+  const random = seededRandom(SEED);
+  const empty = await loadProgram({ program: "totals" });
+  let changed = 0;
+
+  for (const [write, announced] of ORIGINALS) {
+    const text = write(random.integer(101, 499), random.integer(501, 999));
+    const table = utf8(text);
+    const read = (options: TableOptions) =>
+      loadProgram({ program: "totals", files: { "t.csv": table }, table: options });
+    const rules = hashRules(await loadProgram({ program: "totals", table: announced })).hash;
+
+    const honest = await read(announced);
+    const expected = await runAndCheck(market, honest, { rules, table });
+    assert.ok(expected.isGreen && (await runAndCheck(market, honest, { rules })).isGreen, text);
+
+    // An organizer can choose other options, or skip the table reader.
+    const raw = { ...empty, files: new Map(empty.files).set("t.csv", table) };
+    const jobs: Package[] = [raw, edit(raw, { args: ["total-line=data"] })];
+    for (const options of [...READINGS, { ...random.pick(READINGS), ...random.pick(READINGS) }])
+      await read(options).then(
+        (pkg) => jobs.push(pkg),
+        (error) => assert.ok(isQuorateError(error), error),
+      );
+
+    for (const job of jobs) {
+      const run = await runPackage(job);
+      if (run.kind !== "ok" || equalBytes(run.output, utf8(expected.output))) continue;
+
+      changed += 1;
+      const what = `${JSON.stringify(job.manifest)} for ${text}`;
+      assert.ok(!(await runAndCheck(market, job, { rules })).isGreen, what);
+
+      // They can also drop the job's note, or forge it.
+      for (const note of [readDataNote(job), undefined, readDataNote(honest)])
+        assert.ok(!(await runAndCheck(market, withDataNote(job, note), { rules, table })).isGreen, what);
+    }
+  }
+
+  t.diagnostic(`${changed} changed results`);
+  assert.ok(changed >= ORIGINALS.length);
 });
 
 test(`data never runs as code without a caveat (seed ${SEED})`, async () => {

@@ -1,4 +1,4 @@
-import type { Package } from "@quorate/core";
+import { type Package, withDataNote } from "@quorate/core";
 import { runtimes } from "@quorate/runtimes";
 
 /** The newest engines in the first release that saved run notes. */
@@ -8,7 +8,8 @@ const ENGINES = { "wasi-p1": "1.2.0", quickjs: "0.32.0+6" } as const;
  * Rebuilds the package that the first release with resumable runs made from the same files. Its hash lets a command
  * that was interrupted before an upgrade find its jobs instead of paying again.
  */
-export function toLegacyPackage({ manifest, files }: Package): Package {
+export function toLegacyPackage(pkg: Package): Package {
+  const { manifest, files } = withDataNote(pkg, undefined);
   const engine = { name: manifest.engine.name, version: ENGINES[manifest.engine.name] };
   const runtime = runtimes.find(({ program, args }) => program === manifest.program && args[0] === manifest.args[0]);
   const first = runtime?.earlier?.[0];

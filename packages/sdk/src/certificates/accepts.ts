@@ -17,6 +17,8 @@ export type CertificateAccepts = MarketDomain & {
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** All arguments of custom code, in order. */
   readonly args?: readonly string[] | undefined;
+  /** The table that the organizer published. Read as the job says, it has to yield the job's data. */
+  readonly table?: Uint8Array | undefined;
   /** The engine with its version, such as `wasi-p1@1.3.0`. */
   readonly engine?: string | undefined;
   /** The account that has to have requested the job. */
@@ -84,6 +86,7 @@ export function validateOptions(options: {
   if (args !== undefined && !isTexts(args)) refuse("args isn't a list of strings");
   if (engine !== undefined && !(typeof engine === "string" && /^[\w-]+@\S+$/.test(engine)))
     refuse("engine isn't a name and version, such as wasi-p1@1.3.0");
+  if (accepts.table !== undefined && !(accepts.table instanceof Uint8Array)) refuse("table isn't the bytes of a file");
   if (notBefore !== undefined) parseNotBefore(notBefore);
 
   const { program, requester, draw, providers, origins } = accepts;
@@ -97,7 +100,7 @@ export function validateOptions(options: {
     refuse("origins isn't a list of recipes");
 
   if (typeof Reflect.get(accepts, "origin") === "object") refuse("write origins, not origin");
-  for (const name of ["origins", "rules", "settings", "args", "engine", "notBefore"]) {
+  for (const name of ["origins", "rules", "settings", "args", "engine", "notBefore", "table"]) {
     if (Reflect.get(options, name) !== undefined) refuse(`${name} belongs inside accepts`);
   }
 

@@ -4,6 +4,7 @@ import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { OriginFindings } from "../origins/check-origins.ts";
 import { listOwnVariables } from "../origins/variables.ts";
 import type { RuleFindings } from "../rules/check-rules.ts";
+import type { TableFindings } from "../tables/check-tables.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import type { CertificateShows } from "./certificate.ts";
 import type { IdentifiedProgram } from "./identify-program.ts";
@@ -25,6 +26,7 @@ export type Findings = {
   readonly pkg: Package | undefined;
   readonly program: IdentifiedProgram;
   readonly rules: RuleFindings;
+  readonly tables: TableFindings;
   readonly draw: VerifiedDraw | undefined;
   readonly origin: OriginFindings | undefined;
   readonly settlement: Settlement | undefined;
@@ -37,6 +39,7 @@ export function listCaveats(findings: Findings, wording: Required<CertificateWor
   return [
     ...listProgramCaveats(findings, wording),
     ...(findings.origin?.caveats ?? []),
+    ...findings.tables.caveats,
     ...listDrawCaveats(findings, wording),
     ...findings.rules.listCaveats(findings.draw),
     ...listProviderCaveats(findings, wording),

@@ -18,6 +18,8 @@ import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts"
 import type { OriginRecipe } from "../origins/recipe.ts";
 import { hasOrigins, needsTokenHistory } from "../origins/variables.ts";
 import type { PackageRunner } from "../requester/request/preview-package.ts";
+import type { RuleFindings } from "../rules/check-rules.ts";
+import type { TableFindings } from "../tables/check-tables.ts";
 import type { AnyPublicClient } from "../viem-clients.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
@@ -98,7 +100,7 @@ export type CheckedCertificate = {
    * Program, settings, environment, files and requester, as lines to show. Empty unless it's accepted or unanchored.
    */
   readonly facts: readonly CertificateFact[];
-  /** Lines to show after `facts`, such as the engine, the limits and the rules hash. */
+  /** Lines to show after `facts`, such as how the table was read, the engine and the rules hash. */
   readonly ruleFacts?: readonly CertificateFact<string>[];
   /** The certificate's title, which proves nothing, with a label that says so. Show both, apart from the verdict. */
   readonly title?: { readonly label: string; readonly text: string } | undefined;
@@ -195,8 +197,12 @@ export async function checkCertificate(
   const rules = checkRules({ ...job, accepts: options.accepts, wording: rulesWording, locale: wording.locale });
   if (typeof rules === "string") return stop("here", "refused", rules);
   const { accepts } = rules;
+
+  const tables = await checkReading(job.isWhole ? pkg : undefined, program, rules, wording);
+  if (typeof tables === "string") return stop("here", "refused", tables);
+
   const shown = wording.shows[shows === "program" ? "partial" : shows];
-  steps.push({ id: "here", state: "passed", words: [shown, ...rules.met].join(" ") });
+  steps.push({ id: "here", state: "passed", words: [shown, ...rules.met, ...tables.met].join(" ") });
 
   let settlement: Settlement | undefined;
   const signal = limitSignal(options.signal, TIMEOUT_MS);
@@ -258,7 +264,7 @@ export async function checkCertificate(
 
   const isNotRunAgain = again !== undefined && again.state !== "passed";
   const caveats = listCaveats(
-    { accepts, shows, pkg, program, rules, draw, origin, settlement, isNotRunAgain },
+    { accepts, shows, pkg, program, rules, tables, draw, origin, settlement, isNotRunAgain },
     wording,
   );
 
@@ -272,7 +278,7 @@ export async function checkCertificate(
     caveats,
     explanation: [...new Set([...caveats, ...steps].map(({ words }) => words)), disclaimer],
     facts: listFacts(request, pkg, program, wording),
-    ruleFacts: rules.facts,
+    ruleFacts: [...tables.facts, ...rules.facts],
     title: describeTitle(certificate, wording),
     program,
     steps,
@@ -296,6 +302,24 @@ function describeTitle({ title }: Certificate, wording: CertificateWording): Che
   return title === undefined
     ? undefined
     : { label: wording.titleLabel, text: visibleText(title.replaceAll(/\s+/g, " ")) };
+}
+
+/** @param pkg Undefined unless the certificate shows all data. */
+async function checkReading(
+  pkg: Package | undefined,
+  program: IdentifiedProgram,
+  { accepts: { table: published }, isReadingRequired = false, isReadingHidden }: RuleFindings,
+  { tables }: Required<CertificateWording>,
+): Promise<TableFindings | string> {
+  const isCheckable = program.kind === "ready" || (program.kind === "custom" && published !== undefined);
+  if (pkg === undefined || !isCheckable) {
+    if (published !== undefined) return (await tables()).unmet.hidden;
+    return { met: isReadingHidden ? [(await tables()).hiddenReading] : [], facts: [], caveats: [] };
+  }
+
+  // It imports the table reader, so pages load it on demand.
+  const [{ checkTables }, wording] = await Promise.all([import("../tables/check-tables.ts"), tables()]);
+  return await checkTables({ job: { ...pkg, program }, published, isReadingRequired, wording });
 }
 
 /** Undefined unless a ready program with a seed ran: any other program may ignore the seed that it's given. */

@@ -19,10 +19,12 @@ export function listFacts(
   wording: Required<CertificateWording>,
 ): readonly CertificateFact[] {
   const { args = [], stdin = "", tasks = [] } = pkg?.manifest ?? {};
+  // A ready program's only variables hold the note about its table, which has its own facts.
+  const variables = program.kind === "ready" ? [] : listOwnVariables(pkg?.manifest);
   const texts: Readonly<Record<keyof CertificateWording["facts"], string>> = {
     program: describeProgram(program, wording),
     settings: quoteAll("args" in program ? program.args : args),
-    environment: quoteAll(listOwnVariables(pkg?.manifest).map(([name, value]) => `${name}=${value}`)),
+    environment: quoteAll(variables.map(([name, value]) => `${name}=${value}`)),
     stdin,
     tasks: tasks.length === 0 ? "" : String(tasks.length),
     files: [...(pkg?.files.keys() ?? [])].join(", "),

@@ -1,4 +1,4 @@
-import { isSafeFileName, type Manifest, type Package } from "@quorate/core";
+import { isSafeFileName, type Manifest, type Package, withDataNote } from "@quorate/core";
 import { type Program, programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import { listOwnVariables } from "../origins/variables.ts";
@@ -88,7 +88,7 @@ export function identifyProgram(pkg: Package, { isPartial = false }: IdentifyPro
 
   const ready = programOfHash(found.sha256);
   if (ready !== undefined) {
-    const reason = findAlteration(pkg, ready);
+    const reason = findAlteration(withDataNote(pkg, undefined), ready);
     if (reason !== undefined) return { kind: "unidentified", reason };
     return { kind: "ready", name: ready.name, version: ready.version, title: ready.title, ...found };
   }

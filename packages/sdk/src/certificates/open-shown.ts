@@ -3,9 +3,11 @@ import {
   encodePackage,
   FatalError,
   openContent,
+  openDataNote,
   openParts,
   type Package,
   parseManifest,
+  readDataNote,
   readJson,
   shareFile,
   utf8,
@@ -13,6 +15,7 @@ import {
 import { programOfHash } from "@quorate/programs";
 import { hexToBytes } from "viem";
 import type { Certificate, ShownPackage } from "./certificate.ts";
+import { identifyProgram } from "./identify-program.ts";
 import type { CertificateWording } from "./wording.ts";
 
 /**
@@ -44,7 +47,11 @@ export async function openShown(
   for (const [name, bytes] of files) {
     if (bytes.length === 0 || shareFile(bytes).shared.cid !== shared[name]?.cid) throw foreign(wording);
   }
-  return { ...pkg, files: new Map([...pkg.files, ...files]) };
+
+  // Custom code can read its variables, so they have to stay as the providers saw them.
+  const whole = { ...pkg, files: new Map([...pkg.files, ...files]) };
+  const hasNote = "contentKey" in shown && readDataNote(pkg) !== undefined && identifyProgram(whole).kind === "ready";
+  return hasNote ? openDataNote(whole, hexToBytes(shown.contentKey)) : whole;
 }
 
 /** Fills in the program that is named by its hash. The content hash then says whether the job had it. */

@@ -1,7 +1,9 @@
 // What a check says of an accepted certificate. The web app's build translates this file, so it imports no logic.
 // docs/use/certificates.md says what has to be true for each sentence.
+
 import type { OriginWording } from "../origins/wording.ts";
 import type { RulesWording } from "../rules/wording.ts";
+import type { TableWording } from "../tables/wording.ts";
 import type { CaveatWords } from "./caveat-words.ts";
 import type { ProgramAlteration } from "./identify-program.ts";
 
@@ -68,6 +70,8 @@ export type CertificateWording = {
   origin?(): Promise<OriginWording>;
   /** Loads the texts about the job's rules. */
   rules?(): Promise<RulesWording>;
+  /** Loads the texts about the job's tables. */
+  tables?(): Promise<TableWording>;
   readonly facts: Readonly<
     Record<"program" | "settings" | "environment" | "stdin" | "tasks" | "files" | "requester", string>
   >;
@@ -253,6 +257,7 @@ export const certificateWording: Required<CertificateWording> = {
   },
   origin: async () => (await import("../origins/wording.ts")).originWording,
   rules: async () => (await import("../rules/wording.ts")).rulesWording,
+  tables: async () => (await import("../tables/wording.ts")).tableWording,
   facts: {
     program: programLabel,
     settings: "Settings",

@@ -39,6 +39,8 @@ const SOURCE_SHAPE = {
       keepLines: lines,
       skipLines: lines,
       columns: texts,
+      where: z.record(text, z.union([z.string(), z.array(z.string())])).optional(),
+      mapping: z.union([text, z.looseObject({})]).optional(),
     })
     .optional(),
 };

@@ -44,7 +44,7 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
     );
   }
 
-  const columnsOption = table.columns === undefined ? undefined : "columns";
+  const columnsOption = (["columns", "where", "mapping"] as const).find((name) => table[name] !== undefined);
   const foreign = settings === undefined ? columnsOption : "settings";
   if (foreign !== undefined) {
     throw new FatalError(
@@ -69,7 +69,7 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
 async function loadReady(
   ready: Program,
   source: ProgramSource,
-  { rehearse, ask, spelling, origins = [] }: LoadOptions & { readonly spelling: OptionSpelling },
+  { rehearse, ask, confirmMapping, spelling, origins = [] }: LoadOptions & { readonly spelling: OptionSpelling },
 ): Promise<LoadedProgram> {
   if (source.args !== undefined) {
     throw new FatalError(
@@ -120,7 +120,7 @@ async function loadReady(
     packed,
     ready,
     { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
-    { ask, spelling },
+    { ask, confirmMapping, spelling },
   );
 
   // Rules can be announced before there is any data.

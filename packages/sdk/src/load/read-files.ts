@@ -139,7 +139,8 @@ function getFileSize(path: string): number {
   }
 }
 
-function readInput(path: string): Uint8Array {
+/** @throws FatalError `USAGE_FILE` */
+export function readInput(path: string): Uint8Array {
   try {
     const found = statSync(path);
     if (found.isDirectory())

@@ -1,11 +1,22 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, isQuorateError, type Package } from "@quorate/core";
-import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
-import { type Answers, expectTable, prepareTable, readCells, requireTableSize } from "@quorate/tables";
+import { FatalError, isQuorateError, type Package, withDataNote } from "@quorate/core";
+import { argumentsOf, extraFiles, nativeFormat, type Program, programOfHash, settingsOf } from "@quorate/programs";
+import {
+  type Cells,
+  expectTable,
+  type PreparedTable,
+  type PrepareOptions,
+  prepareTable,
+  readCells,
+  requireTableSize,
+  reviewMapping,
+} from "@quorate/tables";
+import { encodeTableRecord, getFormatOptions, type PreparedFile } from "../tables/record.ts";
 import { changedOrigin } from "./add-origins.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
-import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
+import { resolveTableOptions } from "./table-options.ts";
+import type { ConfirmMapping, FileReport, LoadedProgram, LoadOptions, OptionSpelling, TableOptions } from "./types.ts";
 
 const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
   doubt?.option === "column"
@@ -23,26 +34,33 @@ export async function withPreparedTables(
   program: Program,
   source: {
     readonly data?: readonly string[];
-    readonly table?: Answers | undefined;
+    readonly table?: TableOptions | undefined;
     readonly fixed?: readonly string[];
   },
-  { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
+  {
+    ask,
+    confirmMapping,
+    spelling,
+  }: Pick<LoadOptions, "ask" | "confirmMapping"> & { readonly spelling: OptionSpelling },
 ): Promise<LoadedProgram> {
   requireSizes({ manifest, files }, program);
 
   const { data = [], table = {}, fixed = [] } = source;
   const settings = settingsOf(manifest.args);
-  const typed: Answers = { ...table, columns: table.columns ?? {} };
+  const typed = { ...resolveTableOptions(table, spelling), settings };
   const extras = extraFiles(program, settings).map(({ file }) => file);
   const prepared = new Map<string, Uint8Array>();
   const notes: string[] = [];
   const tables: FileReport[] = [];
+  const read: PreparedFile[] = [];
   let added: Readonly<Record<string, string>> = {};
   for (const [name, bytes] of files) {
     const isTable = name !== manifest.program && program.columns.length > 0 && !fixed.includes(name);
     if (fixed.includes(name) && !extras.includes(name) && Object.values(table).some((value) => value !== undefined))
       throw changedOrigin(name);
     if (!isTable || nativeFormat(program, name, bytes) !== undefined) {
+      if (isTable && (table.mapping ?? table.where) !== undefined)
+        throw new FatalError("USAGE_PROGRAM", `${name} has no columns, so leave out the mapping and the filter.`);
       if (isTable && !isUtf8(bytes))
         notes.push(
           `${name} isn't UTF-8, so some letters in its names will be garbled. To keep them, save it as UTF-8.`,
@@ -58,18 +76,20 @@ export async function withPreparedTables(
       ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with ` +
         `the heading ${headings}, plain numbers and no other lines.`
       : undefined;
-    const { input } = await resolveAmbiguities(
-      { file, answers: isExtra ? {} : typed, ask, spelling, refuse, advice },
-      async (answers) => {
-        const cells = await readCells(bytes, { ...answers, name: file, expected: expectTable(program, settings) });
-        return prepareTable(cells, program, { ...answers, name: file, settings });
-      },
-    );
-    if (input === undefined) throw new Error("An unambiguous table always has an input.");
+    const asking = { file, answers: isExtra ? { settings } : typed, ask, spelling, refuse, advice };
+    const { input, options } = await readForProgram(bytes, program, asking, confirmMapping);
+
     const { isCopy, report } = input;
-    const own = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
-    prepared.set(files.has(own) ? name : own, input.bytes);
-    tables.push({ file, isCopy, ...report });
+    const renamed = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
+    const own = files.has(renamed) ? name : renamed;
+    prepared.set(own, input.bytes);
+    read.push({ file: own, original: bytes, options, input });
+
+    const warning = describeGuess(file, input, advice ?? adviseConfirming(spelling));
+    const unconfirmed = input.unconfirmed && { ...input.unconfirmed, warning };
+    tables.push({ file, isCopy, ...report, mapping: { ...input.mapping, ...getFormatOptions(options) }, unconfirmed });
+    if (unconfirmed !== undefined) notes.push(warning);
+
     added = { ...added, ...input.settings };
     if (isCopy)
       notes.push(
@@ -80,12 +100,80 @@ export async function withPreparedTables(
       notes.push(`${file} is sent as it is, so providers also see the columns that aren't used.`);
   }
   const missing = Object.fromEntries(Object.entries(added).filter(([name]) => settings[name] === undefined));
-  return {
+  const pkg = {
     manifest: { ...manifest, args: [...manifest.args, ...argumentsOf(missing)] },
     files: prepared,
     ...(notes.length === 0 ? {} : { notes }),
     ...(tables.length === 0 ? {} : { tables }),
   };
+  // Somebody else's program could read the note, or have its random numbers changed by it.
+  const hasTables = read.length > 0 || files.size === 1;
+  const isRecorded = hasTables && programOfHash(program.sha256) !== undefined;
+  return isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
+}
+
+/** Settles a file's format, then its mapping, and then the numbers and dates in the columns that count. */
+async function readForProgram(
+  bytes: Uint8Array,
+  program: Program,
+  asking: AmbiguityOptions & { readonly answers: PrepareOptions },
+  confirm: ConfirmMapping | undefined,
+): Promise<Pick<PreparedFile, "input" | "options">> {
+  const {
+    file: name,
+    answers: { settings },
+  } = asking;
+  let { mapping } = asking.answers;
+
+  const { input, options } = await resolveAmbiguities(asking, async (answers) => {
+    const given = { ...answers, name };
+    const cells = await readCells(bytes, { ...given, expected: expectTable(program, settings) });
+
+    if (confirm !== undefined && mapping === undefined) {
+      const settled = tryWithoutMapping(cells, program, given);
+      if (settled !== undefined) return { ...settled, options: given };
+      mapping = await confirm(name, reviewMapping(cells, program, given));
+    }
+
+    const options = { ...given, mapping };
+    return { ...prepareTable(cells, program, options), options };
+  });
+  if (input === undefined) throw new Error("An unambiguous table always has an input.");
+  return { input, options };
+}
+
+/** Undefined if a person has to see the mapping. That includes a refusal, which another role or a filter may resolve. */
+function tryWithoutMapping(cells: Cells, program: Program, options: PrepareOptions): PreparedTable | undefined {
+  try {
+    const prepared = prepareTable(cells, program, options);
+    const isOpen = prepared.doubts[0]?.option === "column" || prepared.input?.unconfirmed !== undefined;
+    return isOpen ? undefined : prepared;
+  } catch (error) {
+    const hasOwnHeadings = cells.columns.every((column) =>
+      program.columns.some(({ name }) => name === column.toLowerCase()),
+    );
+    if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || cells.rows.length === 0) throw error;
+    return undefined;
+  }
+}
+
+function describeGuess(file: string, { unconfirmed, mapping }: PreparedFile["input"], advice: string): string {
+  const { guessed = [], ignored = [] } = unconfirmed ?? {};
+  const roles = guessed.map(({ column, as }) => `"${column}" as ${as}`);
+  if (mapping.ranking?.layout === "ranks") roles.push("and 1 as the best rank");
+
+  return [
+    `Nobody confirmed how ${file} is read.`,
+    ...(roles.length === 0 ? [] : [`Guessed: ${roles.join(", ")}.`]),
+    ...(ignored.length === 0 ? [] : [`Ignored: ${ignored.map((column) => `"${column}"`).join(", ")}.`]),
+    advice,
+  ].join(" ");
+}
+
+function adviseConfirming(spelling: OptionSpelling): string {
+  return spelling === SOURCE_SPELLING
+    ? "Check the mapping in the result's tables, and pass it as table.mapping."
+    : `Confirm it once with job preview in a terminal, and pass the saved file with ${spelling.option("mapping")}.`;
 }
 
 /** @throws FatalError `USAGE_FILE` for a table that is too large, before any is parsed. */

@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { Program } from "@quorate/programs";
-import type { Answers, AnyDoubt, TableReport } from "@quorate/tables";
+import type { Answers, AnyDoubt, MappingReview, TableMapping, TableReport } from "@quorate/tables";
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
 
@@ -24,14 +24,31 @@ export type ProgramSource = {
   /** A ready program's settings. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** How to read a table where the file leaves it open: sheet, encoding, decimal mark, columns and so on. */
-  readonly table?: Answers | undefined;
+  readonly table?: TableOptions | undefined;
 };
+
+/** How to read a table. Without `mapping`, a ready program's columns are guessed, with a warning. */
+export type TableOptions = Answers & {
+  /** By column, the values whose rows count, such as `{ Status: "Paid" }`. */
+  readonly where?: Readonly<Record<string, string | readonly string[]>> | undefined;
+  /** A mapping, or the path of its file. It replaces `columns` and `where`, and a table that doesn't fit is an error. */
+  readonly mapping?: TableMapping | string | undefined;
+};
+
+/** Shows a proposed mapping to the user, and returns the one that they accept. */
+export type ConfirmMapping = (file: string, review: MappingReview) => Promise<TableMapping>;
 
 /** What was read from one file. */
 export type FileReport = TableReport & {
   readonly file: string;
   /** Whether the program gets a copy instead of the file's own bytes. */
   readonly isCopy: boolean;
+  /** How a ready program's table was read. Once you have checked it, pass it as `table.mapping`. */
+  readonly mapping?: TableMapping | undefined;
+  /** The columns that were guessed or ignored, if nobody confirmed the mapping. */
+  readonly unconfirmed?:
+    | { readonly guessed: TableReport["used"]; readonly ignored: readonly string[]; readonly warning: string }
+    | undefined;
 };
 
 /** A program, ready to run or request. */
@@ -61,6 +78,8 @@ export type LoadOptions = {
   readonly rehearse?: boolean | undefined;
   /** Default: an ambiguous table is an error that lists the options that resolve it. */
   readonly ask?: AskAboutTable | undefined;
+  /** Called for a ready program's table that has other headings and no mapping. Default: a warning in `notes`. */
+  readonly confirmMapping?: ConfirmMapping | undefined;
   /** Default: only the ready programs of this release. */
   readonly findProgram?: ((name: string) => Promise<Program | undefined>) | undefined;
   readonly spelling?: OptionSpelling | undefined;

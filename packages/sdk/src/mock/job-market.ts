@@ -7,6 +7,7 @@ import {
   Outcome,
   type Request,
   resultHashOf,
+  sealDataNote,
   utf8,
   Verdict,
 } from "@quorate/core";
@@ -65,7 +66,8 @@ export type MockJobMarket = {
 };
 
 function show({ packageKey, package: pkg }: PreparedPackage, shows: Exclude<CertificateShows, "result">): ShownPackage {
-  const shown = showPackage(derivePackageKeys(packageKey).contentKey, pkg, shows);
+  const { contentKey } = derivePackageKeys(packageKey);
+  const shown = showPackage(contentKey, sealDataNote(pkg, contentKey), shows);
   const names = listShownShared(pkg.manifest).map(([name]) => name);
   const shared = [...pkg.files].filter(([name]) => names.includes(name));
   return shared.length === 0 ? shown : { ...shown, shared: Object.fromEntries(shared) };

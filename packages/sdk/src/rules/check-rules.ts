@@ -1,4 +1,4 @@
-import type { Package } from "@quorate/core";
+import { type Package, readDataNote } from "@quorate/core";
 import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs";
 import type { Address } from "viem";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
@@ -10,8 +10,9 @@ import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import { getReadyProgram, type IdentifiedJob, listDecidingSettings, listRules } from "./coverage.ts";
 import { listRunnableData } from "./data-as-code.ts";
 import { formatEngine, isCurrentEngine } from "./engines.ts";
-import { type AnnouncedDraw, getRulesHash } from "./hash-rules.ts";
+import { type AnnouncedDraw, differsOnlyInTable, getRulesHash } from "./hash-rules.ts";
 import { findUnmetRule } from "./requirements.ts";
+import { listTableHashes } from "./table-rules.ts";
 import type { RulesWording, RuleTopic } from "./wording.ts";
 
 /** A choice of the requester's that the reader didn't require. */
@@ -38,6 +39,10 @@ export type RuleFindings = {
   readonly accepts: CertificateAccepts;
   /** A sentence for each requirement that was met. */
   readonly met: readonly string[];
+  /** The required hash covers every choice about the job's table. */
+  readonly isReadingRequired?: boolean;
+  /** It covers some, but they're hidden with the data. */
+  readonly isReadingHidden?: boolean;
   readonly facts: readonly CertificateFact<string>[];
   listCaveats(draw: VerifiedDraw | undefined): readonly RuleCaveat[];
 };
@@ -60,17 +65,26 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
   if (unmet !== undefined) return unmet;
 
   const wanted = accepts.rules?.toLowerCase().replace(/^(0x)?/, "0x");
-  const announced = wanted === getRulesHash(job) ? undefined : findAnnouncedDraw(job, accepts.chainId, requester);
-  const hash = isWhole || program.kind === "ready" ? getRulesHash(job, announced) : undefined;
-  if (wanted !== undefined && hash === undefined) return wording.unmet.hiddenFiles;
-  if (wanted !== undefined && hash !== wanted) return wording.unmet.rules;
+  if (wanted !== undefined && !isWhole && program.kind !== "ready") return wording.unmet.hiddenFiles;
+
+  const isUnnamed = differsOnlyInTable(getRulesHash(job), wanted);
+  const announced = isUnnamed ? undefined : findAnnouncedDraw(job, accepts.chainId, requester);
+  const base = getRulesHash(job, announced);
+  const hashes: readonly string[] = isWhole && program.kind === "ready" ? listTableHashes(job, base) : [base];
+  const hash = isWhole || program.kind === "ready" ? hashes[0] : undefined;
+
+  const isReadingHidden =
+    !isWhole && wanted !== base && differsOnlyInTable(base, wanted) && readDataNote(job) !== undefined;
+  if (wanted !== undefined && !hashes.includes(wanted) && !isReadingHidden) return wording.unmet.rules;
 
   const implied =
     wanted === undefined ? accepts : { ...accepts, program: program.sha256, draw: accepts.draw ?? announced?.name };
   return {
     accepts: implied,
     met,
-    facts: listRuleFacts(job, hash, wording),
+    isReadingRequired: isWhole && wanted === hash,
+    isReadingHidden,
+    facts: listRuleFacts(job, wanted ?? hash, wording),
     listCaveats: (draw) => [...listRuleCaveats(job, draw, { ...parameters, accepts: implied })],
   };
 }

@@ -46,7 +46,8 @@ const PARTS: Readonly<Record<JobPart, Readonly<Record<"ready" | "custom", Treatm
     custom: rule("settings", ({ program: { args } }) => (args.length === 0 ? undefined : args)),
   },
   // The other variables hold origins, whose own check adds a caveat if custom code has one that the reader left open.
-  env: always(rule("environment", ({ manifest }) => toRecord(listOwnVariables(manifest)))),
+  // A ready program only has those, and the note about its table, which table-rules.ts covers.
+  env: { ready: "harmless", custom: rule("environment", ({ manifest }) => toRecord(listOwnVariables(manifest))) },
   stdin: always(rule("standardInput", ({ manifest }) => manifest.stdin)),
   tasks: always(rule("tasks", ({ manifest }) => manifest.tasks)),
   shared: always(rule("interpreter", readSharedCode)),
@@ -62,9 +63,9 @@ const PARTS: Readonly<Record<JobPart, Readonly<Record<"ready" | "custom", Treatm
  * - `rule`: any value can change the result.
  * - `ruleUnlessDefault`: the same, but its `otherwise` is a value, which equals leaving the setting out.
  * - `seed`: it isn't known beforehand, and the check of the draw verifies it or adds a caveat.
- * - `harmless`: it only decides whether the program fails.
+ * - `table`: it says how the table is read, so it's covered with the table's options.
  */
-const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "seed" | "harmless">> = {
+const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "seed" | "table">> = {
   cap: "rule",
   decimal: "rule",
   decimals: "ruleUnlessDefault",
@@ -85,7 +86,7 @@ const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "se
   seed: "seed",
   ties: "rule",
   total: "rule",
-  "total-line": "harmless",
+  "total-line": "table",
   tree: "ruleUnlessDefault",
   twice: "ruleUnlessDefault",
   weights: "rule",
@@ -130,7 +131,7 @@ export function listDecidingSettings(
     const treatment = SETTINGS[name as ReadySetting];
     const value = normalizeSetting(name, settings[name]);
     const isDefault = value === "" || (treatment === "ruleUnlessDefault" && value === otherwise);
-    return isDefault || treatment === "seed" || treatment === "harmless" ? [] : [[name, value] as const];
+    return isDefault || treatment === "seed" || treatment === "table" ? [] : [[name, value] as const];
   });
 }
 

@@ -2,6 +2,7 @@ import { canonicalJson, FatalError, type Package, utf8 } from "@quorate/core";
 import { type Address, type Hex, sha256 } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { parseDrawName } from "../draws/draw-name.ts";
+import { isPlainReading, normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
 import { type IdentifiedJob, listDataFiles, listRules } from "./coverage.ts";
 import { listRunnableData } from "./data-as-code.ts";
 
@@ -20,7 +21,7 @@ export type HashedRules = {
 
 /**
  * Hashes everything that can change a job's result, other than its data and a draw's seed. Publish the hash before
- * the job runs, so that readers can require it.
+ * the job runs, so that readers can require it. It covers the table options that a ready program was loaded with.
  *
  * @param pkg A ready program needs no data. Custom code needs its data files, but they may be empty.
  * @param options With `draw`, only that draw matches, and only if a beacon decides it.
@@ -39,13 +40,13 @@ export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw
   const job = { ...pkg, program };
   const draw = options.draw && { ...options.draw, name: parseDrawName(options.draw.name) };
   return {
-    hash: getRulesHash(job, draw),
+    hash: addTableRules(getRulesHash(job, draw), (program.kind === "ready" && readTableRecord(pkg)?.options) || {}),
     dataFiles: program.kind === "ready" ? [] : listDataFiles(job),
     runnableData: listRunnableData(job),
   };
 }
 
-/** The SHA-256 of a job's rules as canonical JSON. */
+/** The SHA-256 of a job's rules as canonical JSON, without those for its table. */
 export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw): Hex {
   const rules = {
     format: "quorate/rules/v1",
@@ -54,4 +55,23 @@ export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw): Hex {
     draw: draw === undefined ? [] : [draw.chainId, draw.requester.toLowerCase(), draw.name],
   };
   return sha256(utf8(canonicalJson(rules)));
+}
+
+/** In hex digits. */
+const SHARED_SUFFIX = 24;
+
+/**
+ * Extends a rules hash to how a table is read. The first 20 bytes cover everything. The last 12 stay, so that a
+ * certificate that hides its data, and with it the mapping, still proves the other rules.
+ */
+export function addTableRules(hash: Hex, choices: TableChoices): Hex {
+  if (isPlainReading(choices)) return hash;
+
+  const rules = { format: "quorate/table-rules/v1", hash, table: normalizeChoices(choices) };
+  return (sha256(utf8(canonicalJson(rules))).slice(0, -SHARED_SUFFIX) + hash.slice(-SHARED_SUFFIX)) as Hex;
+}
+
+/** Whether two hashes differ at most in how a table is read. */
+export function differsOnlyInTable(hash: string, other: string | undefined): boolean {
+  return hash.slice(-SHARED_SUFFIX) === other?.slice(-SHARED_SUFFIX);
 }

@@ -1,6 +1,7 @@
 // How a later call recognizes a run. An engine's version never counts, so that an update doesn't pay for a run again.
+// Neither does the note about the data, so that confirming a table's mapping doesn't.
 
-import { type Engine, encodePackage, type Package, utf8 } from "@quorate/core";
+import { type Engine, encodePackage, type Package, utf8, withDataNote } from "@quorate/core";
 import { sha256 } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
@@ -48,7 +49,7 @@ export type JobIdentity = {
 /** Leaves out the budget and the way of voting: a call that differs only in those must not pay again. */
 export function identifyJob(
   client: JobClient,
-  pkg: Package,
+  noted: Package,
   terms: ResolvedJobOptions,
   { label, public: isPublic }: Pick<RunParameters, "label" | "public">,
 ): JobIdentity {
@@ -59,6 +60,7 @@ export function identifyJob(
   };
   const toPrefix = (fingerprint: string): string => `${RUN_PREFIX}${fingerprint}-`;
 
+  const pkg = withDataNote(noted, undefined);
   const { name, version } = pkg.manifest.engine;
   const packageHash = sha256(encodePackage(withEngine(pkg, { name, version: HASHED_VERSIONS[name] })));
   const fingerprints: [string, ...string[]] = [hash(terms, packageHash)];
@@ -120,7 +122,8 @@ function withoutPrice(terms: ResolvedJobOptions): ResolvedJobOptions {
   return { ...terms, priceCeiling: 0n, bond: 0n, carrierFee: 0n };
 }
 
-function hashTasks({ package: { manifest, files }, tasks }: Pick<BatchParameters, "package" | "tasks">): string {
+function hashTasks({ package: pkg, tasks }: Pick<BatchParameters, "package" | "tasks">): string {
+  const { manifest, files } = withDataNote(pkg, undefined);
   const hashFiles = (own: typeof files): unknown =>
     Object.fromEntries([...encodeFiles(own)].map(([name, bytes]) => [name, sha256(bytes)]));
   return hashJson([

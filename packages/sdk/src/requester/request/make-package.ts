@@ -11,6 +11,7 @@ import {
   type Package,
   type Requirements,
   requirementsOf,
+  sealDataNote,
   shareFile,
 } from "@quorate/core";
 import type { Hex } from "viem";
@@ -70,14 +71,15 @@ export function makePackage(parameters: MakePackageParameters): PreparedPackage 
   const manifest: Manifest = names.size === 0 ? given : { ...given, shared: { ...given.shared, ...references } };
 
   const pkg: Package = { manifest, files };
-  const plaintext = encodePackage(pkg);
   const packageKey = parameters.packageKey ?? generatePackageKey();
+  const { contentKey } = derivePackageKeys(packageKey);
+  const plaintext = encodePackage(sealDataNote(pkg, contentKey));
   const requirements = requirementsOf(pkg.manifest);
   return {
     package: pkg,
     packageKey,
     encrypted: encryptPackage(plaintext, packageKey),
-    contentHash: contentHashOf(derivePackageKeys(packageKey).contentKey, plaintext),
+    contentHash: contentHashOf(contentKey, plaintext),
     requirements,
     requirementsHash: hashRequirements(requirements),
     sharedBlocks: shared.flatMap(({ blocks }) => blocks),

@@ -2,7 +2,9 @@ import {
   cidOfPackage,
   decodePackage,
   decryptPackage,
+  derivePackageKeys,
   FatalError,
+  openDataNote,
   type Package,
   RetryableError,
   readPackageRoot,
@@ -30,10 +32,13 @@ export async function fetchPackage(
   jobId: Hex,
   { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<Package> {
-  return (await fetchRecordPackage(context, await requireRecord(context, jobId), signal)).pkg;
+  const record = await requireRecord(context, jobId);
+  const { pkg } = await fetchRecordPackage(context, record, signal);
+  // A second panel gets this package under another key.
+  return openDataNote(pkg, derivePackageKeys(hexToBytes(record.packageKey)).contentKey);
 }
 
-/** Like {@link fetchPackage}, for a caller that has the record. */
+/** Like {@link fetchPackage}, for a caller that has the record. The data note stays sealed. */
 export async function fetchRecordPackage(
   { relays }: Pick<RequesterContext, "relays">,
   { jobId, request: { packageHash }, packageKey }: JobRecord,

@@ -1,0 +1,65 @@
+// What a check says of a job's tables. The web app's build translates this file, so it imports no logic.
+import type { CaveatWords } from "../certificates/caveat-words.ts";
+
+/** The texts about how a table became a job's data. */
+export type TableWording = {
+  readonly caveats: Readonly<Record<"tableGuessed" | "tableChosen" | "tableTotals" | "tableUnsafe", CaveatWords>>;
+  readonly facts: Readonly<
+    Record<"tableOriginal" | "tableColumns" | "tableIgnored" | "tableFilter" | "tableOptions" | "tableRows", string>
+  >;
+  original(sha256: string, isCompared: boolean): string;
+  rows(counted: number, leftOut: number): string;
+  readonly met: string;
+  readonly hiddenReading: string;
+  readonly unmet: Readonly<Record<"hidden" | "differs" | "unrecorded" | "untrue" | "unreadable", string>>;
+};
+
+/** The English texts. */
+export const tableWording: TableWording = {
+  caveats: {
+    tableGuessed: {
+      label: "table not confirmed",
+      clause: "nobody confirmed which of the table's columns count",
+      words: "Columns were guessed or left out, and that can change the result. Check how the table was read.",
+    },
+    tableChosen: {
+      label: "table mapped",
+      clause: "the requester chose how the table was read",
+      words:
+        "The choice of columns and rows can change the result. Check how the table was read, or require a rules hash that covers its mapping.",
+    },
+    tableTotals: {
+      label: "totals counted",
+      clause: "the requester let lines count that may be totals",
+      words: "A total that counts as one more line doubles a sum. Look for one in the data.",
+    },
+    tableUnsafe: {
+      label: "data in doubt",
+      clause: "the data doesn't pass the checks for tables",
+      words:
+        "This data would have been refused, questioned or changed before a job, as mixed currencies and totals are. Read it before you rely on the result.",
+    },
+  },
+  facts: {
+    tableOriginal: "Original table",
+    tableColumns: "Columns used",
+    tableIgnored: "Columns left out",
+    tableFilter: "Only rows with",
+    tableOptions: "Table options",
+    tableRows: "Rows",
+  },
+  original: (sha256, isCompared) =>
+    isCompared
+      ? `SHA-256 ${sha256}. Read as follows, it yields the job's data.`
+      : `SHA-256 ${sha256}, read as follows, says the requester. Only a check with that file proves it.`,
+  rows: (counted, leftOut) => `${counted} counted, ${leftOut} left out`,
+  met: "Your table yields the job's data.",
+  hiddenReading: "That hash also covers how a table is read, which can't be checked while the data is hidden.",
+  unmet: {
+    hidden: "It doesn't show its data and a known program, so it can't be compared with your table.",
+    differs: "Your table doesn't yield the job's data.",
+    unrecorded: "The job doesn't say how its table was read, and without options, yours doesn't yield its data.",
+    untrue: "The job's table wasn't read as the job says.",
+    unreadable: "The job's note about its table is damaged, or from a newer version. Update, and try again.",
+  },
+};

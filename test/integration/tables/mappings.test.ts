@@ -1,0 +1,211 @@
+// Tables whose meaning their cells don't show. A mapping gives the right result, and a guess is never silent.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { fromUtf8, isQuorateError } from "@quorate/core";
+import { runPackage } from "@quorate/sandbox";
+import { type ConfirmMapping, type LoadedProgram, loadProgram, type TableOptions } from "@quorate/sdk/node";
+import { type TableMapping, writeTable } from "@quorate/tables";
+import { seededRandom } from "@quorate/testkit";
+
+const SEED = Number(process.env.SEED ?? 72);
+const SETTINGS: Record<string, Record<string, string>> = {
+  stv: { winners: "1" },
+  "quadratic-funding": { pool: "1000" },
+};
+
+const read = (name: string): string =>
+  readFileSync(new URL(`../../vectors/tables/${name}.csv`, import.meta.url), "utf8");
+const load = (program: string, text: string, table?: TableOptions, confirmMapping?: ConfirmMapping) =>
+  loadProgram(
+    { program, settings: SETTINGS[program], files: { "t.csv": text }, table },
+    { rehearse: true, confirmMapping },
+  );
+
+/** The result without its white space, or the cause of a refusal. */
+async function run(loading: Promise<LoadedProgram>): Promise<string> {
+  try {
+    const result = await runPackage(await loading);
+    if (result.kind === "ok") return fromUtf8(result.output).replace(/\s/g, "");
+    return `refused: ${"diagnostics" in result ? result.diagnostics : result.detail}`;
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    return `refused: ${error.message}`;
+  }
+}
+
+/** By column, a role or the values that count. */
+type Changes = Record<string, string | string[]>;
+
+const confirmWith =
+  (changes: Changes): ConfirmMapping =>
+  async (_, { proposal, setRole, setFilter }) =>
+    Object.entries(changes).reduce(
+      (mapping, [column, to]) =>
+        typeof to === "string" ? setRole(mapping, column, to) : setFilter(mapping, column, to),
+      proposal,
+    );
+
+const EVEN = /"Park".*"500\.00".*"Pool".*"500\.00"/;
+const CASES: Record<string, [program: string, changes: Changes, right: RegExp, warning?: RegExp]> = {
+  "no-award": ["stv", {}, /"elected":\["NoAward"\]/],
+  "no-of-votes": ["stv", {}, /"elected":\["Ada"\]/],
+  "worst-to-best": [
+    "stv",
+    { "Rank the designs from worst to best [Park]": "reversed" },
+    /"elected":\["Harbor"\]/,
+    /1 as the best rank/,
+  ],
+  "voted-twice": [
+    "stv",
+    { "Email Address": "unique" },
+    /lines 4 and 5 have the same "Email Address"/,
+    /Ignored: .*"Email Address"/,
+  ],
+  "failed-gifts": ["quadratic-funding", { Status: ["Paid"] }, EVEN, /Ignored: "Status"/],
+  coefficient: ["quadratic-funding", { voter: "donor", coefficient: ["1"] }, EVEN],
+  guests: ["draw", { approval_status: ["approved"] }, /"names":1,.*"AdaSample"/, /Ignored: .*"approval_status"/],
+  signup: ["reward-root", {}, /no column for "amount"/],
+  "native-coin": ["reward-root", {}, /different currencies in the column "token_address"/],
+  "sales-year": ["totals", {}, /"7600".*"8100"|"8100".*"7600"/],
+  absent: ["statistics", { Result: "value", Room: ["105"] }, /"average":"7\.5"/, /"Room" as value\. Ignored: "Result"/],
+};
+
+for (const [name, [program, changes, right, warning]] of Object.entries(CASES)) {
+  test(`${name}.csv is right with a mapping, and never wrong in silence without one`, async () => {
+    const confirmed = load(program, read(name), {}, confirmWith(changes));
+    const outcome = await run(confirmed);
+    assert.match(outcome, right);
+
+    if (!outcome.startsWith("refused")) {
+      const mapping = JSON.parse(JSON.stringify((await confirmed).tables?.[0]?.mapping));
+      assert.equal(await run(load(program, read(name), { mapping })), outcome);
+    }
+
+    const guessed = load(program, read(name));
+    if (warning !== undefined) assert.match((await guessed).notes?.join() ?? "", warning);
+    else assert.match(await run(guessed), new RegExp(`${right.source}|^refused: .*Which column`));
+  });
+}
+
+test("a candidate isn't dropped for a name that looks like an ID's heading", async () => {
+  for (const name of ["Dr. No", "Ice Age", "Prime Number"]) {
+    const { files } = await load("stv", `ID,Ada,${name}\n1,2nd,1st\n2,2nd,1st\n`);
+    assert.equal(fromUtf8(files.get("t.csv") as Uint8Array), `1,2\n${name},Ada\n${name},Ada\n`);
+  }
+});
+
+test("a table with exactly the expected headings needs no confirmation, and its job no note", async () => {
+  const pkg = await load("totals", "Amount,Group\n5,Ada\n", {}, () => assert.fail("asked"));
+  assert.deepEqual([pkg.notes, pkg.manifest.env], [undefined, {}]);
+});
+
+test("a mapping stops at a new or missing column, or a new value, and names it", async () => {
+  const where = { Status: { keep: ["Paid"], skip: ["Failed"] } };
+  const mapping: TableMapping = { version: 1, columns: { group: "Shop", amount: "Net" }, where, ignore: ["Note"] };
+  const runWith = (text: string, table: TableOptions = { mapping }) => run(load("totals", text, table));
+
+  const good = "Note,Status,Net,Shop\nx, PAID,5,A\ny,Failed,7,B\n";
+  assert.match(await runWith(good), /"total":"5"/);
+  assert.match(await runWith(good.replace("Note", "Void")), /"Void" is new, and the column "Note" is missing/);
+  assert.match(
+    await runWith(good.replace("Failed", "Disputed")),
+    /line 3 has the new value "Disputed" in the column "Status"/,
+  );
+  assert.match(await runWith(good.replace("PAID", "Failed")), /no row passes the filter on "Status"/);
+  assert.match(await runWith(good, { where: { State: "Paid" } }), /has no column "State"/);
+  assert.match(await runWith(good, { mapping, where: { Note: "x" } }), /Leave out table\.where/);
+  assert.match(
+    await runWith(good, { mapping: { ...mapping, ignore: ["Note", "Net"] } }),
+    /both uses and ignores "Net"/,
+  );
+  assert.match(await runWith(good, { mapping: { ...mapping, were: {} } as TableMapping }), /isn't a table's mapping/);
+});
+
+test(`no job has a column that was neither used, confirmed as ignored, nor named in a warning (seed ${SEED})`, async (t) => {
+  const { pick, integer } = seededRandom(SEED);
+  const people = ["Ada", "Ben", "Chloe", "Dev", "Emi", "Fola", "Gus"];
+  type Field = { headings: string[]; cell(row: number): string; role: Changes[string] };
+  const amount = (role: string): Field => ({
+    headings: [role, "Net", "Sales this year"],
+    cell: (row) => `${2 ** row}01`,
+    role,
+  });
+  const person = (role: string, ...others: string[]): Field => ({
+    headings: [role, ...others],
+    cell: (row) => people[(row + (Number(role) || 0)) % 7] as string,
+    role,
+  });
+
+  const layouts: Record<string, Field[]> = {
+    totals: [person("group", "Team"), amount("amount")],
+    statistics: [amount("value")],
+    draw: [person("name", "Guest")],
+    stv: [
+      person("1", "First choice"),
+      person("2", "2nd"),
+      { ...amount("ballots"), headings: ["ballots", "Voter number", "Weight"] },
+    ],
+  };
+  // The first two change the right answer.
+  const spares: Field[] = [
+    { headings: ["Status", "État", "x"], cell: (row) => (row === 1 ? "Refunded" : "Paid"), role: ["Paid"] },
+    { headings: ["coefficient", "Valid"], cell: (row) => (row === 2 ? "0" : "1"), role: ["1"] },
+    { headings: ["Room", "ID"], cell: (row) => `${101 + 3 * row}`, role: "ignore" },
+    { headings: ["Timestamp"], cell: (row) => `2026-03-1${row}`, role: "ignore" },
+  ];
+
+  const counts = { confirmed: 0, guessed: 0, wrong: 0, refused: 0 };
+  for (let round = 0; round < 300; round += 1) {
+    const [program, needed] = pick(Object.entries(layouts));
+    const fields = [...needed, ...spares.filter(() => pick([true, false]))].map((field) => ({
+      ...field,
+      heading: pick(field.headings),
+    }));
+    const rows = Array.from({ length: integer(4, 7) }, (_, row) => fields.map(({ cell }) => cell(row)));
+    const text = writeTable([fields.map(({ heading }) => heading), ...rows]);
+
+    const counting = rows.filter((row) =>
+      fields.every(({ role }, n) => typeof role === "string" || role.includes(row[n] as string)),
+    );
+    const isRight = ({ files }: LoadedProgram): boolean => {
+      const [head = [], ...sent] = fromUtf8(files.get("t.csv") as Uint8Array)
+        .trim()
+        .split("\n")
+        .map((line) => line.split(","));
+      return needed.every(
+        ({ role }, n) => `${sent.map((row) => row[head.indexOf(`${role}`)])}` === `${counting.map((row) => row[n])}`,
+      );
+    };
+
+    const changes = Object.fromEntries(fields.map(({ heading, role }) => [heading, role]));
+    const confirm: ConfirmMapping = async (file, review) => {
+      assert.deepEqual(
+        review.view(review.proposal).columns.map(({ name }) => name),
+        fields.map(({ heading }) => heading),
+      );
+      const proposal = review.headings.reduce(
+        (mapping, column) => review.setRole(mapping, column, "ignore"),
+        review.proposal,
+      );
+      return await confirmWith(changes)(file, { ...review, proposal });
+    };
+    assert.ok(isRight(await load(program, text, { header: 1 }, confirm)), text);
+    counts.confirmed += 1;
+
+    const guessed = await load(program, text, { header: 1 }).catch((error) => assert.ok(isQuorateError(error), error));
+    counts[guessed === undefined ? "refused" : "guessed"] += 1;
+    if (guessed === undefined) continue;
+
+    const warning = guessed.notes?.find((note) => note.startsWith("Nobody confirmed")) ?? "";
+    for (const { heading, role } of fields)
+      assert.ok(heading === role || warning.includes(`"${heading}"`), `${heading} in\n${text}`);
+    if (isRight(guessed)) continue;
+
+    assert.notEqual(warning, "", text);
+    counts.wrong += 1;
+  }
+
+  t.diagnostic(JSON.stringify(counts));
+  assert.ok(counts.wrong > 0);
+});
