@@ -12,9 +12,10 @@ export {
 export type { Dataset, Identity } from "./internal/context.ts";
 export { getDomainStorage } from "./internal/context.ts";
 export type { Domain, DomainStatus, DomainStep } from "./internal/domain.ts";
+export { type ColumnCounts, countColumns } from "./internal/import/count-columns.ts";
 export type { RowProblem } from "./internal/import/mapper.ts";
 export { type ImportMapping, importMappingSchema } from "./internal/import/mapping.ts";
-export { type Preset, presets, proposeMapping } from "./internal/import/presets.ts";
+export { needsMultiplier, type Preset, presets, proposeMapping } from "./internal/import/presets.ts";
 export {
   type ColumnSummary,
   type ImportInspection,

@@ -87,7 +87,7 @@ export function readNumber(row: Row, column: string, mark: "." | "," | undefined
  */
 export function readValue(
   row: Row,
-  { column, times }: FromValue,
+  { column, times, share }: FromValue & { readonly share?: number | undefined },
   attribute: AttributeDefinition,
   mark: "." | "," | undefined,
 ): bigint | undefined {
@@ -123,7 +123,24 @@ export function readValue(
     const expected = attribute.unit === "" ? "has none" : `is in ${attribute.unit}`;
     throw rowError("VALUE_INVALID", `The column "${column}" has another unit: "${attribute.name}" ${expected}.`);
   }
-  return encodeValue(multiply(reading, times), attribute);
+  return encodeValue(applyShare(multiply(reading, times), share, attribute.scale), attribute);
+}
+
+/** Reads a share of full time, such as `0.5` or `50%`. Undefined unless it's from 0 to 1. */
+export function findShare(row: Row, column: string): number | undefined {
+  const { readings, unit } = numberReadings(row.values.get(column)?.trim() ?? "");
+  if (row.flaws?.has(column) || (unit !== "" && unit !== "%")) return undefined;
+
+  const shares = readings.map((reading) => Number(multiply(reading, unit === "%" ? 0.01 : 1)));
+  return shares.find((share) => share === 0 || (share >= 0.000_001 && share <= 1));
+}
+
+/** Turns full-time pay into actual pay, which has no fractions of a cent. */
+export function applyShare(decimal: string, share: number | undefined, scale: number): string {
+  if (share === undefined || share === 1) return decimal;
+
+  const [whole = "", fraction = ""] = multiply(decimal, share).split(".");
+  return scale === 0 || fraction === "" ? whole : `${whole}.${fraction.slice(0, scale)}`;
 }
 
 /** Multiplies an exact decimal, such as `1234.5`, by `times`, which defaults to 1. */

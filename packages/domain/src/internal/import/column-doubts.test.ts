@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { type DatasetDefinition, decodeValue } from "@quorate/proofs";
 import { seededRandom } from "@quorate/testkit";
-import { createColumnDoubts, suggestIgnoring } from "./column-doubts.ts";
+import { createColumnDoubts } from "./column-doubts.ts";
 import { createRowMapper } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { proposeMapping } from "./presets.ts";
@@ -13,7 +13,7 @@ const income = { name: "income", unit: "EUR", scale: 2, signed: false, descripti
 const definition: DatasetDefinition = { version: 1, name: "pay", history: false, attributes: [income], scorecards: [] };
 
 /** Maps a table whose rows are separated by `|`. */
-function inspect(table: string, columns: ImportMapping["columns"], times?: number) {
+function inspect(table: string, columns: ImportMapping["columns"], times?: number, more: Partial<ImportMapping> = {}) {
   const [names = [], ...rows] = table.split("|").map((line) => line.split(","));
   const proposal = proposeMapping(names, {
     attribute: "income",
@@ -21,7 +21,7 @@ function inspect(table: string, columns: ImportMapping["columns"], times?: numbe
     validUntil: "2026-12-31",
     times,
   });
-  const mapping = { ...proposal.mapping, columns };
+  const mapping = { ...proposal.mapping, columns, ...more };
   const mapRow = createRowMapper(mapping, definition, TODAY);
   const doubts = createColumnDoubts(mapping, definition, TODAY);
 
@@ -80,8 +80,8 @@ it("asks about a status that is numeric, detailed, evenly spread or the same for
 });
 
 it("a column in which everybody is current doesn't settle the real status", () => {
-  const table = withColumn("Type,État", ["FT,actif", "PT,actif", "FT,parti"]);
-  assert.equal(read(table, { Type: { current: ["FT", "PT"] } }), "État: status?");
+  const table = withColumn("Type,Job Status", ["FT,actif", "PT,actif", "FT,parti"]);
+  assert.equal(read(table, { Type: { current: ["FT", "PT"] } }), "Job Status: status?");
 });
 
 it("asks about pay periods that are codes", () => {
@@ -173,9 +173,25 @@ it("doesn't ask about the usual columns of a staff list", () => {
   for (const [name, cells] of Object.entries(usual)) assert.equal(read(withColumn(name, cells)), "E0 50,E1 50,E2 50");
 });
 
-it("suggests ignoring several columns at once, but none that names leavers", () => {
-  const { blocking } = inspect("id,income,Shift,Union Code,Status|A,50,Day,x,Active|B,60,Night,y,Left|C,70,Day,x,", {});
-  assert.match(suggestIgnoring(blocking) ?? "", /--ignore-column Shift 'Union Code'$/);
+it("doesn't take a column for a status because few people differ in it", () => {
+  assert.equal(read(withColumn("Ethnic Code Description", ["White", "White", "Asian"])), "E0 50,E1 50,E2 50");
+});
+
+it("a year replaces fixed dates, and a share of full time gives the actual pay", () => {
+  const table = "id,income,Year,FTE|A,50,2019,1|A,100.33,2026,0.750|B,60,2026,50%|C,70,2027,1.000";
+  const { incomes } = inspect(table, {}, undefined, { year: { column: "Year" }, fte: { column: "FTE" } });
+  assert.deepEqual(incomes, ["A 75.24", "B 30"]);
+});
+
+it("a filter doesn't settle the currency of the rows that it keeps", () => {
+  const { blocking } = inspect(withColumn("Currency", ["JPY"]), {}, undefined, {
+    where: { Currency: { keep: ["JPY"] } },
+    ignore: [],
+  });
+  assert.deepEqual(
+    blocking.map(({ kind }) => kind),
+    ["currency"],
+  );
 });
 
 it("asks about leavers under a leaving heading, among kinds of employment, and in other columns", () => {
@@ -228,7 +244,7 @@ it("doesn't ask about groups that people leave alike, but about a leaver without
     { length: 30 },
     (_, n) => `E${n},50,${n % 2 ? "Nord" : "Sud"},${n < 6 ? "2025-03-31" : ""},${n < 7 ? "parti" : "actif"}`,
   );
-  assert.equal(read(`id,income,Site,Exit Date,État|${rows.join("|")}`), "État: status?");
+  assert.equal(read(`id,income,Site,Exit Date,Job Status|${rows.join("|")}`), "Job Status: status?");
 });
 
 it("no single multiplier settles mixed pay periods", () => {
@@ -248,7 +264,7 @@ it("checks a multiplier against the cells and the column's name", () => {
   assert.equal(read("id,Monatsbrutto|A,3000", { Monatsbrutto: "confirmed" }, 1), "A 3000");
 });
 
-it("no former employee gets a current income, whatever the column is called", (t) => {
+it("no former employee gets a current income once the column has its role, whatever it is called", (t) => {
   const seed = 57;
   const { pick, integer } = seededRandom(seed);
   const statuses = [
@@ -271,7 +287,7 @@ it("no former employee gets a current income, whatever the column is called", (t
     const rows = people.map((hasLeft, n) => `E${n},2005-02-01,${hasLeft ? left : stays},50`);
     const table = `id,Hire Date,${name},income|${rows.join("|")}`;
     const isDate = /\d{4}/.test(left);
-    assert.equal(read(table), `${name}: ${isDate ? "last-day" : "status"}?`);
+    if (isDate) assert.equal(read(table), `${name}: last-day?`);
 
     const current = people.flatMap((hasLeft, n) => (hasLeft ? [] : `E${n} 50`));
     assert.equal(read(table, { [name]: isDate ? "last-day" : { current: [stays], former: [left] } }), current.join());

@@ -24,7 +24,8 @@ export function createColumnDoubts(
   /** The doubts that stop the import, and warnings about the others. */
   end(): { readonly blocking: readonly ColumnDoubt[]; readonly warnings: readonly string[] };
 } {
-  const { needed, values } = listMappedColumns(mapping);
+  // The rows that pass a filter may still have another currency or pay period in its column.
+  const { needed, values } = listMappedColumns({ ...mapping, where: undefined });
   const used = new Set([...needed, ...values, ...Object.keys(mapping.columns ?? {})]);
   const ignored = new Set(listColumnsAs(mapping, "ignore"));
   // Next month's file may have leavers in a column that was harmless when it was ignored.
@@ -34,6 +35,16 @@ export function createColumnDoubts(
     createDateEvidence(mapping, isUnused, today),
     createLabelEvidence(mapping, definition, isUnused, today),
   ];
+  // Accepting a whole mapping dismisses what only a column's shape suggests. Its words need a decision of their own.
+  const isDismissed = (doubt: ColumnDoubt): boolean => {
+    if (doubt.kind === "status" && !used.has(doubt.column) && mapping.where?.[doubt.column] !== undefined) return true;
+
+    const isWeak = doubt.isByShape === true && doubt.isAboutLeaving !== true;
+    return (
+      doubt.kind !== "amounts" &&
+      (ignored.has(doubt.column) || (isWeak && mapping.ignore?.includes(doubt.column) === true))
+    );
+  };
   let titles: readonly string[] = [];
 
   return {
@@ -51,7 +62,7 @@ export function createColumnDoubts(
         (found): ColumnDoubt => ({ kind: "amounts", line: 1, labels: [], ...found }),
       );
       const found = [...ofAmounts, ...evidence.flatMap((one) => one.doubts())];
-      const doubts = keepOnePerColumn(found.filter(({ kind, column }) => kind === "amounts" || !ignored.has(column)));
+      const doubts = keepOnePerColumn(found.filter((doubt) => !isDismissed(doubt)));
       const blocking = doubts.filter(({ isCertain }) => mapping.columns !== undefined || isCertain === true);
       const others = doubts.filter((doubt) => !blocking.includes(doubt)).map(toProblem);
       const overruled = keepOnePerColumn(found.filter((doubt) => doubt.isAboutLeaving && ignored.has(doubt.column)));
@@ -81,13 +92,6 @@ export function toProblem(doubt: ColumnDoubt): RowProblem {
   const rule = isAboutAmounts(doubt) ? "UNIT_DIFFERS" : "COLUMN_UNCLEAR";
   const place = kind === "currency" ? "" : ' (in the mapping: "columns")';
   return { line, rule, message: `The column "${column}" ${why}. ${advise(doubt)}${otherwise}${place}.` };
-}
-
-/** One option that dismisses all columns that only their shape puts in doubt, if there are several. */
-export function suggestIgnoring(doubts: readonly ColumnDoubt[]): string | undefined {
-  const names = doubts.filter((one) => !one.isAboutLeaving && !isAboutAmounts(one)).map((one) => shellWord(one.column));
-  if (names.length < 2) return undefined;
-  return `If none of these columns says who is employed, add: --ignore-column ${names.join(" ")}`;
 }
 
 function isAboutAmounts({ kind }: ColumnDoubt): boolean {

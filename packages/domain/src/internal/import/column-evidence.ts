@@ -12,6 +12,8 @@ export type ColumnDoubt = {
   readonly labels: readonly string[];
   /** It stops even a mapping without `columns`. */
   readonly isCertain?: boolean;
+  /** Only the shape of its cells suggests it. */
+  readonly isByShape?: boolean;
   /** Its words are about leaving, so it gets a warning even if it's ignored. */
   readonly isAboutLeaving?: boolean;
 };

@@ -78,7 +78,8 @@ export function createColumnCheck(
 }
 
 /** Lists the columns that a mapping names. */
-export function listMappedColumns({ subject, papers, records, columns = {} }: ImportMapping): NamedColumns {
+export function listMappedColumns(mapping: ImportMapping): NamedColumns {
+  const { subject, papers, records, columns = {}, where = {}, fte, year } = mapping;
   const named = (items: readonly unknown[]): readonly string[] =>
     items.flatMap((item) => {
       if (typeof item !== "object" || item === null) return [];
@@ -91,6 +92,9 @@ export function listMappedColumns({ subject, papers, records, columns = {} }: Im
         ...Object.values(papers ?? {}),
         ...records.flatMap(({ validFrom, validUntil, budget }) => [validFrom, validUntil, budget]),
         ...records.map((record) => ("unit" in record ? record.unit : undefined)),
+        fte,
+        year,
+        ...Object.keys(where).map((column) => ({ column })),
         ...Object.entries(columns).map(([column, role]) =>
           role === "ignore" || role === "confirmed" ? undefined : { column },
         ),
@@ -151,7 +155,8 @@ function isLike(column: string, name: string): boolean {
   return short !== undefined && short.length > 3 && long?.includes(short) === true && /\p{L}/u.test(column);
 }
 
-function mappingError(why: string, details?: { readonly column: string }): FatalError {
+/** The error for a source that isn't what its mapping was made for. */
+export function mappingError(why: string, details?: { readonly column: string }): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`, {
     docsPath: "operate/data-provider.md#import",
     ...(details === undefined ? {} : { details }),

@@ -425,7 +425,13 @@ it("warns about a wrong total, empty values, rows inside a cell and missing peop
     const source = { format: "csv", path: join(dir, "noted.csv") } as const;
     const notesOf = async (rows: string, overrides = {}): Promise<string> => {
       writeFileSync(source.path, `id,income,note\n${rows}\n`);
-      const order = { dataDir, account, source: { ...source, ...overrides }, mapping, mode: "correct" } as const;
+      const order = {
+        dataDir,
+        account,
+        source: { ...source, ...overrides },
+        mapping: { ...mapping, ignore: ["note"] },
+        mode: "correct",
+      } as const;
       return (await importRecords(order)).notes?.join("\n") ?? "";
     };
     assert.equal(await notesOf("A,500,\nB,600,\nC,700,\nTotal,1800,"), "");
@@ -565,7 +571,10 @@ it("warns about an amount split at its comma, but not about an adjacent column o
       return (await importRecords({ dataDir, account, source, mapping, mode: "correct" })).notes?.join("\n") ?? "";
     };
     assert.match(await notesOf("id,income,note\nA,50000,\nB,58,291\n"), /^A comma may have split .* lines: 3\./);
-    assert.equal(await notesOf("id,income,room\nA,50000,12\nB,580,291\n"), "");
+    assert.equal(
+      await notesOf("id,income,room\nA,50000,12\nB,580,291\n"),
+      'Nobody confirmed that these columns can be ignored: "room".',
+    );
     await assert.rejects(notesOf("id,income,\nA,50000,\nB,58,291\n"), /line 3/);
   });
 });

@@ -12,6 +12,7 @@ import {
 } from "@quorate/proofs";
 import { type RecordBody, toStoredBody } from "../storage/records.ts";
 import {
+  findShare,
   getToday,
   parseMoment,
   readBirthDateCell,
@@ -66,6 +67,8 @@ export function createRowMapper(
     throw invalid(
       "multipliers by pay period need one column of periods and one attribute; import the others separately",
     );
+  if (mapping.fte !== undefined && !isOneAttribute)
+    throw invalid("shares of full time need one attribute; import the others separately");
 
   const readFacts = createRoleReader(mapping, today);
   return (row) => {
@@ -90,8 +93,8 @@ export function createRowMapper(
 }
 
 type RecordBuilder = (facts: RowFacts) => RecordBody | undefined;
-/** The specified number and date formats. */
-type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone">;
+/** What a mapping says about all of its records. */
+type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone" | "fte" | "year">;
 type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, unknown>>;
 
 function createAttributeBuilder(
@@ -128,7 +131,13 @@ function createAttributeBuilder(
         "VALUE_INVALID",
         `The column "${(unit as FromColumn).column}" names a unit in which the dataset has no "${mapping.attribute}".`,
       );
-    const value = readValue(row, { column: mapping.value.column, times }, attribute, specified.decimal) as bigint;
+    const share = specified.fte && readShare(row, specified.fte);
+    const value = readValue(
+      row,
+      { column: mapping.value.column, times, share },
+      attribute,
+      specified.decimal,
+    ) as bigint;
     const meta = readMeta(facts, mapping, specified);
     return meta && toRecordBody({ kind: "attribute", attribute, value, ...meta });
   };
@@ -207,8 +216,7 @@ function readMeta(
   mapping: RecordMapping,
   specified: Notation,
 ): { validFrom: number; validUntil: number; budget: number } | undefined {
-  const first = readTime(row, mapping.validFrom, "validFrom", specified);
-  const end = readTime(row, mapping.validUntil, "validUntil", specified);
+  const { first, end } = readPeriod(row, mapping, specified);
   const isBeforeRehire = end < rehiredAt && typeof mapping.validUntil !== "string";
   const validFrom = isBeforeRehire ? first : Math.max(first, rehiredAt);
   if (isUndated === true && end > leftAt) return undefined;
@@ -220,6 +228,31 @@ function readMeta(
   const start = typeof mapping.validFrom === "string" ? undefined : mapping.validFrom.column;
   const advice = start === undefined ? "" : ` If they were rehired, add --rehire-date ${shellWord(start)}.`;
   throw rowError("VALIDITY_EMPTY", `The record ends before it begins.${leftAt < validFrom ? advice : ""}`);
+}
+
+function readShare(row: Row, { column }: FromColumn): number {
+  const share = findShare(row, column);
+  if (share !== undefined) return share;
+  throw rowError("VALUE_INVALID", `The column "${column}" isn't a share of full time. Write it like 0.5 or 50%.`);
+}
+
+function readPeriod(
+  row: Row,
+  { validFrom, validUntil }: RecordMapping,
+  specified: Notation,
+): { first: number; end: number } {
+  const first = readTime(row, validFrom, "validFrom", specified);
+  const end = readTime(row, validUntil, "validUntil", specified);
+  if (specified.year === undefined) return { first, end };
+
+  const year = readInteger(row, specified.year.column);
+  if (!(year >= 1970 && year < 2100))
+    throw rowError("DATE_INVALID", `The column "${specified.year.column}" isn't a year. Write it like 2026.`);
+
+  return {
+    first: Math.max(Date.UTC(year, 0) / 1_000, typeof validFrom === "string" ? 0 : first),
+    end: Math.min(Date.UTC(year + 1, 0) / 1_000 - 1, typeof validUntil === "string" ? NO_END : end),
+  };
 }
 
 function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", specified: Notation): number {

@@ -1,3 +1,4 @@
+import type { RowFilters } from "@quorate/tables";
 import * as z from "zod";
 import { isTimeZone, TIMESTAMP_READINGS, type TimestampReading } from "./timestamps.ts";
 
@@ -70,6 +71,17 @@ export type ImportMapping = {
    * until it's listed. Otherwise, it gets a warning.
    */
   readonly columns?: Readonly<Record<string, ColumnRole>> | undefined;
+  /**
+   * All columns that nothing else names, once a person has confirmed them. A new or missing column then stops the
+   * import. Without it, a warning names the columns that are ignored.
+   */
+  readonly ignore?: readonly string[] | undefined;
+  /** Which rows count. */
+  readonly where?: RowFilters | undefined;
+  /** The values are full-time pay, and this column has each person's share of it, such as `0.5` or `50%`. */
+  readonly fte?: FromColumn | undefined;
+  /** Column with the calendar year that each row is for. It replaces fixed dates, and limits those from columns. */
+  readonly year?: FromColumn | undefined;
   /** Column with the number by which the provider knows the subject. */
   readonly subject: FromColumn;
   /** Columns with the ID details that the provider checked. */
@@ -125,6 +137,10 @@ export const importMappingSchema: z.ZodType<ImportMapping, unknown> = z.strictOb
   header: z.int().min(0).max(10_000).optional(),
   list: z.string().min(1).max(200).optional(),
   columns: z.record(z.string().min(1).max(200), role).optional(),
+  ignore: labels,
+  where: z.record(z.string().min(1).max(200), z.strictObject({ keep: z.array(z.string()), skip: labels })).optional(),
+  fte: fromColumn.optional(),
+  year: fromColumn.optional(),
   subject: fromColumn,
   papers: z
     .strictObject({ name: z.union([fromColumn, fromColumns]), birthDate: fromColumn, documentNumber: fromColumn })

@@ -167,6 +167,11 @@ export function listColumns(columns: readonly string[], areNames: boolean): stri
   return `The columns are ${listed.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
+/** Whether a column's name leaves open which period or unit its numbers have. */
+export function needsMultiplier(column: string, attribute: string): boolean {
+  return !isSameColumn(column, attribute) && !isYearly(column);
+}
+
 /**
  * Proposes a mapping for a known system's export.
  *
@@ -182,6 +187,8 @@ export function proposeMapping(
     readonly preset?: Preset | undefined;
     /** A multiplier, such as 12 for monthly pay. Required unless the column's name says that it's yearly. */
     readonly times?: number | undefined;
+    /** For a person to complete: a column that isn't found has an empty name, and the multiplier may be missing. */
+    readonly isDraft?: boolean | undefined;
   },
 ): { readonly preset: Preset; readonly mapping: ImportMapping } {
   const find = (names: readonly string[]): FromColumn | undefined => {
@@ -206,8 +213,9 @@ export function proposeMapping(
     [names, ...Object.values(presets)].flatMap((one) => one[part]);
   // In another system's export, these may just be row numbers.
   const references = anyOf("subject").filter((name) => !["number", "no", "nr"].includes(name));
-  const subject = find(names.subject) ?? find(references);
-  const value = findLike([input.attribute, ...anyOf("value")]);
+  const open = input.isDraft === true ? { column: "" } : undefined;
+  const subject = find(names.subject) ?? find(references) ?? open;
+  const value = findLike([input.attribute, ...anyOf("value")]) ?? open;
   if (subject === undefined || value === undefined)
     throw new FatalError(
       "MAPPING_INVALID",
@@ -226,7 +234,7 @@ export function proposeMapping(
       ? {}
       : { papers: { name, birthDate: born, documentNumber: document } };
   const { attribute, times } = input;
-  if (times === undefined && !isSameColumn(value.column, attribute) && !isYearly(value.column))
+  if (times === undefined && input.isDraft !== true && needsMultiplier(value.column, attribute))
     throw new FatalError(
       "MAPPING_INVALID",
       `The column "${value.column}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are.`,

@@ -1,7 +1,16 @@
 import { FatalError } from "@quorate/core";
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
-import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
-import { getToday, multiply, readDates, readNumber, readTimestamp, toBirthDay } from "./cells.ts";
+import { type Doubt, LEFT_OUT_REASONS, type LeftOut, type OpenTable } from "@quorate/tables";
+import {
+  applyShare,
+  findShare,
+  getToday,
+  multiply,
+  readDates,
+  readNumber,
+  readTimestamp,
+  toBirthDay,
+} from "./cells.ts";
 import { type ColumnDoubt, createColumnDoubts } from "./column-doubts.ts";
 import { findMultiplier, listColumnsAs } from "./column-roles.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
@@ -11,6 +20,7 @@ import type { FromValue, ImportMapping } from "./mapping.ts";
 import { assertSameMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
 import { type ImportSource, readRows, withSourceErrors } from "./rows.ts";
+import { createSelection } from "./selection.ts";
 import { createSourceReport, type SourceReport } from "./source-report.ts";
 import { assertUnambiguous, openFile, scanTable, toNamedRow, withFormatHints } from "./table.ts";
 import { createTimestampCheck, type ImportDoubt } from "./timestamp-check.ts";
@@ -143,20 +153,32 @@ export async function inspectRecords(
   const people: Readonly<Record<string, string>>[] = [];
   const timestamps = createTimestampCheck(mapping);
   const report = createSourceReport(named, source.format);
+  const selection = createSelection(mapping, source.format);
+  const filtered: LeftOut[] = [];
   let rows = 0;
   const see = (row: Row): void => {
     signal.throwIfAborted();
+    if (!selection.counts(row)) {
+      filtered.push({ line: row.line, why: LEFT_OUT_REASONS.filtered });
+      return;
+    }
+
     rows += 1;
     report.see(row);
     timestamps.see(row);
     const mapped = mapRow?.(row);
     if (mapped !== undefined && "records" in mapped) columnDoubts?.see(row, mapped);
     if (people.length < MAX_PEOPLE) people.push(previewPerson(row, mapping));
-    for (const { column, times, sum } of sums) {
+    const share = mapping.fte && findShare(row, mapping.fte.column);
+    for (const { column, times, attribute, sum } of sums) {
       const found =
         row.nested?.has(column) || row.flaws?.has(column) ? undefined : readNumber(row, column, mapping.decimal);
       if (found !== undefined)
-        sum.add(found.readings.map((reading) => multiply(reading, findMultiplier(mapping, row) ?? times)));
+        sum.add(
+          found.readings.map((reading) =>
+            applyShare(multiply(reading, findMultiplier(mapping, row) ?? times), share, attribute?.scale ?? DIGITS),
+          ),
+        );
     }
   };
   const result = (rest: Pick<ImportInspection, "table" | "doubts" | "read" | "leftOut">): ImportInspection => ({
@@ -167,6 +189,11 @@ export async function inspectRecords(
     people,
     values: sums.map(({ sum, ...value }) => ({ ...value, ...sum.end() })),
   });
+  const account = (table?: OpenTable): Pick<ImportInspection, "read" | "leftOut"> => {
+    selection.end();
+    const leftOut = [...(table?.leftOut ?? []), ...filtered].sort((a, b) => a.line - b.line);
+    return { read: { ...report.end(table), leftOut }, leftOut };
+  };
   const understood = (
     known: NonNullable<ImportInspection["table"]>["known"],
     evidence: OpenTable["evidence"],
@@ -197,11 +224,11 @@ export async function inspectRecords(
     const seen = await withSourceErrors(source, () => scanJson(source, text, mapping.decimal));
     await seeAll();
     const known = { format: "json", encoding: text.encoding } as const;
-    return result({ ...understood(known, { encoding: text.evidence }, seen), read: report.end(), leftOut: [] });
+    return result({ ...understood(known, { encoding: text.evidence }, seen), ...account() });
   }
   if (source.format !== "csv") {
     await seeAll();
-    return result({ doubts: [], read: report.end(), leftOut: [] });
+    return result({ doubts: [], ...account() });
   }
   const table = await withSourceErrors(source, () => openFile(source));
   if (table.doubts.length > 0) return result({ doubts: table.doubts, leftOut: [] });
@@ -213,7 +240,7 @@ export async function inspectRecords(
     return looked;
   });
   if (table.rowDoubts.length > 0) return result({ doubts: table.rowDoubts, leftOut: table.leftOut });
-  return result({ ...understood(table.known, table.evidence, seen), read: report.end(table), leftOut: table.leftOut });
+  return result({ ...understood(table.known, table.evidence, seen), ...account(table) });
 }
 
 /** Lists the value columns with their target attributes. */

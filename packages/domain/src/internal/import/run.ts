@@ -2,14 +2,14 @@ import { setImmediate } from "node:timers/promises";
 import { inTransaction } from "@quorate/chain/sqlite";
 import { FatalError, isQuorateError, systemClock, unixSeconds } from "@quorate/core";
 import { attributeOf, type DatasetDefinition, type IdentityField, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
-import type { LeftOut } from "@quorate/tables";
+import { LEFT_OUT_REASONS, type LeftOut } from "@quorate/tables";
 import { type Dataset, readDatasets } from "../context.ts";
 import { listSeveralRecords } from "../several-records.ts";
 import { computeLeaf, type RecordBody, type Records, type StoredRecord, toRecordData } from "../storage/records.ts";
 import type { State } from "../storage/state.ts";
 import { isSamePerson, type StoredSubject, type Subjects } from "../storage/subjects.ts";
 import { getToday } from "./cells.ts";
-import { createColumnDoubts, suggestIgnoring, toProblem } from "./column-doubts.ts";
+import { createColumnDoubts, toProblem } from "./column-doubts.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
 import { describeLookalike, findLookalike, findSameIdentity } from "./known-people.ts";
@@ -19,6 +19,7 @@ import type { ImportMapping } from "./mapping.ts";
 import { assertSameMeasures } from "./measures.ts";
 import { createNotes, listFirst } from "./notes.ts";
 import { type ImportSource, readRows, type TableWatcher } from "./rows.ts";
+import { createSelection } from "./selection.ts";
 import { withFormatHints } from "./table.ts";
 import { createTimestampCheck } from "./timestamp-check.ts";
 
@@ -148,6 +149,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   const doubts = createColumnDoubts(mapping, dataset.definition, today);
   const named = listMappedColumns(mapping);
   const columns = createColumnCheck(named, source.format);
+  const selection = createSelection(mapping, source.format);
   const timestamps = createTimestampCheck(mapping);
   const problems: RowProblem[] = [];
   let total = 0;
@@ -194,8 +196,11 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     };
     for await (const row of readRows(source, watcher)) {
       columns.see(row);
-      if (unwanted.size > 0 && unwanted.has((row.values.get(mapping.subject.column) ?? "").trim().normalize("NFC"))) {
-        leftOut.push({ line: row.line, why: "you said so" });
+      const counts = selection.counts(row);
+      const isUnwanted =
+        unwanted.size > 0 && unwanted.has((row.values.get(mapping.subject.column) ?? "").trim().normalize("NFC"));
+      if (!counts || isUnwanted) {
+        leftOut.push({ line: row.line, why: counts ? LEFT_OUT_REASONS.skipped : LEFT_OUT_REASONS.filtered });
         noted.see(row);
         continue;
       }
@@ -217,17 +222,18 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     await flush();
     store();
     columns.end();
+    const unconfirmed = selection.end();
     const { blocking, warnings } = doubts.end();
     const ofColumns = [timestamps.problem(), ...blocking.map(toProblem)].filter((problem) => problem !== undefined);
     total += ofColumns.length;
     problems.unshift(...ofColumns);
-    if (total > 0) throw new ImportError(problems, total, suggestIgnoring(blocking));
+    if (total > 0) throw new ImportError(problems, total);
     const finish = (): ImportReport =>
       input.isTrial === true ? dryRun(input, rows) : inTransaction(db, () => commitStaged(input, rows));
     const isLong = size > SMALL_IMPORT_RECORDS;
     const report = isLong && maintenance !== undefined ? await maintenance.during(finish, signal) : finish();
     leftOut.sort((a, b) => a.line - b.line);
-    const notes = [...warnings, ...noted.end(), ...(report.notes ?? [])];
+    const notes = [...warnings, ...noted.end(), ...(report.notes ?? []), ...unconfirmed];
     return { ...report, ...(leftOut.length === 0 ? {} : { leftOut }), ...(notes.length === 0 ? {} : { notes }) };
   } finally {
     db.exec(`DELETE FROM staged; PRAGMA cache_size = ${cacheSize}`);
@@ -551,7 +557,7 @@ function commitStaged(
     throw new FatalError(
       "VALIDITY_OVERLAPS",
       "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if " +
-        "both count, as for two contracts. " +
+        "both count, as for two contracts. If they're for different years, add --pay-year COLUMN or --where instead. " +
         "Scorecards can't be added, and a sum has to be in range.",
       { docsPath: "operate/data-provider.md#import" },
     );

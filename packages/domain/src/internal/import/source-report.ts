@@ -1,6 +1,7 @@
 import type { OpenTable, TableReport } from "@quorate/tables";
 import type { NamedColumns } from "./columns.ts";
 import type { Row } from "./row.ts";
+import { MAX_COLUMNS } from "./selection.ts";
 import type { ImportSource } from "./source.ts";
 
 /** Accounts for every line of a source: it's the header, in `rows`, blank, or in `leftOut`. Contains no row data. */
@@ -9,9 +10,6 @@ export type SourceReport = Omit<TableReport, "format" | "headerLine"> & {
   /** Absent for JSON and databases. */
   readonly headerLine?: number;
 };
-
-/** Each JSON object may add new columns. */
-const MAX_COLUMNS = 1_000;
 
 /** Accounts for the rows and columns of a source. */
 export function createSourceReport(

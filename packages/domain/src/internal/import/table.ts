@@ -49,7 +49,7 @@ export type FormatHints = Pick<ImportMapping, "encoding" | "delimiter" | "sheet"
 export function withFormatHints(source: ImportSource, mapping: ImportMapping): ImportSource {
   const { encoding, delimiter, sheet, dates, header, list } = mapping;
   const { needed, values } = listMappedColumns(mapping);
-  const habits: FormatHints = { encoding, delimiter, sheet, dates, columns: [...needed, ...values] };
+  const habits: FormatHints = { encoding, delimiter, sheet, dates, columns: [...needed, ...values].filter(Boolean) };
   if (source.format === "json") return { ...source, list: source.list ?? list, habits } as ImportSource;
   if (source.format !== "csv") return source;
   return { ...source, header: source.header ?? header, dates: source.dates ?? dates, habits } as ImportSource;

@@ -53,7 +53,7 @@ export function createDateEvidence(
   function judge(column: string, tally: Tally): ColumnDoubt | undefined {
     const { dates, others, earliest, latest, follows = [], outlasted, resumed, anticipated } = tally;
     const doubt = (kind: ColumnDoubt["kind"], line: number | undefined, why: string): ColumnDoubt | undefined =>
-      line === undefined ? undefined : { kind, column, line, why, labels: [] };
+      line === undefined ? undefined : { kind, column, line, why, labels: [], isByShape: kind !== "first-day" };
     const lastDay = doubt("last-day", outlasted, "has dates that could be last days");
     const topic = classifyHeading(column);
     if (isLastDay(column)) return lastDay && { ...lastDay, isAboutLeaving: true };

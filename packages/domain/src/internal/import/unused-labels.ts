@@ -27,7 +27,6 @@ const NOT_A_LABEL = /\d{3}|\d[-.,/]\d|^\d\d$|@/;
 const PERIOD_RATIO = 7;
 /** This many last days that match a column's labels are no coincidence. */
 const MIN_LEAVERS = 3;
-const STATUS_REASON = "sets some people apart, who may have left";
 
 /** The rows that share a label. */
 type Group = {
@@ -113,7 +112,7 @@ export function createLabelEvidence(
 
     // A marriage can be "separated" too.
     const former = topic === "marital" ? undefined : current.find(({ text }) => saysFormer(text));
-    if (former !== undefined) return doubt(former, STATUS_REASON, true);
+    if (former !== undefined) return doubt(former, "says that some people have left", true);
     if (topic === "currency") return undefined;
 
     const hasCodes =
@@ -133,7 +132,9 @@ export function createLabelEvidence(
 
     const unknown = current.filter(({ text }) => !saysEmployed(text) && !(isPeriod && detectAmountPeriod(text)));
     if (unknown.length === 0) return undefined;
-    if (topic !== "status" && topic !== "employment") return findStatusDoubt(column, groups);
+    const isStatus =
+      topic === "status" || topic === "employment" || (STATUS_HEADING.test(column) && current.length > 1);
+    if (!isStatus) return undefined;
 
     // One label for everybody is fine if it's a yes, or if the people who left have another.
     const isUniform = current.length === 1 && (groups.length > 1 || isPlaceholder(unknown[0]?.text ?? ""));
@@ -147,7 +148,7 @@ export function createLabelEvidence(
     const typical = groups.filter(({ paid }) => paid > 0).map(({ logSum, paid }) => Math.exp(logSum / paid));
     if (groups.length > 5 || Math.max(...typical) < PERIOD_RATIO * Math.min(...typical)) return undefined;
     const why = "separates amounts of very different sizes, as pay periods would";
-    return { kind: "period", column, line: groups[1]?.line ?? 1, why, labels };
+    return { kind: "period", column, line: groups[1]?.line ?? 1, why, labels, isByShape: true };
   }
 
   return {
@@ -264,19 +265,4 @@ function matchesLastDays(groups: readonly Group[]): boolean {
 function cutsAcrossLeavers(groups: readonly Group[]): boolean {
   const rates = groups.map(({ current, ended }) => ended / (current + ended));
   return groups.every(({ ended }) => ended >= MIN_LEAVERS) && Math.max(...rates) < 3 * Math.min(...rates);
-}
-
-/** A status puts nearly everybody in one or two groups, while departments and job titles spread people out. */
-function findStatusDoubt(column: string, groups: readonly Group[]): ColumnDoubt | undefined {
-  const current = groups.filter((group) => group.current > 0).sort((a, b) => b.current - a.current);
-  const [first, second] = current;
-  if (first === undefined || second === undefined) return undefined;
-
-  const total = current.reduce((sum, group) => sum + group.current, 0);
-  const isConcentrated = first.current > total / 2 || first.current + second.current > total * 0.8;
-  // A few rows have no shape to go by.
-  if (!isConcentrated && !STATUS_HEADING.test(column)) return undefined;
-
-  const labels = groups.map(({ text }) => text);
-  return { kind: "status", column, line: second.line, why: STATUS_REASON, labels };
 }
