@@ -50,6 +50,7 @@ export function checkCommand(command: Command): void {
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "JSON-RPC URLs of its chain (default: your network's)")
     .option("--rules <hash>", "accept only a job with this announced hash, from quorate job rules")
+    .option("--table <file>", "accept only if this published table, read as the job says, yields the job's data")
     .option("--program <name>", "accept only this ready program, or the program with this SHA-256")
     .option("--set <name=value...>", "accept only these settings of a ready program, and defaults for the rest")
     .option("--arg <text...>", "accept only exactly these arguments of custom code")

@@ -1,8 +1,8 @@
 import { FatalError, readNumber } from "@quorate/core";
 import type { ImportInspection, ImportMapping } from "@quorate/domain";
+import { toRowFilter } from "@quorate/tables";
 import type { Command } from "commander";
-import { askTerminal } from "../account/passphrase.ts";
-import type { Context } from "../framework/context.ts";
+import { parseWhere } from "../input/table-options.ts";
 
 type Roles = NonNullable<ImportMapping["columns"]>;
 type Doubt = NonNullable<ImportInspection["columnDoubts"]>[number];
@@ -16,12 +16,15 @@ const PLAIN_ROLES = {
 
 /** Options that say what a column means. */
 export type RoleOptions = {
-  readonly [O in keyof typeof PLAIN_ROLES | "current" | "former" | "timesFor"]?: readonly string[];
-};
+  readonly [O in keyof typeof PLAIN_ROLES | "current" | "former" | "timesFor" | "where"]?: readonly string[];
+} & { readonly fte?: string; readonly payYear?: string };
 
 /** Adds the options that say what a column means. */
 export function withRoleOptions(command: Command): Command {
   return command
+    .option("--where <name=value...>", "import only the rows with these values, such as Year=2026")
+    .option("--fte <name>", "column with each person's share of full time, if the amounts are full-time pay")
+    .option("--pay-year <name>", "column with the calendar year that each row is for")
     .option("--last-day <name...>", "column of last days, which end records")
     .option("--rehire-date <name...>", "column of days on which people came back")
     .option("--current <name=value...>", "status of people who are still there, such as Status=Active")
@@ -32,7 +35,7 @@ export function withRoleOptions(command: Command): Command {
 }
 
 /** Adds the roles that options give to the saved ones. */
-export function addRoles(saved: Roles | undefined, options: RoleOptions): Roles | undefined {
+function addRoles(saved: Roles | undefined, options: RoleOptions): Roles | undefined {
   const roles = new Map(Object.entries(saved ?? {}));
   const getLabels = (column: string): Exclude<Roles[string], string> => {
     const role = roles.get(column);
@@ -40,7 +43,7 @@ export function addRoles(saved: Roles | undefined, options: RoleOptions): Roles 
   };
 
   for (const [option, role] of Object.entries(PLAIN_ROLES))
-    for (const column of options[option as keyof RoleOptions] ?? []) roles.set(column, role);
+    for (const column of options[option as keyof typeof PLAIN_ROLES] ?? []) roles.set(column, role);
 
   for (const option of ["current", "former"] as const)
     for (const typed of options[option] ?? []) {
@@ -66,60 +69,20 @@ export function addRoles(saved: Roles | undefined, options: RoleOptions): Roles 
   return roles.size === 0 ? saved : Object.fromEntries(roles);
 }
 
-/** Asks what a column means, and returns the answer as options. */
-export async function askRole({ output, signal }: Context, doubt: Doubt): Promise<RoleOptions> {
-  const { kind, column, labels } = doubt;
-  const askNumber = async <T>(parse: (typed: string) => T | undefined): Promise<T> => {
-    for (;;) {
-      const answer = parse(await askTerminal({ input: process.stdin, output: process.stderr }, "Number: ", signal));
-      if (answer !== undefined) return answer;
-    }
-  };
-  const choose = <K extends string>(question: string, choices: Readonly<Record<K, string>>): Promise<K> => {
-    output.step(question);
-    for (const [n, meaning] of Object.values(choices).entries()) output.step(`  ${n + 1}: ${meaning}`);
-    return askNumber((typed) => Object.keys(choices)[Number(typed) - 1] as K | undefined);
-  };
-
-  if (kind === "amounts") {
-    const choice = await choose(describeDoubt(doubt), { stop: "stop", go: "the amounts and the multiplier are right" });
-    if (choice === "go") return { confirmAmounts: [column] };
-    throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Change the column or the multiplier.");
-  }
-
-  if (kind === "currency") {
-    const choice = await choose(describeDoubt(doubt), { stop: "stop", go: "it isn't about the amounts, so ignore it" });
-    if (choice === "go") return { ignoreColumn: [column] };
-    throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Convert or remove the rows in other currencies.");
-  }
-
-  const question = `${describeDoubt(doubt)} What does it hold?`;
-  const ignoreColumn = "something else, so ignore it";
-  if (kind === "first-day") return { [await choose(question, { rehireDate: "first days", ignoreColumn })]: [column] };
-  if (kind === "last-day" || kind === "rehire-date")
-    return { [await choose(question, { lastDay: "last days", rehireDate: "rehire dates", ignoreColumn })]: [column] };
-
-  const choice = await choose(question, {
-    status: "whether people have left",
-    period: "the period that each amount is for",
-    ignoreColumn,
+/** Applies all options about columns and rows to a mapping. */
+export function applyRoleOptions(mapping: ImportMapping, options: RoleOptions): ImportMapping {
+  const filters = Object.entries(parseWhere(options.where ?? [])).map(([column, keep]) => {
+    const known = mapping.where?.[column];
+    return [column, known?.skip === undefined ? { keep } : toRowFilter(keep, [...known.keep, ...known.skip])];
   });
-  if (choice === "ignoreColumn") return { ignoreColumn: [column] };
 
-  const answers: Record<"current" | "former" | "timesFor", string[]> = { current: [], former: [], timesFor: [] };
-  for (const label of labels) {
-    if (choice === "status") {
-      const status = await choose(`People with ${showLabel(label)}`, {
-        current: "are still there",
-        former: "have left",
-      });
-      answers[status].push(`${column}=${label}`);
-    } else {
-      output.step(`What's the multiplier for ${showLabel(label)}? 12 turns monthly pay into yearly pay.`);
-      answers.timesFor.push(`${column}=${label}:${await askNumber(parseFactor)}`);
-    }
-  }
-  return answers;
+  return {
+    ...mapping,
+    columns: addRoles(mapping.columns, options),
+    ...(filters.length > 0 && { where: { ...mapping.where, ...Object.fromEntries(filters) } }),
+    ...(options.fte !== undefined && { fte: { column: options.fte } }),
+    ...(options.payYear !== undefined && { year: { column: options.payYear } }),
+  };
 }
 
 /** Describes a doubt with the column's values, for the operator's terminal only. */

@@ -7,7 +7,7 @@ import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
 import { initDomain } from "@quorate/domain";
 import { keyAccountFrom } from "@quorate/service";
-import { testAddress, testHash } from "@quorate/testkit";
+import { seededRandom, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../framework/context.ts";
 import { createOutput } from "../output/output.ts";
 import { importRecords } from "./import.ts";
@@ -59,7 +59,7 @@ function createFakeTerminal(t: TestContext): string[] {
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   t.mock.getter(process, "stdin", () => stdin);
   t.mock.method(process.stderr, "write", (text: unknown) => {
-    if (/(Number:|as written:|\[y\/N\]) $/.test(String(text)))
+    if (/(Number:|a change:|as written:|\[y\/N\]) $/.test(String(text)))
       setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
     return true;
   });
@@ -156,11 +156,11 @@ for (const [format, text] of Object.entries({
     const { file, printed, take } = await createDataProviderFixture(t);
     const lines = createFakeTerminal(t);
     writeFileSync(file, Buffer.from(text, "latin1"));
-    lines.push("9", "2", "1", "2", "n");
+    lines.push("9", "2", "", "1", "2", "n");
     await assert.rejects(take(), { code: "USAGE_CONFIRM" });
     assert.match(printed.logged, /Which letters are right\?\n.*\n.* 2: Müller \(--encoding macintosh\)/);
     assert.match(printed.logged, /Encoding: macintosh .*name: Müller · born: 1990-04-03 .* income: 58200\n/s);
-    lines.push("2", "1", "2", "y");
+    lines.push("2", "", "1", "2", "y");
     assert.match(await take(), /1 added/);
     lines.push("y");
     assert.match(await take(), /1 unchanged/);
@@ -194,7 +194,7 @@ test("asks once in a terminal for the meaning and time zone of timestamps", asyn
   const { file, printed, take } = await createDataProviderFixture(t);
   const lines = createFakeTerminal(t);
   writeFileSync(file, '[{"id":"E1","income":5,"from":"2025-12-31T23:00:00.000Z","until":"2099-06-29T22:00:00.000Z"}]');
-  lines.push("1", "Berlin", "Europe/Berlin", "y");
+  lines.push("", "1", "Berlin", "Europe/Berlin", "y");
   assert.match(await take(), /1 added/);
   assert.match(printed.logged, /When does a record end\?.*1: the last day is that day in your time zone/s);
   assert.match(printed.logged, /from: 2026-01-01 · until: 2099-06-30 /);
@@ -225,7 +225,7 @@ test("rejects a possible totals row in a script, and asks about it every time in
   );
   assert.match(await take({ yes: true, skipLines: ["4"] }), /Rows: 2\./);
   const lines = createFakeTerminal(t);
-  lines.push("2", "y");
+  lines.push("2", "", "y");
   assert.match(await take(), /Rows: 3\./);
   assert.match(printed.logged, /line 4 counted as you said/);
 });
@@ -235,7 +235,7 @@ const STAFF = "id,Stan,Okres,income\nE1,pracuje,rok,48000\nE2,odszedł,rok,90000
 test("--yes settles no column, and the options that do are saved", async (t) => {
   const { file, printed, take } = await createDataProviderFixture(t);
   writeFileSync(file, STAFF);
-  await assert.rejects(take({ yes: true }), /"Stan".*--times-for .*quorate data-provider import \S*export/s);
+  await assert.rejects(take({ yes: true }), /"Okres".*--times-for .*quorate data-provider import \S*export/s);
   await assert.rejects(take({ yes: true, former: ["Stan"] }), /Write COLUMN=VALUE/);
 
   const answers = {
@@ -253,11 +253,11 @@ test("--yes settles no column, and the options that do are saved", async (t) => 
   assert.doesNotMatch(printed.logged, /odszedł/);
 });
 
-test("asks once in a terminal what a column means", async (t) => {
+test("one screen settles what the columns mean", async (t) => {
   const { file, printed, take } = await createDataProviderFixture(t);
   const lines = createFakeTerminal(t);
   writeFileSync(file, STAFF);
-  lines.push("1", "1", "2", "2", "1", "12", "y");
+  lines.push("2=left odszedł", "3=times rok:1|miesiąc:12", "", "y");
   assert.match(await take(), /2 added/);
   assert.match(printed.logged, /from 36000 to 90000/);
 
@@ -282,4 +282,91 @@ test("a mapping without columns only warns, and settling the doubt ends the stor
   assert.match(await take(options), /2 added.*Check line 3\. .*--last-day Sortie/s);
   assert.match(await take({ ...options, lastDay: ["Sortie"] }), /0 added, 1 unchanged\. Earlier records replaced: 1/);
   assert.match(await take(options), /0 added, 1 unchanged\. Earlier records replaced: 0/);
+});
+
+const readExport = (name: string): string =>
+  readFileSync(new URL(`../../../../test/vectors/tables/${name}.csv`, import.meta.url), "utf8");
+
+test("a new import settles the period, full-time pay and leavers, also for unknown headings", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
+  const staff =
+    "Attrition,EmployeeNumber,Ethnic Group,MonthlyIncome,Load,Site\nNo,1,A,5000,0.5,N\nYes,2,A,6100,1,N\nNo,4,B,4300,1,N\nNo,9,A,900,1,S\n";
+  writeFileSync(file, staff);
+  lines.push("", "2=reference", "4=income", "", "times=12", "5=fte", "1=left Yes", "6=only N", "", "y");
+  assert.match(await take(), /2 added/);
+  assert.match(printed.logged, /Amounts: actual.*Leavers: no column.*Which period does "MonthlyIncome" cover/s);
+  assert.match(printed.logged, /3 of 4 rows count.*multiplied by "Load"\n.*marked by "Attrition".*from 30000 to/s);
+  assert.doesNotMatch(await take({ yes: true }), /Nobody confirmed/);
+
+  writeFileSync(file, staff.replace(",S\n", ",West\n"));
+  await assert.rejects(take({ yes: true }), /line 5 has the new value "West" in the column "Site"/);
+  writeFileSync(file, staff.replace("Ethnic Group", "Gone"));
+  await assert.rejects(take({ yes: true }), /"Gone" is new, and the column "Ethnic Group" is missing/);
+  lines.push("", "y");
+  assert.match(await take(), /2 unchanged/);
+  assert.match(await take({ yes: true }), /2 unchanged/);
+});
+
+test("ended contracts, earlier years and part time are right with their options, and named without them", async (t) => {
+  const { file, take } = await createDataProviderFixture(t);
+  const tryOut = (name: string, options: object = {}): Promise<string> => {
+    writeFileSync(file, readExport(name));
+    return take({ dryRun: true, from: "2026-01-01", ...options }).catch((error: Error) => error.message);
+  };
+
+  for (const [name, named, options, right] of [
+    ["contract-end", /"Contract End"/, { lastDay: ["Contract End"] }, /1 added.*no record: 2, 3\./s],
+    ["old-year", /can be ignored: "Fiscal Year"/, { where: ["Fiscal Year=2026"] }, /70000 in all.*1 added/s],
+    ["fte", /can be ignored: "Name", "FTE"/, { fte: "FTE" }, /from 60000 to 90000/],
+    ["two-years", /different years, add --pay-year/, { payYear: "Year" }, /3 added/],
+  ] as const) {
+    assert.match(await tryOut(name), named);
+    assert.match(await tryOut(name, options), right);
+  }
+});
+
+test("nothing is stored with a column that was neither used, confirmed as ignored, nor named in a warning (seed 72)", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const { pick } = seededRandom(72);
+  const lines = createFakeTerminal(t);
+  // All but the last change the right answer.
+  const spares = Object.entries({
+    Load: ["1", "0.5"],
+    Year: ["2026", "2019"],
+    Attrition: ["No", "Yes"],
+    Team: ["A", "B"],
+  });
+  const outcomes = new Set<string>();
+  let confirmed: readonly string[] = [];
+
+  for (let round = 0; round < 30; round += 1) {
+    const columns = spares.filter(() => pick([true, true, false]));
+    const names = columns.map(([name]) => name);
+    const rows = [0, 1].map((n) => ({
+      id: `E${n}`,
+      income: 50 + n,
+      ...Object.fromEntries(columns.map(([name, cells]) => [name, cells[n]])),
+    }));
+    writeFileSync(
+      file,
+      pick([JSON.stringify(rows), [["id", "income", ...names], ...rows.map(Object.values)].join("\n")]),
+    );
+
+    const way = pick(["screen", "proposal", "saved", "saved"]);
+    if (way === "screen") lines.push("", "y");
+    if (way !== "saved") confirmed = way === "screen" ? names : [];
+
+    printed.logged = "";
+    const options = { yes: way !== "screen", attribute: way === "saved" ? undefined : "income" };
+    const shown = await take(options).catch((error: Error) => assert.match(error.message, /(is|are) (new|missing)/));
+    outcomes.add(shown === undefined ? "stopped" : way);
+    if (shown === undefined) continue;
+
+    for (const name of names) {
+      if (way === "screen") assert.match(printed.logged, new RegExp(`${name} +ignored`));
+      if (!confirmed.includes(name)) assert.match(shown, new RegExp(`Nobody confirmed .*"${name}"`));
+    }
+  }
+  assert.equal(outcomes.size, 4);
 });

@@ -16,7 +16,8 @@ import { createAsk } from "../input/table-prompts.ts";
 import { confirm } from "../job/request/panel.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
-import { addRoles, askRole, describeDoubt, type RoleOptions, withRoleOptions } from "./column-roles.ts";
+import { applyRoleOptions, describeDoubt, type RoleOptions, withRoleOptions } from "./column-roles.ts";
+import { confirmImport, describeGuess, describeMapping, describeMultipliers } from "./confirm-import.ts";
 import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
 import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "./records-source.ts";
 import { dataProviderFolder } from "./settings.ts";
@@ -120,26 +121,41 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   const file =
     options.mapping ?? join(dataProviderFolder(context.home), `mapping-${dataset.dataset.slice(2, 10)}.jsonc`);
   const isProposed = own === undefined && (proposal !== undefined || !existsSync(file));
-  let text: string;
+  let text: string | undefined;
+  let written: ImportMapping;
   if (isProposed) {
     const attribute = options.attribute ?? getOnlyAttribute(definition);
     if (isAsking) await resolveAmbiguities(async () => ({ doubts: await domain.readDoubts(source) }));
     const answered = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
     const byPeriod = options.timesFor === undefined ? {} : { times: "1" };
-    const proposed = await propose(context, path, { ...options, ...byPeriod, ...answered, attribute });
-    for (const line of describeMapping({ ...proposed, columns: addRoles(proposed.columns, options) }))
-      output.step(line);
-    if (!isAsking && options.yes !== true && options.dryRun !== true)
-      throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
-    text = `${JSON.stringify(proposed, null, 2)}\n`;
+    written = await propose(context, path, { ...options, ...byPeriod, ...answered, attribute }, isAsking);
   } else {
     if (own === undefined) output.step(`using your saved mapping, ${file}`);
     text = own ?? readTextFile(file, "mapping");
+    written = domain.parseImportMapping(text);
   }
-  const written = domain.parseImportMapping(text);
-  let columns = addRoles(written.columns, options);
-  const mapping = (): ImportMapping => ({ ...written, ...answers, columns }) as ImportMapping;
-  for (const end of new Set(written.records.map(({ validUntil }) => validUntil)))
+
+  let chosen = applyRoleOptions(written, options);
+  const mapping = (base = chosen): ImportMapping => ({ ...base, ...answers }) as ImportMapping;
+  // A database URL may contain a password.
+  const name = source.format === "postgres" ? "query" : path;
+  const reader = {
+    file: name,
+    count: (draft: ImportMapping) => resolveAmbiguities(() => domain.countColumns(source, mapping(draft), signal)),
+    inspect: (draft: ImportMapping) => domain.inspectRecords({ source, mapping: mapping(draft), definition }, signal),
+  };
+
+  const isGuess = own === undefined && chosen.ignore === undefined;
+  if (isGuess && isAsking) chosen = await confirmImport(context, reader, chosen);
+  else if (isGuess) {
+    for (const line of describeMapping(chosen)) output.step(line);
+    if (isProposed && options.yes !== true && options.dryRun !== true)
+      throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
+    output.warn(describeGuess(chosen));
+    output.addToResult("warnings", describeGuess(chosen));
+  }
+
+  for (const end of new Set(chosen.year === undefined ? chosen.records.map(({ validUntil }) => validUntil) : []))
     if (typeof end === "string" && Date.parse(end) < Date.now() + EXPIRY_WARNING_MS)
       output.warn(
         `These records are valid until ${end}. For queries about later days, change "validUntil" in ${file}.`,
@@ -162,18 +178,19 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   /** Summarizes the source without anything that must stay out of logs. */
   const summarize = async (): Promise<ImportInspection> => {
     output.progress("looking through the records");
-    const preview = await resolveAmbiguities(() =>
-      domain.inspectRecords({ source, mapping: mapping(), definition }, signal),
-    ).catch(advise);
-    const [doubt] = preview.columnDoubts ?? [];
-    if (isAsking && doubt !== undefined) {
-      columns = addRoles(columns, await askRole(context, doubt));
+    const preview = await resolveAmbiguities(() => reader.inspect(chosen)).catch((error: unknown) => {
+      // The screen can't change a column that's gone.
+      const isEditable = isQuorateError(error, "MAPPING_INVALID") && error.details?.column === undefined;
+      if (!isAsking || !isEditable) return advise(error);
+      output.warn(error.message);
+      return undefined;
+    });
+    if (preview === undefined || (isAsking && preview.columnDoubts?.length)) {
+      chosen = await confirmImport(context, reader, chosen);
       return await summarize();
     }
 
     if (preview.read !== undefined) {
-      // A database URL may contain a password.
-      const name = source.format === "postgres" ? "query" : path;
       output.step(`${name}: ${describeReport(preview.read)}`);
       output.addToResult("tables", { file: name, ...preview.read });
     }
@@ -185,18 +202,18 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
         // Stderr ends up in logs, so the preview goes where the result would have gone.
-        if (!output.json) output.result(preview, describe(preview, columns));
+        if (!output.json) output.result(preview, describe(preview, chosen.columns));
         throw error;
       });
       output.result({ ...preview, report }, [
-        ...describe(preview, columns),
+        ...describe(preview, chosen.columns),
         `Would be stored: ${describeCounts(report)}`,
         ...describePeople(report),
         "Nothing was stored.",
       ]);
       return;
     }
-    for (const line of describe(preview, columns)) output.step(line);
+    for (const line of describe(preview, chosen.columns)) output.step(line);
     const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
     for (const line of [describeCounts(trial), ...describePeople(trial)]) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
@@ -217,10 +234,12 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   // Signal handlers only run between turns of the event loop.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
-  const learned = Object.entries({ ...answers, columns }).filter(
+  const learned = Object.entries(mapping()).filter(
     ([name, value]) => !isDeepStrictEqual(written[name as keyof ImportMapping], value),
   );
-  if (isProposed || learned.length > 0) saveMapping(context, file, text, Object.fromEntries(learned));
+  const isRewritten = learned.some(([, value]) => value === undefined);
+  if (text === undefined || isRewritten) saveMapping(context, file, `${JSON.stringify(mapping(), null, 2)}\n`, {});
+  else if (learned.length > 0) saveMapping(context, file, text, Object.fromEntries(learned));
   output.result(report, [
     describeCounts(report),
     ...describePeople(report),
@@ -262,36 +281,6 @@ function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
           "To import several at once, use --mapping.",
     { docsPath: "operate/data-provider.md#mappings" },
   );
-}
-
-function describeMapping({ subject, papers, records, columns }: ImportMapping): readonly string[] {
-  const from = (where: string | { column: string } | { columns: readonly string[] }): string =>
-    typeof where === "string" ? where : `"${"column" in where ? where.column : where.columns.join('" and "')}"`;
-  return [
-    `Reference: ${from(subject)}`,
-    papers === undefined
-      ? "ID details: none, because a name, birth date or document number is missing"
-      : `ID details: ${from(papers.name)}, ${from(papers.birthDate)}, ${from(papers.documentNumber)}`,
-    ...records.flatMap((record) => {
-      if (!("attribute" in record)) return [];
-      const { attribute, value, validFrom, validUntil, budget } = record;
-      const factor = describeMultipliers(columns) ?? value.times;
-      const times = factor === undefined ? "" : ` times ${factor}`;
-      return (
-        `${attribute}: ${from(value)}${times}, valid from ${from(validFrom)} until ${from(validUntil)}, ` +
-        `for up to ${budget} answers`
-      );
-    }),
-  ];
-}
-
-/** Such as `12 or 52, depending on "Frequency"`. Undefined without multipliers by pay period. */
-function describeMultipliers(columns: ImportMapping["columns"] = {}): string | undefined {
-  for (const [column, role] of Object.entries(columns)) {
-    if (typeof role === "string" || role.times === undefined) continue;
-    return `${[...new Set(Object.values(role.times))].join(" or ")}, depending on "${column}"`;
-  }
-  return undefined;
 }
 
 /** Describes the changes to people, and which of them need review. */

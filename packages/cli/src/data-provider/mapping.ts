@@ -57,6 +57,7 @@ export async function propose(
   { output }: Context,
   path: string,
   options: SourceOptions & ProposalOptions & { readonly attribute: string },
+  isDraft: boolean = false,
 ): Promise<ImportMapping> {
   const { presets, proposeMapping, readColumns } = await loadDataProvider();
   if (options.preset !== undefined && !Object.hasOwn(presets, options.preset))
@@ -64,22 +65,31 @@ export async function propose(
       "USAGE_FORMAT",
       `--preset ${options.preset} isn't valid. Use one of ${Object.keys(presets).join(", ")}.`,
     );
-  const year = new Date().getFullYear();
-  const lastYear = new Date(Date.now() + EXPIRY_WARNING_MS).getFullYear();
   const { preset, mapping } = proposeMapping(await readColumns(resolveSource(path, options)), {
     attribute: options.attribute,
     preset: options.preset as keyof typeof presets | undefined,
     times: options.times === undefined ? undefined : parseTimes(options.times),
-    validFrom: options.from === undefined ? `${year}-01-01` : parseDay(options.from, "--from"),
-    validUntil: options.until === undefined ? `${lastYear}-12-31` : parseDay(options.until, "--until"),
+    ...getFixedDates(options),
+    isDraft,
   });
   output.step(`recognized the column names (preset: ${preset})`);
   return { ...parseFormatChoices(options), ...mapping, columns: {} } as ImportMapping;
 }
 
-function parseTimes(typed: string): number {
+/** @throws FatalError `USAGE_FORMAT` */
+export function parseTimes(typed: string): number {
   const { value, problem } = readNumber(typed);
   if (problem !== undefined || Number(value) <= 0)
     throw new FatalError("USAGE_FORMAT", `--times ${typed} ${problem ?? "isn't above 0."}`);
   return Number(value);
+}
+
+/** The dates of records for which no column has one. */
+export function getFixedDates({ from, until }: ProposalOptions): Record<"validFrom" | "validUntil", string> {
+  const year = new Date().getFullYear();
+  const lastYear = new Date(Date.now() + EXPIRY_WARNING_MS).getFullYear();
+  return {
+    validFrom: from === undefined ? `${year}-01-01` : parseDay(from, "--from"),
+    validUntil: until === undefined ? `${lastYear}-12-31` : parseDay(until, "--until"),
+  };
 }

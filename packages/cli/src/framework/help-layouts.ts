@@ -13,7 +13,7 @@ const LIMITS = "wall-time memory output fuel";
 const RPC = "rpc-batch rpc-rate rpc-blocks confirmations max-fee agreement";
 
 const jobGroups = {
-  "Program and data": "runtime data arg set column stdin env origin origin-rpc",
+  "Program and data": "runtime data arg set mapping column where stdin env origin origin-rpc",
   Tasks: "each each-file per-job check resume retry",
   Providers:
     "seats quorum spares shadows welcome-newcomers accept-probation offers second-panel no-second-panel two-first",
@@ -42,8 +42,8 @@ const dataProviderGroups = {
 
 const recordGroups = {
   Source: "format query list",
-  "Columns and amounts": "mapping preset times times-for ignore-column confirm-amounts add-up",
-  Dates: "from until last-day rehire-date current former timestamps time-zone",
+  "Columns and amounts": "mapping preset where times times-for fte ignore-column confirm-amounts add-up",
+  Dates: "from until pay-year last-day rehire-date current former timestamps time-zone",
   "Changed records": "correct new-papers new leave-out",
   "Reading tables": TABLES,
 };
@@ -146,7 +146,7 @@ export const helpLayouts: Readonly<Record<string, HelpLayout>> = {
     example: "election.json --program stv --set winners=3 --again",
     usual: "program set again out",
     groups: {
-      "What to accept": "rules arg engine requester provider origin draw not-before",
+      "What to accept": "rules table arg engine requester provider origin draw not-before",
       Network: "market rpc origin-rpc offline",
       Files: "overwrite save badge",
     },

@@ -61,6 +61,21 @@ export function withoutTableOptions<T extends TableOptions>(options: T): Omit<T,
   return others;
 }
 
+/**
+ * Parses `--where` into the values that count, by column.
+ *
+ * @throws FatalError `USAGE_FORMAT`
+ */
+export function parseWhere(texts: readonly string[]): Readonly<Record<string, readonly string[]>> {
+  const filters = new Map<string, readonly string[]>();
+  for (const text of texts) {
+    const [, column, value = ""] = /^(.+?)=(.*)$/s.exec(text) ?? [];
+    if (column === undefined) throw new FatalError("USAGE_FORMAT", `--where ${text} isn't valid. Write COLUMN=VALUE.`);
+    filters.set(column, [...(filters.get(column) ?? []), value]);
+  }
+  return Object.fromEntries(filters);
+}
+
 function parseLines(texts: readonly string[], flag: string): readonly number[] {
   return texts
     .flatMap((text) => text.split(","))

@@ -4,8 +4,8 @@ import { settingsOf } from "@quorate/programs";
 import type { FetchedOrigin } from "@quorate/sdk";
 import { getAutoLimits } from "@quorate/sdk/internal";
 import type { AutoLimits } from "@quorate/sdk/jobs";
-import { type AskAboutTable, type LoadedProgram, loadProgram } from "@quorate/sdk/node";
-import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
+import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/node";
+import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/request/origins.ts";
 import { findAnyProgram } from "./added-programs.ts";
 import { needsBundling } from "./needs-bundling.ts";
@@ -28,7 +28,12 @@ export type ProgramOptions = PackageOptions &
     readonly set?: readonly string[];
     /** `name=Schüler`: what a column of the program is called in the table. */
     readonly column?: readonly string[] | undefined;
+    readonly where?: readonly string[] | undefined;
+    /** The path of a mapping file. */
+    readonly mapping?: string | undefined;
   };
+
+type Prompts = Pick<LoadOptions, "ask" | "confirmMapping">;
 
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
@@ -53,7 +58,7 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
  *
  * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
  * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
- * @param ask - Resolves ambiguities in a table. Without it, they're errors.
+ * @param prompts - Without them, an ambiguous table is an error, and a guessed mapping a warning.
  * @throws FatalError `USAGE_PROGRAM`, `BUILD_FAILED`, `PROGRAM_UNUSABLE`, and those of `loadProgram`
  */
 export async function loadPackage(
@@ -61,22 +66,22 @@ export async function loadPackage(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean = false,
-  ask?: AskAboutTable,
+  prompts?: Prompts,
 ): Promise<LoadedPackage> {
   const project = findProject(program);
   if (project !== undefined) {
     const found = getProjectOptions(program, project, options);
     // A project's own build decides what its program is.
-    const pkg = await loadFile(found.program, found.options, home, mayRehearse, ask);
+    const pkg = await loadFile(found.program, found.options, home, mayRehearse, prompts);
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
-  if (!needsBundling(program, options.runtime)) return await loadFile(program, options, home, mayRehearse, ask);
+  if (!needsBundling(program, options.runtime)) return await loadFile(program, options, home, mayRehearse, prompts);
 
   const { createBundle } = await import("./build-program.ts");
   const name = basename(program).replace(/\.\w+$/, ".js");
   const files = { ...options.files, [name]: createBundle(program) };
-  return await loadFile(name, { ...options, files }, home, mayRehearse, ask);
+  return await loadFile(name, { ...options, files }, home, mayRehearse, prompts);
 }
 
 async function loadFile(
@@ -84,18 +89,23 @@ async function loadFile(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean,
-  ask: AskAboutTable | undefined,
+  prompts: Prompts | undefined,
 ): Promise<LoadedPackage> {
-  const { set, column, origins, files } = options;
+  const { set, column, where, mapping, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
   if (unclear !== undefined) {
     throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
   }
-  const table = { ...parseTableOptions(options), columns: column && settingsOf(column) };
+  const table = {
+    ...parseTableOptions(options),
+    columns: column && settingsOf(column),
+    where: where && parseWhere(where),
+    mapping,
+  };
   const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
   const pkg = await loadProgram(source, {
     rehearse: mayRehearse,
-    ask,
+    ...prompts,
     origins,
     findProgram: (name) => findAnyProgram(home, name),
     spelling: FLAG_SPELLING,

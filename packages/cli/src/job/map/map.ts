@@ -10,7 +10,8 @@ import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { withoutTableOptions } from "../../input/table-options.ts";
 import { createAsk, reportTables } from "../../input/table-prompts.ts";
 import { parsePercent } from "../../input/units.ts";
-import { type LoadedPackage, loadPackage } from "../../package/load-package.ts";
+import { loadAndConfirm } from "../../package/confirm-mapping.ts";
+import type { LoadedPackage } from "../../package/load-package.ts";
 import { getPackageWarnings } from "../../package/package-options.ts";
 import { findProject } from "../../package/project.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
@@ -73,7 +74,7 @@ async function loadWork(
   program: string,
   options: MapOptions,
 ): Promise<{ readonly work: Tasks; readonly pkg: LoadedPackage; readonly programId: MapState["programId"] }> {
-  const { output, home } = context;
+  const { output } = context;
   const ask = createAsk(context, options);
   const read = (header = options.header) =>
     readTasks({ ...options, ...omitUndefined({ header }) }, (text) => output.warn(text), ask);
@@ -96,8 +97,7 @@ async function loadWork(
 
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
   const inputs = { ...timed, origins: await fetchData(context, options, "job map") };
-  const pkg = await loadPackage(pinned, setsArguments ? { ...inputs, arg: work.args } : inputs, home, false, ask);
-  reportTables(output, pkg.tables);
+  const pkg = await loadAndConfirm(context, pinned, setsArguments ? { ...inputs, arg: work.args } : inputs, false);
   for (const text of getPackageWarnings(pkg)) output.warn(text);
   return { work, pkg, programId };
 }

@@ -7,8 +7,8 @@ import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/n
 import type { JobRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
-import { createAsk, reportTables } from "../../input/table-prompts.ts";
-import { type LoadedPackage, loadPackage } from "../../package/load-package.ts";
+import { loadAndConfirm } from "../../package/confirm-mapping.ts";
+import type { LoadedPackage } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import { checkStartup, getShortResult, getStartupWarning, preview, requireResult } from "../../package/preview.ts";
 import { requireDestination } from "../result/save-result.ts";
@@ -34,9 +34,8 @@ export async function loadJob(context: Context, program: string, options: Reques
   checkFlags(options);
 
   const { origins, snapshot } = (await fetchRunData(context, options)) ?? {};
-  const pkg = await loadPackage(program, { ...options, origins }, context.home, true, createAsk(context, options));
+  const pkg = await loadAndConfirm(context, program, { ...options, origins }, true);
   if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
-  reportTables(output, pkg.tables);
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);
 

@@ -16,6 +16,8 @@ export function withPackageOptions(command: Command): Command {
     .option("--arg <text...>", "arguments for the program")
     .option("--set <name=value...>", "settings of a ready program. See quorate program show NAME")
     .option("--column <name=column...>", "what a ready program's columns are called in your table")
+    .option("--where <name=value...>", "count only the rows with these values, such as Status=Paid")
+    .option("--mapping <file>", "confirmed mapping of a ready program's table, so that nothing is guessed")
     .option("--env <name=value...>", "environment variables for the program")
     .option(
       "--wall-time <duration>",

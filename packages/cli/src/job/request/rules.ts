@@ -6,7 +6,7 @@ import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/prog
 import { type AnnouncedDraw, hashRules } from "@quorate/sdk";
 import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
-import { withoutTableOptions } from "../../input/table-options.ts";
+import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";
 import { loadPackage, type ProgramOptions, type ReadyPackage } from "../../package/load-package.ts";
 import { checkDrawOptions } from "./draw.ts";
 
@@ -49,10 +49,27 @@ export async function showRules(context: Context, program: string, options: Rule
       ? ["To cover the draw's name and account too, add --announce NAME."]
       : []),
     ...(ready === undefined ? ["That includes the limits. If job preview raises them, give them here too."] : []),
+    ...describeTables(ready, options),
     ...(runnableData.length === 0 ? [] : [describeRunnable(runnableData)]),
     "Publish it with this command before the job runs. Readers then check the certificate with",
     `  quorate check FILE --rules ${hash}${draw === undefined ? "" : " --not-before TIME"}`,
   ]);
+}
+
+function describeTables(ready: Program | undefined, options: RulesOptions): readonly string[] {
+  if (ready === undefined) {
+    const isConverted =
+      Object.keys(parseTableOptions(options)).length > 0 || (options.mapping ?? options.column ?? options.where);
+    return isConverted
+      ? ["For custom code, converting a table counts as data. Publish the CSV that the program gets."]
+      : [];
+  }
+
+  return [
+    options.mapping === undefined
+      ? "It covers your table options. If the table has other columns than these and the program's, add --mapping."
+      : "It covers the mapping and your table options.",
+  ];
 }
 
 function describeRunnable(files: readonly string[]): string {

@@ -1,12 +1,14 @@
 import { FatalError } from "@quorate/core";
 import { findProgram, settingsOf } from "@quorate/programs";
 import type { CertificateAccepts } from "@quorate/sdk";
+import { readInput } from "@quorate/sdk/internal/node";
 import { parseAddress } from "../../input/units.ts";
 import { type OriginOptions, readRecipes } from "../request/origins.ts";
 
 /** The flags of `quorate check` that say what the reader requires. */
 export type RequirementOptions = OriginOptions & {
   readonly rules?: string;
+  readonly table?: string;
   readonly program?: string;
   readonly set?: readonly string[];
   readonly arg?: readonly string[];
@@ -44,6 +46,7 @@ export function parseRequirements(options: RequirementOptions): Omit<Certificate
 
   const required = {
     rules,
+    table: options.table === undefined ? undefined : readInput(options.table),
     program,
     settings,
     args: arg,

@@ -22,9 +22,9 @@ import {
 import { EMPTY_RESULT, hasOrigins, isSameLimits } from "@quorate/sdk/internal";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Context } from "../../framework/context.ts";
-import { createAsk, reportTables } from "../../input/table-prompts.ts";
 import { formatTable, oneLine } from "../../output/output.ts";
-import { loadPackage, type ProgramOptions } from "../../package/load-package.ts";
+import { loadAndConfirm } from "../../package/confirm-mapping.ts";
+import type { ProgramOptions } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import { sizeProgram } from "../../package/preview.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
@@ -45,8 +45,7 @@ export async function previewJob(
   const { output: out } = context;
   requireDestination(options);
   const origins = await fetchData(context, options);
-  const pkg = await loadPackage(program, { ...options, origins }, context.home, true, createAsk(context, options));
-  reportTables(out, pkg.tables);
+  const pkg = await loadAndConfirm(context, program, { ...options, origins }, true);
   for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
     out.warn(text);
   if (pkg.isRehearsal) {

@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { test } from "node:test";
+import type { Context } from "../framework/context.ts";
+import { createOutput } from "../output/output.ts";
+import { loadAndConfirm } from "./confirm-mapping.ts";
+
+test("a terminal confirms a mapping once, and scripts pass its file or get a warning", async (t) => {
+  const home = mkdtempSync(join(tmpdir(), "quorate-mapping-"));
+  t.after(() => rmSync(home, { recursive: true }));
+
+  const lines: string[] = [];
+  const stdin = Object.assign(new PassThrough(), { isTTY: true });
+  t.mock.getter(process, "stdin", () => stdin);
+  t.mock.method(process.stderr, "write", (text: unknown) => {
+    if (String(text).endsWith("a change: "))
+      setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
+    return true;
+  });
+
+  let logged = "";
+  const stream = { write: (text: unknown) => (logged += text) };
+  const context = {
+    home,
+    signal: t.signal,
+    output: createOutput({ json: false, stdout: stream, stderr: stream }),
+  } as Context;
+  const file = join(home, "gifts.csv");
+  const read = async (options: object = {}) =>
+    (await loadAndConfirm(context, "totals", { data: [file], ...options }, false)).tables?.[0];
+
+  const gifts = "group,amount,Net,Status\nA,12,10,Paid\nA,90,80,Refunded\nB,25,21,Paid\n";
+  writeFileSync(file, gifts);
+  lines.push("1=ignore", "", "1=group", "3=sum", "Net=amount", "4=only Payed", "4=only paid", "");
+  const confirmed = await read();
+  assert.deepEqual([confirmed?.rows, confirmed?.mapping?.ignore, lines], [2, ["amount"], []]);
+  assert.match(logged, /4 +Status +ignored +Paid \(2\), Refunded \(1\)\n+ +3 of 3 rows count/);
+  assert.match(logged, /no column for "group".*has no value "Payed".*only Paid .*2 of 3 rows count/s);
+
+  const [, mapping] = /--mapping '?([^'\n]+)/.exec(logged) ?? [];
+  assert.equal((await read())?.rows, 2);
+  assert.equal((await read({ mapping, yes: true }))?.rows, 2);
+  assert.deepEqual((await read({ where: ["Status=Paid"], yes: true }))?.unconfirmed?.ignored, ["Net"]);
+
+  writeFileSync(file, `${gifts}C,7,6,Pending\n`);
+  await assert.rejects(read({ mapping }), /new value "Pending"/);
+  lines.push("4=only Paid|Pending", "");
+  assert.equal((await read())?.rows, 3);
+});
