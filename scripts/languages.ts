@@ -27,6 +27,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
       "../../sdk/src/certificates/wording.ts",
       "../../sdk/src/origins/wording.ts",
       "../../sdk/src/rules/wording.ts",
+      "../../sdk/src/tables/wording.ts",
     ],
     { cwd: app },
   ).sort()) {

@@ -1,11 +1,11 @@
 import { settingsOf } from "@quorate/programs";
 import type { CertificateAccepts } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
-import { Button, Disclosure, TextField } from "../ui/index.ts";
+import { Button, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
 import styles from "./certificate-view.module.css";
 
 /** What a reader requires of a job, from its announcement. */
-export type Announcement = Pick<CertificateAccepts, "rules" | "settings" | "engine" | "notBefore">;
+export type Announcement = Pick<CertificateAccepts, "rules" | "settings" | "engine" | "notBefore" | "table">;
 
 const EMPTY = { rules: "", settings: "", engine: "", notBefore: "" };
 
@@ -16,6 +16,8 @@ export default function AnnouncementForm({
   readonly onCheck: (announcement: Announcement) => void;
 }): ReactNode {
   const [typed, setTyped] = useState(EMPTY);
+  const [table, setTable] = useState<File>();
+  const [failure, setFailure] = useState<unknown>();
   const bind = (name: keyof typeof EMPTY) => ({
     value: typed[name],
     onChange: (value: string) => setTyped({ ...typed, [name]: value }),
@@ -30,6 +32,12 @@ export default function AnnouncementForm({
   const isHash = rules === undefined || /^(0x)?[0-9a-f]{64}$/i.test(rules);
   const isEngine = engine === undefined || /^[\w-]+@\S+$/.test(engine);
   const areSettings = Object.keys(settings ?? {}).length === lines.length;
+
+  const compare = async (): Promise<void> => {
+    setFailure(undefined);
+    onCheck({ rules, settings, engine, notBefore, table: table && new Uint8Array(await table.arrayBuffer()) });
+  };
+
   return (
     <div className={styles.screenOnly}>
       <Disclosure title="Compare with the announcement">
@@ -41,6 +49,15 @@ export default function AnnouncementForm({
             error={isHash ? undefined : "Paste the whole hash: 0x and 64 more characters."}
             {...bind("rules")}
           />
+          <FileDrop
+            label={
+              table?.name ??
+              "Drop the published table, to check that it yields the job's data. It stays in this browser."
+            }
+            button="Choose the table"
+            onFiles={([file]) => setTable(file)}
+          />
+          {failure === undefined ? undefined : <ErrorNote error={failure} />}
           <TextField
             label="Announced settings"
             hint="Write one on each line."
@@ -64,7 +81,7 @@ export default function AnnouncementForm({
             <Button
               isSmall
               isDisabled={!(isHash && isEngine && areSettings)}
-              onPress={() => onCheck({ rules, settings, engine, notBefore })}
+              onPress={() => void compare().catch(setFailure)}
             >
               Compare
             </Button>

@@ -91,7 +91,7 @@ function Line({
 }
 
 function addCaveats(status: Status, { caveats, steps, origins }: CheckedCertificate, topic: Topic): Status {
-  const own = caveats.filter(({ id }) => topics[id] === topic);
+  const own = caveats.filter(({ id, reason }) => (reason?.startsWith("table") ? "data" : topics[id]) === topic);
   if (own.length === 0) return status;
 
   // The note about the data's origin has these texts already.

@@ -9,7 +9,7 @@ import {
 } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react";
-import { type Address, isAddressEqual } from "viem";
+import { type Address, isAddressEqual, sha256 } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { networkKey, useNames, useSession, useTrustPolicy } from "../connection/index.ts";
 import { toAppUrl } from "../lib/share.ts";
@@ -68,14 +68,15 @@ function CheckedView({
   ];
   // The text may be too long for a cache key.
   const id = useId();
+  const required = useMemo(() => ({ ...announced, table: announced.table && sha256(announced.table) }), [announced]);
   const query = useQuery<CheckedCertificate>({
-    queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs, extra, announced],
+    queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs, extra, required],
     enabled: trust.isLoaded,
     retry: false,
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
     // A verdict must not stay on screen once the reader requires something else.
-    placeholderData: (earlier, last) => (runs > 0 && last?.queryKey.at(-1) === announced ? earlier : undefined),
+    placeholderData: (earlier, last) => (runs > 0 && last?.queryKey.at(-1) === required ? earlier : undefined),
     queryFn: ({ signal }) => {
       const again = runs > 0 && runHere(signal);
       const accepts = { ...announced, chainId, market };

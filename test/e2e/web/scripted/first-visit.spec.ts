@@ -35,7 +35,7 @@ for (const look of looks({ size: "phone", colorScheme: "light" })) {
 }
 
 for (const look of looks({ size: "phone", colorScheme: "dark" })) {
-  test(`a newcomer has three providers check a workbook in six clicks: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
+  test(`a newcomer has three providers check a workbook in seven clicks: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
     visit,
   }) => {
     const { page, press, clicks, sees } = await arrive(visit, look);
@@ -48,6 +48,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await expect(total).toBeVisible();
     await expect(page.getByText("Used: 4 lines, 2 columns.")).toBeVisible();
     await sees("table");
+    await press("button", "Read it like this");
 
     await expect(page.getByText("2 of 3 providers must agree")).toBeVisible();
     await sees("price");
@@ -57,7 +58,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await expect(page.getByText(AGREED)).toBeVisible();
     await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
     await expect(total).toBeVisible();
-    expect(clicks()).toBeLessThanOrEqual(6);
+    expect(clicks()).toBeLessThanOrEqual(7);
     await sees("result");
 
     const [download] = await Promise.all([page.waitForEvent("download"), press("button", /^CSV$/)]);
@@ -78,9 +79,9 @@ test("a program says what's wrong with a table, and a stranger's program runs to
   await page.getByRole("textbox", { name: "Price per unit" }).fill("2");
   await expect(page.getByText("wrong.csv, line 3: A shows less than in wrong.csv, line 2.")).toBeVisible();
   await drop(page, "Zähler im Mai.xlsx", Buffer.from(writeWorkbook(ROWS)));
-  await expect(page.getByText("Which column is “meter”?")).toBeVisible();
-  await page.getByRole("button", { name: "Zähler (A, A)" }).click();
-  await expect(page.getByText("Not sent to anybody: Straße.")).toBeVisible();
+  await expect(page.getByText("Choose a column for “meter”.")).toBeVisible();
+  await page.getByLabel("Role of Zähler").selectOption("meter");
+  await expect(page.getByText("Not used: Straße.")).toBeVisible();
   await expect(page.getByRole("region", { name: "Result: meters" }).getByText("7.00").first()).toBeVisible();
 
   const name = await publish(market);

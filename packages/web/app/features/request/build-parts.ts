@@ -1,4 +1,4 @@
-import { type Manifest, utf8 } from "@quorate/core";
+import { type Manifest, utf8, withDataNote } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
 import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
 import { findProgramProblem, getEngineName } from "./files.ts";
@@ -55,10 +55,11 @@ export function buildParts(
 
   const firstProblem = problems.program ?? problems.args ?? problems.stdin ?? Object.values(limitProblems)[0];
   if (program === undefined || engine === undefined || firstProblem !== undefined) return { problems };
-  return {
+  const parts: Parts = {
     manifest: { version: 1, engine, program: program.name, args, env: {}, ...(stdin !== "" && { stdin }), limits },
     files: new Map([program, ...files.data].map(({ name, bytes }) => [name, bytes])),
   };
+  return withDataNote(parts, files.note);
 }
 
 /** Hashes the form's content, to check that the preview ran exactly what would be sent. */

@@ -1,5 +1,5 @@
 import { equalBytes, type Manifest, utf8 } from "@quorate/core";
-import type { Answers } from "@quorate/tables";
+import type { Answers, TableMapping } from "@quorate/tables";
 import type { ChosenProvider } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/task-runs.ts";
 import { programWords } from "../../parts/program-words.ts";
@@ -64,8 +64,10 @@ export type RequestDraft = {
   readonly example?: string | undefined;
   /** Signed file of the program, where somebody else published it. */
   readonly published?: string | undefined;
-  /** Maps a ready program's columns to the table's. If absent, the table is sent as it is. */
+  /** The columns that a ready program's proposed mapping starts with. If absent, the table is sent as it is. */
   readonly columns?: Readonly<Record<string, string>> | undefined;
+  /** The table's mapping as it's shown. `key` stands for the program and the headings that it's for. */
+  readonly mapped?: { readonly key: string; readonly mapping: TableMapping; readonly isAccepted: boolean } | undefined;
   /** The user's answers about an ambiguous table. */
   readonly reading?: Omit<Answers, "columns"> | undefined;
   /** Providers chosen for this job. Default: the trust list. Stored drafts use this key. */
@@ -121,6 +123,8 @@ export type DraftFiles = {
   readonly each?: readonly DraftFile[] | undefined;
   /** Settings that a ready program needs to read its table as the page did. Typed ones win. */
   readonly args?: readonly string[] | undefined;
+  /** How that table was read, for the job's certificate. */
+  readonly note?: string | undefined;
 };
 
 /** The form before anything was typed. */
@@ -144,7 +148,8 @@ export function getJobName({ draft, files }: { readonly draft: RequestDraft; rea
 }
 
 /** Maps the result's columns to their names in the user's table. */
-export function getHeadings({ example, columns, published }: RequestDraft): Headings {
+export function getHeadings({ example, columns: given, mapped, published }: RequestDraft): Headings {
+  const columns = mapped?.mapping.columns ?? given;
   return example?.startsWith("totals@") && published === undefined
     ? { group: columns?.group, total: columns?.amount }
     : {};

@@ -72,7 +72,7 @@ export function ProgramSection({
   };
   const edit = (): void => {
     // The program goes on reading the columns that it knows.
-    if (prepared.files !== undefined) changeFiles(prepared.files);
+    if (prepared.files !== undefined) changeFiles({ ...prepared.files, note: undefined });
     const settings = Object.entries({ ...ready?.settings, ...ready?.later });
     change({
       source: "editor",

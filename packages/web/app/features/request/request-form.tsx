@@ -53,6 +53,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     if (!hasTable) return "Drop your table, and the result appears here.";
     if (known.kind === "missing") return known.problem;
     if (isInDoubt) return "Answer the question about your table, and the result appears here.";
+    if (prepared.shown?.view.problem !== undefined) return "Check your table's columns, and the result appears here.";
     return ready?.problem ?? built?.problems?.program;
   };
   const waitsFor = describeMissing();
@@ -67,6 +68,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
 
   const getObstacle = () => {
     if (isIncomplete) return "Complete the form first";
+    if (prepared.shown?.isSettled === false) return "Confirm your columns first";
     if (ready?.isTrial) return "Lock your list first";
     return undefined;
   };

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { findProgram } from "@quorate/programs";
 import { emptyDraft } from "../draft.ts";
-import { withNextRank } from "./ballots.ts";
 import { describeReport, howRead } from "./how-read.ts";
 import { getCustomProgramFiles } from "./prepare.ts";
 import { openSheet, type ReadyTable, readSheet } from "./sheet.ts";
@@ -27,7 +25,7 @@ async function prepare(
 
 it("nothing is sent while a column is in doubt, and then only the columns that the program uses", async () => {
   const open = await prepare("settlement", bytes);
-  assert.deepEqual([open.sent, open.sheet?.doubts.map(({ column }) => column)], [undefined, ["meter"]]);
+  assert.deepEqual([open.sent, open.shown?.view.open.map(({ name }) => name)], [undefined, ["meter"]]);
   assert.equal((await prepare("settlement", bytes, { meter: "Zähler" })).text, 'meter,reading\n"A, links",10.5\nB,\n');
 });
 
@@ -70,10 +68,14 @@ it("how a table was read is said by an example, and only where it isn't as usual
 });
 
 it("all choices of a ballot count, whatever their columns are called", async () => {
-  const { choice = {} } = await prepare("stv", "Voter,1st choice,2nd choice,Wahl 3\nEmi,Ada,Bela,Chidi\n");
-  assert.deepEqual(choice, { 1: "1st choice", 2: "2nd choice", 3: "Wahl 3" });
-  assert.deepEqual(
-    withNextRank(findProgram("stv")?.columns ?? [], choice).map(({ name }) => name),
-    ["1", "2", "3", "4", "ballots"],
-  );
+  const { shown } = await prepare("stv", "Voter,1st choice,2nd choice,Wahl 3\nEmi,Ada,Bela,Chidi\n");
+  assert.deepEqual(shown?.mapping.columns, { 1: "1st choice", 2: "2nd choice", 3: "Wahl 3" });
+  assert.deepEqual(shown?.view.roles.slice(0, 5), ["1", "2", "3", "4", "ballots"]);
+});
+
+it("only a table with exactly the program's headings is settled without a click", async () => {
+  const isSettled = async (text: string) => (await prepare("totals", text)).shown?.isSettled;
+  assert.equal(await isSettled("Group,Amount\nA,5\n"), true);
+  assert.equal(await isSettled("Shop,Amount\nA,5\n"), false);
+  assert.equal(await isSettled("group,amount,Status\nA,5,Failed\n"), false);
 });

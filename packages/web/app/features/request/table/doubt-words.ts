@@ -33,16 +33,9 @@ export function describeDoubt(doubt: TableDoubt): TableDoubt {
     case "hiddenRows":
       return worded(`The workbook hides something. Does it count? (${listLines(lines)})`, countWords);
     case "column":
-      return worded(
-        /^\d+$/.test(column ?? "") ? `Which column is choice ${column}?` : `Which column is “${column}”?`,
-        columnWords,
-      );
+      // The mapping settles these.
+      return doubt;
   }
-}
-
-function columnWords(value: string | number, meaning: string): string {
-  if (value === "ranked 1") return "Each column is a candidate, and 1 is the best rank";
-  return value === "" ? "None of them" : meaning;
 }
 
 function countWords(value: string | number): string {

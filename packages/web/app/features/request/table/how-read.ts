@@ -65,5 +65,6 @@ function leftOutWords(why: string, lines: string): string {
   if (why === LEFT_OUT_REASONS.remark) return `Left out as a remark: ${lines}.`;
   if (why === LEFT_OUT_REASONS.heading) return `Left out as a repeated heading: ${lines}.`;
   if (why === LEFT_OUT_REASONS.empty) return `Left out as empty in the columns used: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.filtered) return `Left out by the filter: ${lines}.`;
   return `Left out as you said: ${lines}.`;
 }

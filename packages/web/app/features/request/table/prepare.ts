@@ -1,11 +1,11 @@
 import { safeFileNames } from "@quorate/core";
-import { type ColumnChoice, writeTable } from "@quorate/tables";
+import { writeTable } from "@quorate/tables";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
 import type { Draft } from "../draft-store.ts";
 import { isTable, plainText } from "../files.ts";
-import type { Sheet } from "./sheet.ts";
+import type { Sheet, ShownMapping } from "./sheet.ts";
 
 /** The files of a form as they are sent. */
 export type Prepared = {
@@ -13,8 +13,8 @@ export type Prepared = {
   readonly files: DraftFiles | undefined;
   /** The table of a ready program. */
   readonly sheet: Sheet | undefined;
-  /** The table's column for each of the program's, as far as that's settled. */
-  readonly choice?: ColumnChoice | undefined;
+  /** Its mapping, once its format is settled. */
+  readonly shown?: ShownMapping | undefined;
   /** Why the table can't be read. */
   readonly problem: string | undefined;
 };
@@ -29,7 +29,7 @@ export async function prepareFiles({ draft, files }: Draft): Promise<DraftFiles>
   if (draft.source !== "ready" || draft.columns === undefined || table === undefined) return files;
   const { openSheet } = await import("./sheet.ts");
   const opened = await openSheet(table, draft, getTotalLine(draft));
-  return { ...files, ...opened.prepare(draft.columns, draft.args, others).sent };
+  return { ...files, ...opened.prepare(draft.columns, draft.args, others, draft.mapped).sent };
 }
 
 function getTotalLine({ args }: RequestDraft): string | undefined {
@@ -58,7 +58,7 @@ export function usePrepared({ draft, files }: Draft): Prepared {
   const isWaiting = files.program === undefined && first !== undefined && isTable(first);
   const plain = useSheet(!isReady && isWaiting ? first : undefined, draft.reading);
   const table = isReady ? first : undefined;
-  const { example, published, reading, columns, args } = draft;
+  const { example, published, reading, columns, mapped, args } = draft;
   const totalLine = getTotalLine(draft);
   const open = useMemo(
     () =>
@@ -71,8 +71,8 @@ export function usePrepared({ draft, files }: Draft): Prepared {
   const key = opened?.keyOf(args);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the key stands for the settings
   const made = useMemo(
-    () => opened?.prepare(columns ?? {}, args, files.data.slice(1)),
-    [opened, columns, key, files.data],
+    () => opened?.prepare(columns ?? {}, args, files.data.slice(1), mapped),
+    [opened, columns, mapped, key, files.data],
   );
   return useMemo((): Prepared => {
     if (table === undefined) return { files, ...plain };

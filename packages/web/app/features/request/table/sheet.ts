@@ -1,6 +1,7 @@
 import { safeFileNames, utf8 } from "@quorate/core";
 import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
+import { encodeTableRecord, getFormatOptions, isPlainReading } from "@quorate/sdk/internal";
 import {
   type Answers,
   type Cells,
@@ -9,15 +10,18 @@ import {
   expectTable,
   type InterpretedTable,
   interpretCells,
+  type MappingReview,
+  type MappingView,
   neededColumns,
   prepareTable,
   readCells,
   requireTableSize,
+  reviewMapping,
   selectColumns,
+  type TableMapping,
   type TableReport,
   writeTable,
 } from "@quorate/tables";
-import { explain } from "../../../lib/explain.ts";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
 
 /** A table as it was understood, with its report once nothing is in doubt. */
@@ -40,12 +44,24 @@ export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {
   return table.doubts.length === 0 ? { ...table, report } : table;
 }
 
+/** A mapping for the user to check. The preview follows it at once, but nothing is paid until it's settled. */
+export type ShownMapping = {
+  readonly key: string;
+  readonly mapping: TableMapping;
+  readonly review: MappingReview;
+  readonly view: MappingView;
+  /** It fits, and the user accepted it, or the table has exactly the program's headings. */
+  readonly isSettled: boolean;
+  /** The mapping with the file's format, for scripts. */
+  readonly file: Uint8Array;
+};
+
 /** The table of a ready program, for one choice of columns and settings. */
 export type ReadyTable = {
   /** Undefined while something is in doubt or wrong. */
-  readonly sent: Pick<DraftFiles, "data" | "args"> | undefined;
+  readonly sent: Pick<DraftFiles, "data" | "args" | "note"> | undefined;
   readonly sheet: Sheet | undefined;
-  readonly choice?: ColumnChoice;
+  readonly shown?: ShownMapping | undefined;
   readonly problem: string | undefined;
 };
 
@@ -53,7 +69,12 @@ export type ReadyTable = {
 export type OpenSheet = {
   /** The settings that change what is sent: the table isn't written again for each letter of the others. */
   keyOf(args: string): string;
-  prepare(columns: ColumnChoice, args: string, others: readonly DraftFile[]): ReadyTable;
+  prepare(
+    columns: ColumnChoice,
+    args: string,
+    others: readonly DraftFile[],
+    mapped?: RequestDraft["mapped"],
+  ): ReadyTable;
 };
 
 /**
@@ -75,7 +96,7 @@ export async function openSheet(
   }
   const known = { ...reading, name: file.name };
   const cells = await readCells(file.bytes, { ...known, expected: expectTable(program, { "total-line": totalLine }) });
-  const shown = interpretCells(cells, known);
+  const sheet = interpretCells(cells, known);
   const isDescribed = program.columns.some(({ holds }) => holds !== undefined);
   return {
     keyOf(args) {
@@ -83,7 +104,10 @@ export async function openSheet(
       const parts = [neededColumns(program, settings), extraFiles(program, settings), settings.decimal];
       return isDescribed ? JSON.stringify(parts) : args;
     },
-    prepare(chosen, args, others) {
+    prepare(chosen, args, others, mapped) {
+      const early = cells.source.doubts.length > 0 ? cells.source.doubts : cells.source.rowDoubts;
+      if (early.length > 0) return { sent: undefined, sheet: { ...sheet, doubts: early }, problem: undefined };
+
       const settings = settingsOf(args.split("\n"));
       const needed = neededColumns(program, settings);
       // A choice may be left from other settings, or from another way to read the file.
@@ -94,24 +118,43 @@ export async function openSheet(
             needed.some((one) => one.name === name || Number(name) <= (one.seriesUpTo ?? 0)),
         ),
       );
-      try {
-        const { choice, doubts, input } = prepareTable(cells, program, {
-          ...known,
-          columns,
-          settings,
-          alwaysCopy: true,
-        });
-        const extras = others.filter(({ name }) => extraFiles(program, settings).some((extra) => extra.file === name));
-        const sent = input && {
-          data: [{ name: rename(`${file.name.replace(/\.\w+$/, "")}.csv`), bytes: input.bytes }, ...extras],
-          args: argumentsOf(input.settings),
-        };
-        return { sent, sheet: { ...shown, doubts, report: input?.report }, choice, problem: undefined };
-      } catch (error) {
-        return { sent: undefined, sheet: { ...shown, doubts: [] }, choice: columns, problem: explain(error).message };
-      }
+
+      const review = reviewMapping(cells, program, { ...known, columns, settings });
+      const key = JSON.stringify([program.name, needed.map(({ name }) => name), [...cells.columns].sort()]);
+      const shown = showMapping(review, key, mapped?.key === key ? mapped : undefined, known);
+      if (shown.view.problem !== undefined)
+        return { sent: undefined, sheet: { ...sheet, doubts: [] }, shown, problem: undefined };
+
+      const options = { ...known, mapping: shown.mapping, settings, alwaysCopy: true };
+      const { doubts, input } = prepareTable(cells, program, options);
+      const name = rename(`${file.name.replace(/\.\w+$/, "")}.csv`);
+      const extras = others.filter((other) => extraFiles(program, settings).some((extra) => extra.file === other.name));
+      const sent = input && {
+        data: [{ name, bytes: input.bytes }, ...extras],
+        args: argumentsOf(input.settings),
+        note:
+          published === undefined
+            ? encodeTableRecord({ ...known, settings }, [{ file: name, original: file.bytes, options, input }])
+            : undefined,
+      };
+      return { sent, sheet: { ...sheet, doubts, report: input?.report }, shown, problem: undefined };
     },
   };
+}
+
+function showMapping(
+  review: MappingReview,
+  key: string,
+  mapped: RequestDraft["mapped"],
+  reading: Reading,
+): ShownMapping {
+  const { mapping = review.proposal, isAccepted = false } = mapped ?? {};
+  const { version: _, ...choices } = mapping;
+  const view = review.view(mapping);
+
+  const isSettled = view.problem === undefined && (isAccepted || isPlainReading(choices));
+  const file = utf8(`${JSON.stringify({ ...mapping, ...getFormatOptions(reading) }, null, 2)}\n`);
+  return { key, mapping, review, view, isSettled, file };
 }
 
 /** Two tables side by side, or the one that somebody has to say more about. */
