@@ -98,6 +98,9 @@ async function loadWork(
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
   const inputs = { ...timed, origins: await fetchData(context, options, "job map") };
   const pkg = await loadAndConfirm(context, pinned, setsArguments ? { ...inputs, arg: work.args } : inputs, false);
+  if ((options.where ?? options.mapping) !== undefined && pkg.tables === undefined)
+    throw new FatalError("USAGE_TASKS", "--where and --mapping are for a ready program's --data, not for the tasks.");
+
   for (const text of getPackageWarnings(pkg)) output.warn(text);
   return { work, pkg, programId };
 }
