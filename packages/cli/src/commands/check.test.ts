@@ -154,8 +154,12 @@ test("a hash from before the data existed gives the job a green badge", async (t
   assert.match((await quorate("job", "rules", path("count.lua"), "--data", "lib.lua")).text, /lib\.lua could be code/);
 
   const announce = async (...flags: string[]) => (await quorate("job", "rules", path("count.lua"), ...flags)).text;
-  for (const flag of ["--data", "--stdin"])
-    assert.equal(await announce(flag, "v.xlsx", "--sheet", "S", "--header", "2"), await announce(flag, "v.csv"));
+  for (const flag of ["--data", "--stdin"]) {
+    const [before, after] = (await announce(flag, "v.xlsx", "--sheet", "S", "--header", "2")).split(
+      /.*converting a table counts as data.*\n/,
+    );
+    assert.equal(`${before}${after}`, await announce(flag, "v.csv"));
+  }
   writeFileSync(path("run.lua"), 'dofile("v.txt")');
   assert.match((await quorate("job", "rules", path("run.lua"), "--data", "v.txt")).text, /could run v\.txt as code/);
 
@@ -169,6 +173,21 @@ test("a hash from before the data existed gives the job a green badge", async (t
     assert.equal((await check(certificate, ...flags, "--rules", hashes[index])).code, 0, program);
     assert.match(readFileSync(badge, "utf8"), /#1c6b3c/);
   }
+});
+
+test("a reader checks the published table against an announced filter", async (t) => {
+  const { home, check, quorate } = await newReader(t);
+  const file = join(home, "gifts.csv");
+  writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Failed\n");
+  const { rules } = JSON.parse((await quorate("--json", "job", "rules", "totals", "--where", "Status=Paid")).text);
+  const pkg = await loadPackage("totals", { data: [file], where: ["Status=Paid"] }, home);
+  const certificate = market.certificate("5", { prepared: makePackage(pkg) });
+  const compare = async () =>
+    (await check(certificate, "--rules", rules, "--table", file, "--provider", ...market.providers)).text;
+
+  assert.match(await compare(), /Totals by group [\d.]+\n.*Your table yields .*Rows: 1 counted, 1 left out/s);
+  writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Paid\n");
+  assert.match(await compare(), /CERTIFICATE_REFUSED.*doesn't yield the job's data/);
 });
 
 test("asks in a terminal whether to show a ready program, but not other programs", async () => {

@@ -297,7 +297,7 @@ test("the result of an earlier job is checked against the market", async () => {
   const { caveats, origins } = await check(await certify([fetched]), [job]);
   assert.deepEqual(
     caveats.map(({ id, reason }) => reason ?? id),
-    ["originPartial", "rulesUnconfirmed"],
+    ["originPartial", "tableGuessed", "rulesUnconfirmed"],
   );
   assert.equal(origins?.[0]?.sentence, `The file result is the result that the market accepted for job ${job.jobId}.`);
   await assertRefused(await certify([{ ...fetched, bytes: utf8("other") }]), /isn't a result that the market accepted/);
