@@ -1,4 +1,5 @@
 // Changes any part of an honest job but its data, and runs it. If the result changes, so must the verdict.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -13,7 +14,7 @@ import {
   utf8,
   withDataNote,
 } from "@quorate/core";
-import { type ProgramOption, programOfHash, programs, type ReadySetting } from "@quorate/programs";
+import { type Program, type ProgramOption, programOfHash, programs, type ReadySetting } from "@quorate/programs";
 import { engines, runPackage } from "@quorate/sandbox";
 import {
   type CertificateAccepts,
@@ -27,6 +28,7 @@ import {
 } from "@quorate/sdk";
 import { loadProgram, type TableOptions } from "@quorate/sdk/node";
 import { mockJobMarket } from "@quorate/sdk/testing";
+import { expectTable, prepareTable, readCells } from "@quorate/tables";
 import { type Random, seededRandom } from "@quorate/testkit";
 import type { JobPart } from "../../../packages/sdk/src/rules/coverage.ts";
 import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";
@@ -172,10 +174,19 @@ async function tryChanges(honest: Package, random: Random, changes: readonly Cha
   return count;
 }
 
+/** Without spare columns, whose caveat would hide a missing one. */
+async function loadPlainExample(program: Program): Promise<Package> {
+  const pkg = await examplePackage(program);
+  const { file, text, options: settings } = program.example;
+  const cells = await readCells(utf8(text), { expected: expectTable(program, settings) });
+  const { input } = prepareTable(cells, program, { settings, alwaysCopy: true });
+  return input?.unconfirmed === undefined ? pkg : { ...pkg, files: new Map(pkg.files).set(file, input.bytes) };
+}
+
 for (const [index, program] of programs.entries()) {
   test(`no change to a job of ${program.name}@${program.version} alters its result unnoticed (seed ${SEED})`, async () => {
     const changes = [...Object.values(CHANGES), ...program.options.map(changeSetting)];
-    const count = await tryChanges(await examplePackage(program), seededRandom(SEED + index), changes, 2);
+    const count = await tryChanges(await loadPlainExample(program), seededRandom(SEED + index), changes, 2);
     assert.ok(count > 0);
   });
 }
