@@ -107,6 +107,8 @@ test("has these commands, and the reference lists them all", () => {
       "deploy-orders",
       "export",
       "admit",
+      "vote",
+      "adopt",
       "check",
       "verify-bytecode",
     ].map((name) => `network ${name}`),
