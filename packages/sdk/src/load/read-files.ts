@@ -139,7 +139,11 @@ function getFileSize(path: string): number {
   }
 }
 
-/** @throws FatalError `USAGE_FILE` */
+/**
+ * Reads a regular file that the user named.
+ *
+ * @throws FatalError `USAGE_FILE`
+ */
 export function readInput(path: string): Uint8Array {
   try {
     const found = statSync(path);
