@@ -111,7 +111,7 @@ const idleMonthMb = { rpc: getMonthlyMb(endpoints), perRelay: getMonthlyMb([rela
 
 // None of those savings may cost it a job.
 const { jobId } = await hire(market, agent, others, own);
-const hasCommitted = async () => (await market.facts(jobId))?.committed.includes(0);
+const hasCommitted = async () => (await market.relays.list(jobId)).some(({ kind }) => kind === "commitment");
 await until(hasCommitted, { timeoutMs: 5 * MINUTE_MS, everyMs: 1_000, what: "its commitment" });
 
 const edge = { unhiredJobCalls, idleMonthMb };
