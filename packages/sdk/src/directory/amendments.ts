@@ -45,6 +45,7 @@ export function amend(network: NetworkFile, json: unknown): NetworkFile {
 
 type MarketId = Pick<NetworkFile, "chainId" | "market">;
 
+/** Compares the chain and the job market, and nothing else. */
 export function isSameMarket(a: MarketId, b: MarketId): boolean {
   return a.chainId === b.chainId && isAddressEqual(a.market, b.market);
 }

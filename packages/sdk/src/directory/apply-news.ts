@@ -26,8 +26,10 @@ export type Membership = {
   readonly declined?: number | undefined;
 };
 
+/** The warning after a vote on a ceremony. */
 export const NEW_KEYS = "The founders have replaced the market's query keys, and new queries use the new ones.";
 
+/** Whether a market's verifiers differ between two copies. */
 export function hasNewKeys(before: Directory, after: Directory): boolean {
   const getKeys = (directory: Directory): unknown => {
     const { verifiers, verifierAddresses } = getNetworkFile(directory);

@@ -29,10 +29,12 @@ export function toDocument(json: object): Hex {
   return stringToHex(canonicalJson(JSON.parse(JSON.stringify(json))));
 }
 
+/** The first 160 bits of its SHA-256. */
 export function getDocumentId(document: Hex): Hex {
   return slice(sha256(document), 0, 20);
 }
 
+/** The ID that the contract gives a roster, which also names a proposal. */
 export function getRosterId(roster: VotedRoster): Hex {
   return getDocumentId(encodeAbiParameters(getRosterType(), [roster]));
 }
@@ -47,6 +49,7 @@ export async function readJsonDocument(client: Reader, id: Hex): Promise<unknown
   }
 }
 
+/** Reads an adopted or proposed roster, and checks it against its ID. */
 export async function readRoster(client: Reader, id: Hex): Promise<VotedRoster> {
   const [roster] = decodeAbiParameters(getRosterType(), await readDocument(client, id));
   return roster;

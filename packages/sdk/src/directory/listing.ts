@@ -3,6 +3,7 @@ import { type Address, addressSetting, foundingProvidersSetting, type Hex } from
 import * as z from "zod";
 import type { FoundingProvider } from "../network.ts";
 
+/** A market's founders, servers and keys, as read from its chain. */
 export type Listing = {
   /** Grows with every change. */
   readonly version: number;
@@ -39,6 +40,7 @@ export function isSameListing(a: Listing | undefined, b: Listing | undefined): b
   return summarize(a) === summarize(b);
 }
 
+/** The copy that was read last, or the first of two equals. */
 export function pickLater(a: Listing | undefined, b: Listing | undefined): Listing | undefined {
   return (b?.readAt ?? 0) > (a?.readAt ?? 0) ? b : a;
 }

@@ -30,6 +30,7 @@ export async function readVotes(client: MarketClient): Promise<ReadonlyMap<Hex, 
   return new Map(cast.map((id) => [id, voters.filter((_, index) => ids[index] === id)]));
 }
 
+/** Reads what the votes that count now are for. */
 export async function readProposals(client: MarketClient, { fingerprint }: Listing): Promise<readonly Proposal[]> {
   const first = await readFirstNetwork(client, `0x${fingerprint}`);
 
@@ -48,6 +49,7 @@ export function readServer({ public: node, market }: MarketClient, account: Addr
 
 const toCall = (data: Hex): EncodedCall => ({ to: MARKET_DIRECTORY, data, value: 0n });
 
+/** Encodes the contract's transactions, for a key or a Safe to send. */
 export const directoryCalls = {
   register(deployment: Deployment, roster: VotedRoster, urls: readonly string[]): EncodedCall {
     const args = [BigInt(deployment.nonce), toDocument({ ...deployment, signature: undefined }), roster, urls] as const;
