@@ -2,11 +2,11 @@
 import { nodeTransport } from "@quorate/chain";
 import type { PublicClient } from "viem";
 import { createNetworkClient } from "../connection/public-client.ts";
-import { type Directory, getNetworkFile, getRoster, listUrls } from "../directory/directory.ts";
+import { findAddedQueries } from "../directory/apply-news.ts";
+import { type Directory, getNetworkFile, getRoster } from "../directory/directory.ts";
 import { parseLink } from "../directory/link.ts";
-import { resolveLink } from "../directory/resolve-link.ts";
+import { resolveLink, restoreLink } from "../directory/resolve-link.ts";
 import { loadDirectory } from "../directory/saved-directory.ts";
-import { replaceServers } from "../directory/urls.ts";
 import { describeUnconfirmed, verifyContracts } from "../directory/verify-contracts.ts";
 import type { RunStore } from "../jobs/storage/run-store.ts";
 import type { Network, NetworkFile } from "../network.ts";
@@ -29,7 +29,7 @@ export async function joinByLink(
   link: string,
   { rpc, wallet, store, warn }: LinkOptions,
 ): Promise<{ readonly network: Network; readonly directory: Directory }> {
-  const { server, fingerprint } = parseLink(link);
+  const { fingerprint } = parseLink(link);
   const saved = await loadDirectory(store, fingerprint);
   const connect = async (file?: NetworkFile) => {
     // An endpoint of another chain would say that the market isn't listed.
@@ -37,24 +37,24 @@ export async function joinByLink(
     return await connectDirectory({ rpc }, wallet);
   };
   const { directory, relays } =
-    saved === undefined ? await resolveLink(link, { connect, warn }) : restoreLink(server, saved.joined);
+    saved === undefined ? await resolveLink(link, { connect, warn }) : await restoreLink(link, saved.joined);
+
+  // The link stays the same when the founders add queries, so there's no other one to join with.
+  const joined = getNetworkFile(directory);
+  const queries = saved && findAddedQueries(joined, saved.latest);
 
   // Whatever a deployment claims, the endpoints are the member's choice.
   const network = {
-    ...completeNetwork(getNetworkFile(directory)),
+    ...completeNetwork({ ...joined, ...queries }),
     rpc,
     relays,
     foundingProviders: getRoster(directory)?.founders,
   };
-  if (saved !== undefined) return { network, directory };
+  if (saved !== undefined && queries === undefined) return { network, directory };
 
   const doubt = describeUnconfirmed(network, await verifyContracts(network, await listEndpoints(network, wallet)));
   if (doubt !== undefined) warn(doubt);
   return { network, directory };
-}
-
-function restoreLink(server: string, directory: Directory): Awaited<ReturnType<typeof resolveLink>> {
-  return { directory, relays: replaceServers([server], [], listUrls(directory, "server", [server])) };
 }
 
 /** Each endpoint that responds, so that none can vouch for code that another disputes. */

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Address, isAddressEqual } from "viem";
-import type { Network } from "../network.ts";
+import type { Network, NetworkFile } from "../network.ts";
 import { addNewerKeys } from "../queries/replaced-verifier.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { type Directory, followServers, getNetworkFile, getRoster, listAdmitted } from "./directory.ts";
@@ -28,6 +28,19 @@ export type Membership = {
 
 /** The warning after a vote on a ceremony. */
 export const NEW_KEYS = "The founders have replaced the market's query keys, and new queries use the new ones.";
+
+const NEW_QUERIES = "The founders have added queries to the market. To use them, join or connect with its link again.";
+
+/** The settings of a query market that the founders have added since a member joined. It isn't verified yet. */
+export function findAddedQueries(
+  joined: NetworkFile,
+  latest: Directory,
+): Pick<NetworkFile, "queryMarket" | "deployments"> | undefined {
+  if (latest.listing === undefined || joined.queryMarket !== undefined) return undefined;
+
+  const { queryMarket, deployments } = getNetworkFile(latest);
+  return queryMarket && { queryMarket, deployments };
+}
 
 /** Whether a market's verifiers differ between two copies. */
 export function hasNewKeys(before: Directory, after: Directory): boolean {
@@ -72,6 +85,7 @@ export function describeNews(member: Membership, latest: Directory): readonly st
         `The market has the new founding provider ${provider}. To review it, run: quorate trust founders`,
     ),
   ];
+  if (findAddedQueries(member.network, latest) !== undefined) return [...news, NEW_QUERIES];
   if (latest.listing !== undefined) return hasNewKeys(member.directory, latest) ? [...news, NEW_KEYS] : news;
   if (latest.deployment.sequence <= member.directory.deployment.sequence) return news;
 

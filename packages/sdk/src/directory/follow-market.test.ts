@@ -8,12 +8,12 @@ import { testVerifierHashes } from "../generated/builds.ts";
 import { memoryRunStore } from "../jobs/storage/run-store.ts";
 import { networkSchema } from "../network.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
-import type { Membership } from "./apply-news.ts";
+import { describeNews, findAddedQueries, type Membership } from "./apply-news.ts";
 import { signDeployment } from "./deployment.ts";
 import { type Directory, signStatement } from "./directory.ts";
 import { followMarket, type Market } from "./follow-market.ts";
 import { formatLink } from "./link.ts";
-import { resolveLink } from "./resolve-link.ts";
+import { resolveLink, restoreLink } from "./resolve-link.ts";
 
 const [FIRST, SECOND] = ["https://first.example", "https://second.example"];
 const createAccount = (key: number) => privateKeyToAccount(numberToHex(key, { size: 32 }));
@@ -160,4 +160,31 @@ test("refuses a damaged record instead of starting over", async (t) => {
   await start(options);
   for (const key of await options.store.keys("")) await options.store.put(key, "{");
   await assertCode(followMarket(options), "CONFIG_INVALID");
+});
+
+function createListed(changes: object = {}): Directory {
+  const roster = { rosterId: testHash(1), founders: [kept, removed], members: [], voters: [] };
+  const network = { ...body.network, ...changes };
+  return { ...joined, listing: { ...roster, version: 1, readAt: 1, fingerprint: "", servers: [SECOND], network } };
+}
+
+test("a later start uses a link's unlisted server only while it serves the market", async (t) => {
+  const served: Record<string, Directory> = { [FIRST]: joined };
+  setUp(t, served);
+  const restore = async () => (await restoreLink(formatLink(FIRST, deployment), createListed())).relays;
+  assert.deepEqual(await restore(), [FIRST, SECOND]);
+
+  delete served[FIRST];
+  assert.deepEqual(await restore(), [SECOND]);
+});
+
+test("a member learns of a query market that is added, but keeps its token and any query market that it has", (t) => {
+  const member = setUp(t, {}).options.readMembership();
+  const queryMarket = testAddress(5);
+  const latest = createListed({ queryMarket, token: testAddress(9) });
+
+  assert.deepEqual(findAddedQueries(member.network, latest), { queryMarket, deployments: undefined });
+  assert.match(describeNews(member, latest).join(), /added queries/);
+  assert.equal(findAddedQueries({ ...member.network, queryMarket: testAddress(6) }, latest), undefined);
+  assert.equal(findAddedQueries(member.network, createListed()), undefined);
 });

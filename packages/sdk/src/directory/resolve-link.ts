@@ -12,7 +12,7 @@ import {
   getNetworkFile,
   listUrls,
 } from "./directory.ts";
-import { fetchDirectory } from "./fetch-directory.ts";
+import { fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
 import { getFingerprint, parseLink } from "./link.ts";
 import { updateListing } from "./update-listing.ts";
 import { replaceServers } from "./urls.ts";
@@ -53,12 +53,22 @@ export async function resolveLink(
   const found: Directory = { version: 1, deployment, listing, entries: [] };
   await requireCurrent(found, server);
   const directory = isServed ? await addVerified(found, served) : found;
+  return { directory, relays: listRelays(directory, server, isServed) };
+}
 
-  // A server that doesn't answer stays only while the market lists it.
-  return {
-    directory,
-    relays: replaceServers([server], isServed ? [] : [server], listUrls(directory, "server", [server])),
-  };
+/** Like {@link resolveLink}, for a market whose directory is saved. */
+export async function restoreLink(link: string, directory: Directory): ReturnType<typeof resolveLink> {
+  const { server, fingerprint } = parseLink(link);
+  const isUnlisted = directory.listing?.servers.includes(server) === false;
+  if (!isUnlisted) return { directory, relays: listRelays(directory, server, true) };
+
+  const served = await fetchLinked(server, fingerprint, AbortSignal.timeout(REFRESH_TIMEOUT_MS)).catch(() => undefined);
+  return { directory, relays: listRelays(directory, server, served !== undefined) };
+}
+
+/** A link's server that doesn't serve the market stays only while the market lists it. */
+function listRelays(directory: Directory, server: string, isServed: boolean): readonly string[] {
+  return replaceServers([server], isServed ? [] : [server], listUrls(directory, "server", [server]));
 }
 
 async function fetchLinked(server: string, fingerprint: string, signal: AbortSignal | undefined): Promise<Directory> {
