@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
 import { json } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
+import { parseNetworkFile } from "@quorate/sdk";
 import {
   type Deployment,
   type Entry,
@@ -20,7 +21,7 @@ import { writeDirectory } from "../directory/store.ts";
 import { type Context, createContext } from "../framework/context.ts";
 import { addNetwork } from "../network/settings.ts";
 import { createOutput } from "../output/output.ts";
-import { join } from "./join.ts";
+import { isChanged, join } from "./join.ts";
 
 const launcher = privateKeyToAccount(numberToHex(1, { size: 32 }));
 const market = getContractAddress({ from: launcher.address, nonce: 0n });
@@ -87,4 +88,18 @@ test("refuses an old link if a member's server has a newer deployment", async (t
   const server = await serve(t, newer);
   const outdated = await serve(t, older, [await signStatement(older, launcher, { roles: [], server }, undefined)]);
   await assert.rejects(joinAt(await createMember(t), outdated, older), new RegExp(formatLink(server, newer)));
+});
+
+test("another token or contract needs confirming, even if the member has already read it from the chain", () => {
+  for (const name of ["token", "queryMarket", "jobOrders"]) {
+    const network = { ...newer.network, [name]: launcher.address };
+    const roster = { rosterId: newHash, founders: [], members: [], voters: [], servers: [] };
+    const listing = { ...roster, version: 2, readAt: 1, fingerprint: "", network };
+    const directory = { version: 1, deployment: newer, listing, entries: [] } as const;
+
+    assert.equal(isChanged(directory, directory, parseNetworkFile({ ...network, [name]: market })), true);
+    const withOwnDefault = parseNetworkFile({ ...network, token: market, tokens: [market, launcher.address] });
+    for (const saved of [parseNetworkFile(network), withOwnDefault])
+      assert.equal(isChanged(directory, directory, saved), false);
+  }
 });

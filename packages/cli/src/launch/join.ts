@@ -18,6 +18,7 @@ import {
 } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { connect as connectChain } from "../chain/rpc-clients.ts";
+import { listNetworkTokens } from "../chain/token.ts";
 import { findDataProviderSettings } from "../data-provider/settings.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
 import { addStatements, syncEntries } from "../directory/sync.ts";
@@ -44,11 +45,12 @@ export async function join(typed: Context, link: string, options: JoinOptions): 
   if (listing === undefined) await refuseReplaced(typed, server, offered);
 
   const context = await addMarket(typed, offered, { ...options, file: server, rpc, relays });
+  const before = typed.config.networks[context.network().name];
   const known = findDirectory(context);
   writeDirectory(context, { version: 1, entries: [], ...known, deployment, listing });
   await addStatements(context, offered);
   await syncEntries(context);
-  if (known !== undefined && isChanged(known, offered)) showNextSteps(context, options);
+  if (known !== undefined && isChanged(known, offered, before)) showNextSteps(context, options);
 
   await takeRole(reloadContext(context), options);
 }
@@ -91,8 +93,18 @@ function findJoined(context: Context, link: string): string | undefined {
   });
 }
 
-function isChanged(known: Directory, offered: Directory): boolean {
-  return !isDeepStrictEqual(getNetworkFile(known), getNetworkFile(offered));
+/** A saved listing follows the chain by itself, so only the saved network shows which contracts the member accepted. */
+export function isChanged(known: Directory, offered: Directory, saved: NetworkFile | undefined): boolean {
+  const file = getNetworkFile(offered);
+  if (!isDeepStrictEqual(getNetworkFile(known), file)) return true;
+  if (offered.listing === undefined) return false;
+
+  const accepted = saved === undefined ? [] : listContracts(saved);
+  return listContracts(file).some((address) => !accepted.includes(address));
+}
+
+function listContracts(file: NetworkFile): readonly string[] {
+  return [file.queryMarket, file.jobOrders, ...listNetworkTokens(file)].flatMap((each) => each?.toLowerCase() ?? []);
 }
 
 /** A newcomer knows no deployment to compare with, but the market's other servers do. */
@@ -172,7 +184,7 @@ async function confirmChange(context: Context, offered: Directory, options: Join
   const { name, network } = context.network();
   const known = findDirectory(context);
   if (known !== undefined && offered.listing === undefined) requireSuccessor(name, known, offered.deployment);
-  if (known !== undefined && !isChanged(known, offered)) return;
+  if (known !== undefined && !isChanged(known, offered, network)) return;
 
   // A network that was added by hand has no known launcher, and no sequence to compare.
   const file = getNetworkFile(offered);
