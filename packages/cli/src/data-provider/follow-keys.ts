@@ -10,7 +10,7 @@ import { fetchKeyFiles, findKeyFolder } from "../network/key-files.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import { chooseKeys } from "./choose-prover.ts";
-import { replaceVerifiers } from "./new-keys.ts";
+import { hasSameCurrentKeys, replaceVerifiers } from "./new-keys.ts";
 import { keepProvingKeys, locateProvingKeys } from "./proving-keys.ts";
 import {
   type DataProviderSettings,
@@ -54,7 +54,7 @@ async function prepareMove(context: Context): Promise<DataProviderSettings | und
   const settings = readDataProviderSettings(home);
 
   // A launcher's own network has new keys before the founders have voted for them.
-  if (!isDeepStrictEqual(network.verifiers, getNetworkFile(readDirectory(context)).verifiers)) return undefined;
+  if (!hasSameCurrentKeys(network, getNetworkFile(readDirectory(context)))) return undefined;
   const offers = await replaceVerifiers(context, settings.offers);
   if (isDeepStrictEqual(offers, settings.offers)) return undefined;
 

@@ -1,5 +1,6 @@
 // After a new ceremony, offers and proving keys move together: a proof with the wrong keys costs a bond.
 
+import type { NetworkFile } from "@quorate/sdk";
 import { isVerifierReplaced } from "@quorate/sdk/internal";
 import { type Address, keccak256 } from "viem";
 import { findDirectory } from "../directory/store.ts";
@@ -7,6 +8,16 @@ import type { Context } from "../framework/context.ts";
 import { fetchKeyFiles, findKeyFolder } from "../network/key-files.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import type { OfferSettings } from "./settings.ts";
+
+type Keys = Pick<NetworkFile, "verifiers">;
+
+/** A member never forgets a verifier, so its earlier ones may differ from the market's. */
+export function hasSameCurrentKeys(own: Keys, { verifiers = {} }: Keys): boolean {
+  const circuits = Object.entries(verifiers);
+  return (
+    circuits.length > 0 && circuits.every(([circuit, hashes]) => own.verifiers?.[circuit]?.at(-1) === hashes.at(-1))
+  );
+}
 
 /** Returns the offers, with the network's current verifier in place of each replaced one. */
 export async function replaceVerifiers(
