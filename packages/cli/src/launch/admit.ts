@@ -161,7 +161,8 @@ export function changeLists(before: Lists, candidates: readonly Candidate[], rem
   const refuse = (message: string): FatalError => new FatalError("USAGE_NETWORK", `${message} Nothing was changed.`);
 
   for (const account of removed) {
-    if (!members.delete(account)) throw refuse(`${account} hasn't been admitted.`);
+    if (!members.has(account) && !founders.has(account)) throw refuse(`${account} hasn't been admitted.`);
+    members.delete(account);
     founders.delete(account);
   }
 

@@ -1,6 +1,6 @@
 // Lists a market in its chain's directory, which hands it over to its founders.
 import { marketDirectoryArtifact } from "@quorate/abi/artifacts";
-import { FatalError, type Hex } from "@quorate/core";
+import { FatalError, type Hex, nameKey } from "@quorate/core";
 import {
   CREATE2_PROXY,
   type Deployment,
@@ -81,8 +81,17 @@ export async function listMarket(
   const contract = { address: MARKET_DIRECTORY, code: DIRECTORY_CODE };
   if ((await context.sending(() => deploySingleton(client, contract, options))) === "unsupported") return undefined;
 
-  await sendToDirectory(context, "listing the market", directoryCalls.register(deployment, roster, urls));
+  const call = directoryCalls.register(deployment, { ...roster, founders: unifyNames(roster.founders) }, urls);
+  await sendToDirectory(context, "listing the market", call);
   return await waitUntilVisible(context, async () => (await readListing(client)).value);
+}
+
+/** The contract gives each spelling of a name a vote, so an organization keeps its first. */
+export function unifyNames(founders: VotedRoster["founders"]): VotedRoster["founders"] {
+  return founders.map(({ provider, name }) => {
+    const first = founders.find((other) => nameKey(other.name) === nameKey(name));
+    return { provider, name: first?.name ?? name };
+  });
 }
 
 /** @throws FatalError `USAGE_WRONG_KEY` if another account launched the selected network. */

@@ -116,7 +116,7 @@ async function readTally(context: Context, before: Listing, proposal: Hex): Prom
   if (!votes.includes(getAddress(context.address()))) return undefined;
   const lines = [
     `Nothing has changed yet: the proposal has ${votes.length} of the ${countMajority(before)} votes that it needs.`,
-    `Your vote lasts 30 days. Other founders add theirs with: quorate network vote ${proposal}`,
+    `A vote ends 30 days after it was first cast. Other founders add theirs with: quorate network vote ${proposal}`,
   ];
   return { proposal, isAdopted: false, lines };
 }

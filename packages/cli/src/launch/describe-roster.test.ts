@@ -19,6 +19,9 @@ test("a voter sees every change that a proposal makes", () => {
     [{ founders: [b, a] }, {}, /^reorders/],
     [{ founders: [{ ...a, provider: testAddress(3) }, a, b] }, {}, /^adds.*\nreorders/],
     [{ members: [b.provider] }, {}, /^removes the member .*\nadmits the member/],
+    [{ amendments: [testAddress(5)] }, {}, /^adds or removes network files/],
+    [{ amendments: [testAddress(5)] }, { token: b.provider }, /^sets token to \S+$/],
+    [{ amendments: [testAddress(5), testAddress(6)] }, { token: b.provider }, /\nadds or removes network files/],
     [{}, { token: b.provider }, /^sets token to/],
     [{}, { verifiers: { scorecard: [testHash(1)] }, verifierAddresses: {} }, /^replaces the query keys$/],
   ] as const) {

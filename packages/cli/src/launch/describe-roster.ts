@@ -28,6 +28,12 @@ export function describeChanges(before: State, after: State): readonly string[] 
   const isReordered = <T>(a: readonly T[], b: readonly T[]): boolean =>
     !isDeepStrictEqual([...subtract(a, subtract(a, b)), ...subtract(b, a)], b);
 
+  // One file is enough for any change. Every member reads all of them, and a later version may understand more.
+  const settings = listChangedSettings(before.network, after.network);
+  const hasHiddenFiles =
+    next.amendments.length > old.amendments.length + Math.min(settings.length, 1) ||
+    old.amendments.some((id, index) => id !== next.amendments[index]);
+
   return [
     ...subtract(old.founders, next.founders).map((each) => `removes the founder ${founder(each)}`),
     ...subtract(next.founders, old.founders).map((each) => `adds the founder ${founder(each)}`),
@@ -40,7 +46,8 @@ export function describeChanges(before: State, after: State): readonly string[] 
     ...(isReordered(old.founders, next.founders) || isReordered(old.members, next.members)
       ? ["reorders the list, which decides whose servers come first, and which account of an organization votes"]
       : []),
-    ...new Set(listChangedSettings(before.network, after.network).map((name) => describeSetting(name, after.network))),
+    ...new Set(settings.map((name) => describeSetting(name, after.network))),
+    ...(hasHiddenFiles ? ["adds or removes network files whose effect this version can't show"] : []),
   ];
 }
 
