@@ -51,9 +51,13 @@ test("endpoints that agree need no server's word", async (t) => {
 
 test("a lone endpoint's news count once a known server has them too", async (t) => {
   const reading = { value: newer, sure: false };
-  const otherServers = { ...newer, servers: ["https://other.example"] };
-  assert.equal(await judgeReading(reading, mockWitnesses(t, known, undefined, otherServers, null)), "disputed");
-  assert.equal(await judgeReading(reading, mockWitnesses(t, known, newer)), newer);
+  assert.equal(await judgeReading(reading, mockWitnesses(t, known, undefined, null)), "disputed");
+  assert.deepEqual(await judgeReading(reading, mockWitnesses(t, known, newer)), newer);
+});
+
+test("a server that only a lone endpoint shows is left out, and doesn't hold up the roster", async (t) => {
+  const value = { ...newer, version: 9, servers: ["https://other.example"] };
+  assert.deepEqual(await judgeReading({ value, sure: false }, mockWitnesses(t, newer)), newer);
 });
 
 test("a lone endpoint brings a member back when all its servers are gone, with a warning", async (t) => {

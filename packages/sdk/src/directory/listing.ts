@@ -33,13 +33,6 @@ export const listingSchema: z.ZodType<Listing, unknown> = z.object({
   network: z.record(z.string(), z.unknown()),
 });
 
-/** Whether two members have read the same, including that the market isn't listed. */
-export function isSameListing(a: Listing | undefined, b: Listing | undefined): boolean {
-  const summarize = (listing: Listing | undefined): string =>
-    JSON.stringify([listing?.version, listing?.fingerprint, listing?.rosterId, listing?.servers]);
-  return summarize(a) === summarize(b);
-}
-
 /** The copy that was read last, or the first of two equals. */
 export function pickLater(a: Listing | undefined, b: Listing | undefined): Listing | undefined {
   return (b?.readAt ?? 0) > (a?.readAt ?? 0) ? b : a;

@@ -3,7 +3,7 @@ import type { QuorumReadResult } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import { fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
-import { isSameListing, type Listing } from "./listing.ts";
+import type { Listing } from "./listing.ts";
 import { readListing } from "./read-listing.ts";
 
 /** The longest that a server goes without reading the chain. */
@@ -62,11 +62,37 @@ export async function judgeReading(
   const asking = witnesses.map((server) => fetchDirectory(server, signal, REFRESH_TIMEOUT_MS).catch(() => []));
   const copies = (await Promise.all(asking)).flat();
   signal?.throwIfAborted();
-  if (copies.length > 0) return copies.some(({ listing }) => isSameListing(listing, value)) ? value : "disputed";
+  if (copies.length > 0)
+    return keepConfirmed(
+      value,
+      known,
+      copies.map(({ listing }) => listing),
+    );
 
   warn(
     "No server that you knew answers, so the market's founders, servers and keys rest on one RPC endpoint's word. " +
       "Add a second endpoint.",
   );
   return value;
+}
+
+/** Each server is confirmed by itself, so that a member who keeps changing its URL can't hold up a new roster. */
+function keepConfirmed(
+  value: Listing | undefined,
+  known: Listing | undefined,
+  copies: readonly (Listing | undefined)[],
+): Listing | undefined | "disputed" {
+  const agreeing = copies.filter(
+    (copy) => copy?.rosterId === value?.rosterId && copy?.fingerprint === value?.fingerprint,
+  );
+  if (agreeing.length === 0) return "disputed";
+  if (value === undefined) return undefined;
+
+  const vouching = [known, ...agreeing].flatMap((copy) => copy ?? []);
+  const servers = value.servers.filter((url) => vouching.some((copy) => copy.servers.includes(url)));
+  const seen = Math.max(...vouching.map(({ version }) => version));
+
+  // A lower version has the listing read again.
+  const isWhole = servers.length === value.servers.length;
+  return { ...value, servers, version: Math.min(seen, isWhole ? value.version : value.version - 1) };
 }
