@@ -69,7 +69,7 @@ export class OfferWatch {
     times.openedAt ??= clock.now();
 
     if (request === undefined || request.bond === 0n || reader.locked === undefined) return true;
-    return (await reader.locked(request.token, provider)) > 0n;
+    return (await reader.locked(request.token, provider, { anyEndpoint: true })) > 0n;
   }
 
   #isDue({ firstSeenAt, checkedAt, openedAt }: OfferTimes): boolean {

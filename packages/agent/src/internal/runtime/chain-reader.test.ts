@@ -105,3 +105,21 @@ test("with anyEndpoint, neither a lagging nor a failed endpoint hides that a job
   assert.equal(await wasOpened(0, undefined, 0), false);
   await assert.rejects(wasOpened(undefined, undefined));
 });
+
+test("doesn't let lagging endpoints hide a locked bond", async () => {
+  const report = async (locked: bigint): Promise<string> => {
+    const started = await startRpcNode({
+      eth_blockNumber: () => "0x10",
+      eth_call: () => encodeFunctionResult({ abi: jobMarketAbi, functionName: "accountOf", result: [0n, locked] }),
+    });
+    endpoints.push(started);
+    return started.url;
+  };
+  const [lagging, current] = [await report(0n), await report(5n)];
+  const read = (urls: readonly string[], agreement: number): Promise<bigint> | undefined =>
+    createReader(urls, agreement).locked?.(testAddress(1), testAddress(2), { anyEndpoint: true });
+
+  assert.equal(await read([lagging, current], 1), 5n);
+  assert.equal(await read([lagging, lagging, current], 2), 5n);
+  assert.equal(await read([lagging, lagging], 2), 0n);
+});

@@ -14,8 +14,8 @@ import { createPublicClient, custom, erc20Abi, type PublicClient } from "viem";
 export type ChainReader = {
   /** An account's available balance in the market, in base units. */
   free(token: Address, owner: Address): Promise<bigint>;
-  /** An account's bonds that are locked in jobs, in base units. */
-  locked?(token: Address, owner: Address): Promise<bigint>;
+  /** An account's bonds that are locked in jobs, in base units. With `anyEndpoint`, zero only if none reports any. */
+  locked?(token: Address, owner: Address, options?: { readonly anyEndpoint?: boolean }): Promise<bigint>;
   /** An account's ERC-20 balance, in base units. */
   tokenBalance(token: Address, owner: Address): Promise<bigint>;
   /** An agent's authorization for a token at a block, the latest by default. `validUntil` is zero if there is none. */
@@ -95,11 +95,12 @@ export function createChainReader(
       );
       return free;
     },
-    locked: async (token, owner) => {
-      const [, locked] = await ask((client) =>
-        client.readContract({ ...market, functionName: "accountOf", args: [token, owner] }),
-      );
-      return locked;
+    locked: (token, owner, { anyEndpoint = false } = {}) => {
+      const read = async (client: PublicClient): Promise<bigint> => {
+        const [, locked] = await client.readContract({ ...market, functionName: "accountOf", args: [token, owner] });
+        return locked;
+      };
+      return anyEndpoint ? preferTruthy(clients.map(read)) : ask(read);
     },
     tokenBalance: (token, owner) =>
       ask((client) => client.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args: [owner] })),
@@ -120,12 +121,7 @@ export function createChainReader(
         const { phase } = await client.readContract({ ...market, functionName: "jobState", args: [jobId] });
         return phase !== NEVER_OPENED;
       };
-      if (!anyEndpoint) return ask(read);
-
-      const answers = clients.map(read);
-      if (await Promise.any(answers)) return true;
-      const results = await Promise.allSettled(answers);
-      return results.some((result) => result.status === "fulfilled" && result.value);
+      return anyEndpoint ? preferTruthy(clients.map(read)) : ask(read);
     },
     reserve: (provider, agent, token) =>
       ask((client) => client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] })),
@@ -177,4 +173,13 @@ export function decodeAgentEvent(log: RawLog, timestamp: number): AgentEvent | u
   }
   if (event?.name === "JobAnnounced") return { eventName: event.name, ...event.args };
   return event && jobEventOf(event, timestamp);
+}
+
+/** Returns false or zero only if every endpoint that answers says so. */
+async function preferTruthy<T>(answers: readonly Promise<T>[]): Promise<T> {
+  const fastest = await Promise.any(answers);
+  if (fastest) return fastest;
+
+  const all = await Promise.all(answers.map((answer) => answer.catch(() => fastest)));
+  return all.find(Boolean) ?? fastest;
 }

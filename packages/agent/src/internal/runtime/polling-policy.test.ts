@@ -198,6 +198,7 @@ describe("an idle agent with an unopened offer", () => {
     market.wasOpened = async () => true;
     pass(15);
     await until(() => locked.mock.callCount() === 1);
+    assert.deepEqual(locked.mock.calls[0]?.arguments.at(-1), { anyEndpoint: true });
     assert.equal(polling.getFollowerOptions(chain).isCalm?.(), true);
 
     locked.mock.restore();
