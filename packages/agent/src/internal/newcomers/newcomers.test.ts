@@ -41,6 +41,26 @@ describe("proven newcomers", () => {
     await newcomers.refresh(member);
     assert.deepEqual([checked.length, newcomers.list(member), newcomers.list(stranger)], [5, [testAddress(14)], []]);
   });
+
+  it("are judged again after an hour, although their claim is the same", async () => {
+    const [member, provider] = [testAddress(2), testAddress(10)];
+    const references = [1, 2, 3].map((block) => ({ jobId: testHash(block), openedIn: block, settledIn: block }));
+    const verdicts = [false, true, false];
+    const clock = fakeClock();
+    const newcomers = new ProvenNewcomers({
+      known: listKnownAccounts({ provider: testAddress(4), policy, members: [member] }, "others"),
+      listClaims: async () => [{ provider, references }],
+      verify: async () => verdicts.shift() === true,
+      clock,
+      logger: silentLogger,
+    });
+
+    for (const expected of [[], [provider], []]) {
+      await newcomers.refresh(member);
+      assert.deepEqual(newcomers.list(member), expected);
+      clock.advance(3_600_000);
+    }
+  });
 });
 
 describe("an offer that counts newcomers as known", () => {

@@ -8,7 +8,8 @@ const REFRESH_MS = 600_000;
 const MAX_WAIT_MS = 1_500;
 /** Anyone can claim a track record, and each check takes RPC calls. */
 const MAX_CHECKS_PER_REFRESH = 4;
-const RECHECK_MS = 86_400_000;
+/** A lagging endpoint makes a true claim fail, and a wrong result ends a proven one. */
+const RECHECK_MS = 3_600_000;
 
 /** The jobs that a provider names as its track record. */
 type Claim = { readonly provider: Address; readonly references: readonly JobReference[] };
