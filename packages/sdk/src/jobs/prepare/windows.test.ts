@@ -14,15 +14,15 @@ function getMinutes(changes: Partial<Parameters<typeof fitWindows>[0]>): readonl
 }
 
 test("windows follow the time limit, the package and the chain", () => {
-  assert.deepEqual(getMinutes({}), [18, 11]);
-  assert.deepEqual(getMinutes({ wallTimeMs: 5_000 }), [11, 11]);
-  assert.deepEqual(getMinutes({ wallTimeMs: 3_600_000 }), [120, 11]);
-  assert.deepEqual(getMinutes({ packageBytes: 50_000_000 }), [42, 11]);
-  assert.deepEqual(getMinutes({ chainId: 1 }), [18, 15]);
+  assert.deepEqual(getMinutes({}), [18, 31]);
+  assert.deepEqual(getMinutes({ wallTimeMs: 5_000 }), [11, 31]);
+  assert.deepEqual(getMinutes({ wallTimeMs: 3_600_000 }), [120, 31]);
+  assert.deepEqual(getMinutes({ packageBytes: 50_000_000 }), [42, 31]);
+  assert.deepEqual(getMinutes({ chainId: 1 }), [18, 35]);
 });
 
 test("no provider that takes an hour's windows is lost, and none can make them longer", () => {
-  assert.deepEqual(getMinutes({ providers: [accepting(300), accepting(1_800)] }), [30, 30]);
+  assert.deepEqual(getMinutes({ providers: [accepting(300), accepting(2_400)] }), [40, 40]);
   for (const providers of [[], [accepting(300), {}], [accepting(86_400)]])
     assert.deepEqual(getMinutes({ providers }), [60, 60]);
 });

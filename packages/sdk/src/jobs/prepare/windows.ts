@@ -5,6 +5,8 @@ import { getDefaultWindows } from "../../requester/request/job-options.ts";
 
 /** A provider's reboot, until its agent has caught up. */
 const RESTART_S = 150;
+/** How long a provider may be down after it has committed. */
+const OUTAGE_S = 1_800;
 /** A default agent may start 16 jobs at once, two at a time, and needs all to fit in half of the commit window. */
 const RUNS_PER_WINDOW = 18;
 /** A slow link's bytes per second. */
@@ -35,8 +37,8 @@ export function fitWindows(factors: WindowFactors): ReturnType<typeof getDefault
 
   // A decline, and a shadow's commitment, are due in the first quarter.
   const commit = Math.max(4 * (RESTART_S + confirmation + packageBytes / DOWNLOAD_RATE + runS), RUNS_PER_WINDOW * runS);
-  // Agents wait for finality in the first half. A missed reveal burns a bond, so there's room for a second restart.
-  const reveal = 2 * (2 * RESTART_S + finality);
+  // Agents wait for finality in the first half. A missed reveal burns a bond, so there's room for a longer outage.
+  const reveal = OUTAGE_S + 2 * finality;
 
   const fit = (needed: number, name: "leastCommitSeconds" | "leastRevealSeconds"): number =>
     Math.max(60 * Math.ceil(needed / 60), limits.minWindow, ...accepted.map((windows) => windows[name]));
