@@ -33,6 +33,9 @@ const [older, known, newer] = [createListing(1), createListing(2), createListing
 function mockWitnesses(t: TestContext, ...listings: readonly (Listing | undefined | null)[]) {
   const deployment = { name: "test", launcher: testAddress(2), nonce: 0, sequence: 1, network: file };
   const witnesses = listings.map((_, index) => `https://server${index}.example`);
+
+  // A mock of a mock would outlive the test, and break the other files of this process.
+  t.mock.reset();
   t.mock.method(globalThis, "fetch", async (url: string) => {
     const listing = listings[witnesses.indexOf(new URL(url).origin)];
     return Response.json({ version: 1, deployment, entries: [], listing }, { status: listing === null ? 502 : 200 });
