@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8, withDataNote } from "@quorate/core";
 import { listProgramFiles, type ProgramFile, parseProgramFiles, toOrderProgram, withOrderInput } from "./program.ts";
 
 describe("orderable programs", () => {
@@ -21,6 +21,10 @@ describe("orderable programs", () => {
       ["", "a.txt", "input", "main.js"],
     );
     assert.deepEqual(parseProgramFiles(published), program);
+  });
+
+  it("neither publish a table's record nor get another ID for it", () => {
+    assert.deepEqual(toOrderProgram(withDataNote({ manifest, files }, "Secret heading")), program);
   });
 
   it("get another ID for other limits, code or file names", () => {

@@ -9,6 +9,7 @@ import {
   parseManifest,
   readJson,
   utf8,
+  withDataNote,
 } from "@quorate/core";
 import { concatHex, encodeAbiParameters, type Hex, keccak256, sha256, stringToHex, zeroHash } from "viem";
 
@@ -39,7 +40,9 @@ export type OrderProgram = {
  *
  * @throws FatalError `ORDER_PROGRAM_INVALID`, and those of `encodePackage`.
  */
-export function toOrderProgram({ manifest, files }: Package): OrderProgram {
+export function toOrderProgram(given: Package): OrderProgram {
+  // A note is sealed anew for each job, so it would never match the published manifest.
+  const { manifest, files } = withDataNote(given, undefined);
   const { stdin = ORDER_INPUT_FILE, tasks, limits, shared = {} } = manifest;
   if (stdin !== ORDER_INPUT_FILE) throw invalid(`its standard input is ${stdin}, but that has to be the order's input`);
   if (files.get(ORDER_INPUT_FILE)?.length || Object.hasOwn(shared, ORDER_INPUT_FILE))
