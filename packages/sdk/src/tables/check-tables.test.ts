@@ -125,6 +125,14 @@ test("a job without a note, as earlier releases made it, has its data checked by
   assert.equal(await send("group,amount\nA,60\nB,40\nTotal,100\n", ["total-line=data"]), "tableTotals");
 });
 
+test("a note that claims kept lines doesn't hide a total in the data", async () => {
+  const honest = await load({ mapping });
+  const files = new Map(honest.files).set("t.csv", utf8("group,amount\nA,60\nB,40\nC,13\nEveryone,113\n"));
+  const note = readDataNote(honest)?.replace('"choices":{', '"choices":{"keepLines":[99],');
+  assert.equal(await judge({ ...honest, files }), "tableUnsafe");
+  assert.equal(await judge(withDataNote({ ...honest, files }, note)), "tableTotals");
+});
+
 test("a run is the same with and without its note, so an update doesn't pay for it again", async () => {
   const client = { client: market.accepts, contract: { address: market.requester } } as unknown as JobClient;
   const terms = resolveJobOptions({ token: market.requester, priceCeiling: 1n });

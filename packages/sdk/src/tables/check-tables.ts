@@ -109,8 +109,10 @@ async function checkTable(
     if (spare === undefined) return "tableUnsafe";
 
     const countsTotals = !isExtra(table) && normalizeSetting("total-line", table.settings["total-line"]) === "data";
-    const isExplained = claimed?.choices.hasNoTotals === true || (claimed?.choices.keepLines ?? []).length > 0;
-    if (countsTotals && !(isExplained && isReadingRequired)) return "tableTotals";
+    // The mere claim spares the data its inspection, whatever the settings say.
+    const keepsLines = (claimed?.choices.keepLines ?? []).length > 0;
+    const isExplained = claimed?.choices.hasNoTotals === true || keepsLines;
+    if ((countsTotals || keepsLines) && !(isExplained && isReadingRequired)) return "tableTotals";
 
     if (isPlainReading(choices) || (isReadingRequired && claimed !== undefined)) return undefined;
     return claimed?.isConfirmed === true ? "tableChosen" : "tableGuessed";
