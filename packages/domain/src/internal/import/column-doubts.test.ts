@@ -80,8 +80,8 @@ it("asks about a status that is numeric, detailed, evenly spread or the same for
 });
 
 it("a column in which everybody is current doesn't settle the real status", () => {
-  const table = withColumn("Type,Job Status", ["FT,actif", "PT,actif", "FT,parti"]);
-  assert.equal(read(table, { Type: { current: ["FT", "PT"] } }), "Job Status: status?");
+  const table = withColumn("Type,État", ["FT,actif", "PT,actif", "FT,parti"]);
+  assert.equal(read(table, { Type: { current: ["FT", "PT"] } }), "État: status?");
 });
 
 it("asks about pay periods that are codes", () => {
@@ -177,6 +177,12 @@ it("doesn't take a column for a status because few people differ in it", () => {
   assert.equal(read(withColumn("Ethnic Code Description", ["White", "White", "Asian"])), "E0 50,E1 50,E2 50");
 });
 
+it("a flag that may mark leavers stops an import until the mapping is confirmed", () => {
+  const table = withColumn("Attrition", ["No", "No", "Yes"]);
+  assert.equal(read(table), "Attrition: status?");
+  assert.deepEqual(inspect(table, {}, undefined, { ignore: ["Attrition"] }).blocking, []);
+});
+
 it("a year replaces fixed dates, and a share of full time gives the actual pay", () => {
   const table = "id,income,Year,FTE|A,50,2019,1|A,100.33,2026,0.750|B,60,2026,50%|C,70,2027,1.000";
   const { incomes } = inspect(table, {}, undefined, { year: { column: "Year" }, fte: { column: "FTE" } });
@@ -244,7 +250,7 @@ it("doesn't ask about groups that people leave alike, but about a leaver without
     { length: 30 },
     (_, n) => `E${n},50,${n % 2 ? "Nord" : "Sud"},${n < 6 ? "2025-03-31" : ""},${n < 7 ? "parti" : "actif"}`,
   );
-  assert.equal(read(`id,income,Site,Exit Date,Job Status|${rows.join("|")}`), "Job Status: status?");
+  assert.equal(read(`id,income,Site,Exit Date,État|${rows.join("|")}`), "État: status?");
 });
 
 it("no single multiplier settles mixed pay periods", () => {

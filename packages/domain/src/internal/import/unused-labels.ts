@@ -134,7 +134,7 @@ export function createLabelEvidence(
     if (unknown.length === 0) return undefined;
     const isStatus =
       topic === "status" || topic === "employment" || (STATUS_HEADING.test(column) && current.length > 1);
-    if (!isStatus) return undefined;
+    if (!isStatus) return findStatusDoubt(column, groups);
 
     // One label for everybody is fine if it's a yes, or if the people who left have another.
     const isUniform = current.length === 1 && (groups.length > 1 || isPlaceholder(unknown[0]?.text ?? ""));
@@ -265,4 +265,18 @@ function matchesLastDays(groups: readonly Group[]): boolean {
 function cutsAcrossLeavers(groups: readonly Group[]): boolean {
   const rates = groups.map(({ current, ended }) => ended / (current + ended));
   return groups.every(({ ended }) => ended >= MIN_LEAVERS) && Math.max(...rates) < 3 * Math.min(...rates);
+}
+
+/** Under any heading, a status calls only some people active, or is a flag that few have. */
+function findStatusDoubt(column: string, groups: readonly Group[]): ColumnDoubt | undefined {
+  const current = groups.filter((group) => group.current > 0).sort((a, b) => b.current - a.current);
+  const [first, second] = current;
+  const total = current.reduce((sum, group) => sum + group.current, 0);
+  if (first === undefined || second === undefined || first.current <= total / 2) return undefined;
+
+  const isFlag = current.every(({ text }) => YES.test(text) || NO.test(text) || isPlaceholder(text));
+  if (!isFlag && !current.some(({ text }) => saysActive(text))) return undefined;
+
+  const why = isFlag ? "flags some people, as a column of leavers would" : "calls only some people active";
+  return { kind: "status", column, line: second.line, why, labels: groups.map(({ text }) => text), isByShape: isFlag };
 }
