@@ -44,9 +44,22 @@ test("a terminal confirms a mapping once, and scripts pass its file or get a war
   assert.equal((await read())?.rows, 2);
   assert.equal((await read({ mapping, yes: true }))?.rows, 2);
   assert.deepEqual((await read({ where: ["Status=Paid"], yes: true }))?.unconfirmed?.ignored, ["Net"]);
+  assert.match(logged, /mapping that you confirmed isn't applied/);
+
+  // One job's filter changes neither the default nor the file that scripts pass.
+  lines.push("");
+  assert.equal((await read({ where: ["Status=Refunded"] }))?.rows, 1);
+  assert.deepEqual([(await read())?.rows, (await read({ mapping }))?.rows], [2, 2]);
 
   writeFileSync(file, `${gifts}C,7,6,Pending\n`);
   await assert.rejects(read({ mapping }), /new value "Pending"/);
   lines.push("4=only Paid|Pending", "");
   assert.equal((await read())?.rows, 3);
+
+  // Without headings, nothing says that two tables are alike.
+  writeFileSync(file, "A,12,10\nA,90,80\nB,25,21\n");
+  for (const column of [2, 3]) {
+    lines.push("1=group", `${column}=amount`, "");
+    assert.equal((await read({ header: "0" }))?.mapping?.columns.amount, `Column ${column}`);
+  }
 });

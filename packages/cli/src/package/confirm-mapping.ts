@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { shellWord } from "@quorate/core";
 import { parseTableMapping } from "@quorate/sdk/internal";
-import type { ConfirmMapping } from "@quorate/sdk/node";
+import type { ConfirmMapping, FileReport } from "@quorate/sdk/node";
 import type { MappingReview, TableMapping } from "@quorate/tables";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
@@ -31,18 +31,20 @@ export async function loadAndConfirm(
   mayRehearse: boolean,
 ): Promise<LoadedPackage> {
   const { home, output } = context;
-  const unsaved = new Map<string, string>();
+  const unsaved = new Map<string, string | undefined>();
 
   const confirmMapping: ConfirmMapping = async (file, review) => {
-    const path = getMappingPath(home, program, review);
-    const isReusable = options.column === undefined && options.where === undefined && existsSync(path);
-    const saved = isReusable ? readRoles(path) : undefined;
+    const path = getMappingPath(home, program, review.headings.toSorted());
+    // Options are for one job, and tables without headings only have their width in common.
+    const hasHeadings = review.headings.some((name, n) => name !== `Column ${n + 1}`);
+    const isReusable = hasHeadings && options.column === undefined && options.where === undefined;
+    const saved = isReusable && existsSync(path) ? readRoles(path) : undefined;
     if (saved !== undefined && review.view(saved).problem === undefined) {
       output.step(`using the mapping that you confirmed for these headings. To choose again, delete ${path}`);
       return saved;
     }
 
-    unsaved.set(file, path);
+    unsaved.set(file, isReusable ? path : undefined);
     return await confirmOnScreen(context, createEditor(file, review), saved ?? review.proposal);
   };
 
@@ -50,18 +52,34 @@ export async function loadAndConfirm(
   const pkg = await loadPackage(program, options, home, mayRehearse, ask && { ask, confirmMapping });
   reportTables(output, pkg.tables);
 
-  for (const { file, mapping } of pkg.tables ?? []) {
-    const path = unsaved.get(file);
-    if (path === undefined) continue;
+  for (const table of pkg.tables ?? []) {
+    const { file, mapping, unconfirmed } = table;
+    if (unconfirmed !== undefined) warnIfSaved(context, program, table);
+    if (!unsaved.has(file)) continue;
+
+    const path = unsaved.get(file) ?? getMappingPath(home, program, mapping);
     safeWriteFile(path, `${JSON.stringify(mapping, null, 2)}\n`);
-    output.step(`saved the mapping. For scripts, --yes and job rules, copy it or add: --mapping ${shellWord(path)}`);
+    output.step(
+      `saved the mapping. For scripts, timers, --yes and job rules, copy it or add: --mapping ${shellWord(path)}`,
+    );
   }
   return pkg;
 }
 
-function getMappingPath(home: string, program: string, review: MappingReview): string {
+/** A timer may repeat a command whose first run was confirmed in a terminal. */
+function warnIfSaved({ home, output }: Context, program: string, { file, used, mapping }: FileReport): void {
+  const { ignore = [], where = {} } = mapping ?? {};
+  const headings = new Set([...used.map(({ column }) => column), ...ignore, ...Object.keys(where)]);
+  const path = getMappingPath(home, program, [...headings].sort());
+  if (existsSync(path))
+    output.warn(
+      `The mapping that you confirmed isn't applied to ${file}. To apply it, add: --mapping ${shellWord(path)}`,
+    );
+}
+
+function getMappingPath(home: string, program: string, key: unknown): string {
   const [name] = basename(program).split("@");
-  const hash = createHash("sha256").update(JSON.stringify(review.headings.toSorted())).digest("hex");
+  const hash = createHash("sha256").update(JSON.stringify(key)).digest("hex");
   return join(home, "mappings", `${name}-${hash.slice(0, 12)}.json`);
 }
 

@@ -33,6 +33,7 @@ import {
   writeMap,
 } from "./map-folder.ts";
 import { type MapCommand, type MapOptions, runJobs } from "./map-jobs.ts";
+import { checkTaskTables } from "./task-tables.ts";
 import { explainFailures, pluralize } from "./task-trial.ts";
 import { findFiles, readTasks } from "./tasks.ts";
 
@@ -98,10 +99,7 @@ async function loadWork(
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
   const inputs = { ...timed, origins: await fetchData(context, options, "job map") };
   const pkg = await loadAndConfirm(context, pinned, setsArguments ? { ...inputs, arg: work.args } : inputs, false);
-  if ((options.where ?? options.mapping) !== undefined && pkg.tables === undefined)
-    throw new FatalError("USAGE_TASKS", "--where and --mapping are for a ready program's --data, not for the tasks.");
-
-  for (const text of getPackageWarnings(pkg)) output.warn(text);
+  for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
   return { work, pkg, programId };
 }
 
