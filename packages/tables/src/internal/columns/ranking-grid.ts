@@ -43,8 +43,24 @@ export function findRankingGrid(table: Cells, chosen: ColumnChoice): FoundRankin
   const grid = findGrid(columns.map(withoutPlaceholders));
   if (grid === undefined) return undefined;
 
-  const ranking: Ranking = { layout: "ranks", columns: grid.map(({ name }) => name) };
+  const names = grid.map(({ name }) => name);
+  const missing = columns.find(({ name }) => !names.includes(name) && fillsGaps(table, names, name));
+  const ranking: Ranking = {
+    layout: "ranks",
+    columns: table.columns.filter((name) => names.includes(name) || name === missing?.name),
+  };
   return { ranking, doubt: chosen["1"] === undefined && !isCertain(grid) ? gridDoubt(grid) : undefined };
+}
+
+/** Whether ballots skip ranks in a grid, and another column has exactly those. Then it's a candidate too. */
+function fillsGaps({ columns, rows }: Cells, grid: readonly string[], other: string): boolean {
+  const isComplete = (names: readonly string[]): boolean =>
+    rows.every(({ cells }) => {
+      const marked = names.map((name) => cells[columns.indexOf(name)]?.trim() ?? "");
+      const ranks = marked.filter((cell) => cell !== "" && !isPlaceholder(cell)).map(parseRankCell);
+      return ranks.every((_, index) => ranks.includes(index + 1));
+    });
+  return isComplete([...grid, other]) && !isComplete(grid);
 }
 
 /**
