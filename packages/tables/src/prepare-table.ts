@@ -14,7 +14,7 @@ import { readsAlike, readValues, type Values, writeCopy } from "./internal/progr
 import { LEFT_OUT_REASONS } from "./left-out.ts";
 import { proposeMapping } from "./mapping/propose.ts";
 import { listDeciding, listRoles, requireSameColumns } from "./mapping/roles.ts";
-import { filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
+import { createRowFilter, filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
 import type { RowFilters, TableMapping } from "./mapping/types.ts";
 import type { Cells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
@@ -109,12 +109,22 @@ export function canChooseColumn({ columns }: Cells, name: string): boolean {
 /**
  * Completes the option `where` with the values that it leaves out.
  *
- * @throws FatalError `USAGE_PROGRAM` if the table lacks a column.
+ * @throws FatalError `USAGE_PROGRAM` if the table lacks a column or a value.
  */
 export function readFilters(cells: Cells, { where = {}, name }: PrepareOptions): RowFilters | undefined {
   const filters = Object.entries(where).map(([column, keep]) => {
     if (!cells.columns.includes(column)) throw noSuchColumn(name, column, cells.columns);
-    return [column, toRowFilter(keep, listCells(cells, column))] as const;
+
+    const values = listCells(cells, column);
+    const judge = createRowFilter({ keep: values });
+    const absent = keep.find((value) => judge(value) !== "keep");
+    if (absent !== undefined)
+      throw new FatalError(
+        "USAGE_PROGRAM",
+        `No row of ${name} has ${JSON.stringify(absent)} in the column "${column}". Check its spelling. ` +
+          "A mapping can also keep values that may be missing.",
+      );
+    return [column, toRowFilter(keep, values)] as const;
   });
   return filters.length === 0 ? undefined : Object.fromEntries(filters);
 }

@@ -49,6 +49,7 @@ const confirmWith =
 const EVEN = /"Park".*"500\.00".*"Pool".*"500\.00"/;
 const CASES: Record<string, [program: string, changes: Changes, right: RegExp, warning?: RegExp]> = {
   "no-award": ["stv", {}, /"elected":\["NoAward"\]/],
+  "no-award-form": ["stv", {}, /"elected":\["NoAward"\]/],
   "no-of-votes": ["stv", {}, /"elected":\["Ada"\]/],
   "worst-to-best": [
     "stv",
@@ -114,6 +115,7 @@ test("a mapping stops at a new or missing column, or a new value, and names it",
   );
   assert.match(await runWith(good.replace("PAID", "Failed")), /no row passes the filter on "Status"/);
   assert.match(await runWith(good, { where: { State: "Paid" } }), /has no column "State"/);
+  assert.match(await runWith(good, { where: { Status: ["Paid", "Pnding"] } }), /No row of .* has "Pnding"/);
   assert.match(await runWith(good, { mapping, where: { Note: "x" } }), /Leave out table\.where/);
   assert.match(
     await runWith(good, { mapping: { ...mapping, ignore: ["Note", "Net"] } }),

@@ -46,7 +46,7 @@ export function filterRows(table: Cells, where: RowFilters = {}): Cells {
     if (unknown !== undefined) {
       const value = JSON.stringify((unknown.cells[place] ?? "").trim().slice(0, 60));
       throw new TableProblem(
-        `line ${unknown.line} has the new value ${value} in the column "${column}"; say in the mapping's filter whether to keep or skip it`,
+        `line ${unknown.line} has the new value ${value} in the column "${column}"; set that filter again, or say in the mapping's file whether to keep or skip it`,
       );
     }
 
