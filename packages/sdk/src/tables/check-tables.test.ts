@@ -107,6 +107,13 @@ test("only a table that yields the job's data is accepted", async () => {
   assert.match(await judge(withDataNote(pkg, "sealed:AAAA")), /note about its table is damaged/);
 });
 
+test("says so if a table yields the job's data, but isn't its original", async () => {
+  const pkg = await load({ mapping });
+  const isRemarked = async (text: string) =>
+    JSON.stringify(await check(pkg, { table: utf8(text) })).includes("names another file");
+  assert.deepEqual([await isRemarked(GIFTS), await isRemarked(GIFTS.replace("Refunded", "Pending"))], [false, true]);
+});
+
 test("a job without a note, as earlier releases made it, has its data checked by the reader", async () => {
   const rules = await announce({});
   const copy = async (text: string, table: TableOptions = {}) => withDataNote(await load(table, text), undefined);

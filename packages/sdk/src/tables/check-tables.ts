@@ -118,8 +118,9 @@ async function checkTable(
     return claimed?.isConfirmed === true ? "tableChosen" : "tableGuessed";
   };
 
+  const remark = claimed !== undefined && known?.original !== claimed.original ? ` ${wording.otherFile}` : "";
   const texts = {
-    ...(known && { tableOriginal: wording.original(known.original, verified !== undefined) }),
+    ...(known && { tableOriginal: wording.original(known.original, verified !== undefined) + remark }),
     ...describeChoices(choices),
     ...(known && { tableRows: wording.rows(known.rows, known.leftOut) }),
   };

@@ -10,6 +10,7 @@ export type TableWording = {
   original(sha256: string, isCompared: boolean): string;
   rows(counted: number, leftOut: number): string;
   readonly met: string;
+  readonly otherFile: string;
   readonly hiddenReading: string;
   readonly unmet: Readonly<Record<"hidden" | "differs" | "unrecorded" | "untrue" | "unreadable", string>>;
 };
@@ -54,6 +55,7 @@ export const tableWording: TableWording = {
       : `SHA-256 ${sha256}, read as follows, says the requester. Only a check with that file proves it.`,
   rows: (counted, leftOut) => `${counted} counted, ${leftOut} left out`,
   met: "Your table yields the job's data.",
+  otherFile: "The job names another file as its original, so the two may differ in what was left out.",
   hiddenReading: "That hash also covers how a table is read, which can't be checked while the data is hidden.",
   unmet: {
     hidden: "It doesn't show its data and a known program, so it can't be compared with your table.",
