@@ -5,6 +5,7 @@ import { isLoopbackUrl, shellWord } from "@quorate/core";
 import { formatLink, parseOrigin } from "@quorate/sdk/internal/directory";
 import { findDirectory, readDirectory, readMembership } from "../directory/store.ts";
 import { syncListing } from "../directory/sync.ts";
+import { announceServer } from "../directory/transact.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { roundUp } from "../input/units.ts";
 import { chooseKeys, describeKeys } from "../network/ceremony.ts";
@@ -62,6 +63,7 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
   const former = findDirectory(context)?.deployment;
   const deployment = await publishDeployment(context, url, options);
   await setUpServer(context, { url, publicRpc });
+  await announceServer(context, url);
 
   const link = formatLink(url, deployment);
   const isChanged = former !== undefined && formatLink(saved?.server ?? url, former) !== link;

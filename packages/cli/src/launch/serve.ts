@@ -31,13 +31,15 @@ export async function serve(context: Context, options: ServeOptions): Promise<vo
   const saved = readMembership(context).server;
   const url = parseOrigin(options.url ?? saved ?? (await ask(context, "Public URL of your server", "--url")), "--url");
 
-  if (saved === undefined || Object.keys(options).length > 0) {
+  const isSetup = saved === undefined || Object.keys(options).length > 0;
+  if (isSetup) {
     await syncDirectory(context);
     await setUpServer(reloadContext(context), { ...options, url });
   }
 
   const link = formatLink(url, deployment);
-  await runRelay(reloadContext(context), {}, (listening) => {
+  await runRelay(reloadContext(context), {}, async (listening) => {
+    if (isSetup) await announceServer(reloadContext(context), url);
     output.result({ url, link, listening }, [
       `Serving the relay and the web app at ${listening}. Press Ctrl-C to stop.`,
       ...(url.startsWith("https:") ? [`Your TLS proxy has to pass ${url} on to it.`] : []),
@@ -47,7 +49,7 @@ export async function serve(context: Context, options: ServeOptions): Promise<vo
   });
 }
 
-/** Saves a server's settings, and lists its URL in the market's directory. */
+/** Saves a server's settings, and signs its URL into the member's entry. */
 export async function setUpServer(context: Context, options: ServeOptions & { readonly url: string }): Promise<void> {
   const { url, host, port, ...given } = options;
   const saved = readMembership(context);
@@ -67,7 +69,6 @@ export async function setUpServer(context: Context, options: ServeOptions & { re
   await updateEntry(context, { server: url });
   safeWriteFile(relaySettingsFile(context.home), `${JSON.stringify({ ...known, ...listener, ...chosen }, null, 2)}\n`);
   updateMembership(context, { server: url, web });
-  await announceServer(context, url);
 }
 
 /** An HTTPS URL belongs to a proxy in front. Any other is the server's own. */
