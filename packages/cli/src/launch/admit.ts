@@ -87,7 +87,7 @@ async function chooseLists(
   const ordered = voters > 1 ? candidates.toSorted((a, b) => Number(BigInt(a.signer) - BigInt(b.signer))) : candidates;
   const lists = changeLists(getRoster(directory) ?? { founders: [], members: [] }, ordered, removed);
   if (candidates.length + removed.length === 0) {
-    output.step("nobody new has joined");
+    output.step("nobody new has joined as a provider, or asked for gas. Name anyone else by address");
     return { lists, isChanged: false };
   }
 

@@ -77,7 +77,7 @@ async function approve(context: Context, base: Base, typed: string, options: Vot
   if (proposal === undefined)
     throw new FatalError(
       "USAGE_NETWORK",
-      `"${typed}" isn't an open proposal. It may have expired, or the list has changed since. Nothing was sent. ` +
+      `"${typed}" isn't an open proposal. Give its whole ID. It may also have expired, or the list has changed since. Nothing was sent. ` +
         `To see those that are open: ${context.next("network vote")}`,
     );
   for (const change of describeChanges(base, proposal)) context.output.step(`it ${change}`);
