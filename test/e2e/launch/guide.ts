@@ -87,7 +87,7 @@ export async function createParty(
 function chooseReply(prompt: string): string | undefined {
   if (/(passphrase of \S+|Again): $/i.test(prompt)) return PASSPHRASE;
   if (prompt.endsWith("[y/N] ")) return "y";
-  return prompt.endsWith("]: ") ? "" : undefined;
+  return prompt.endsWith("]: ") || prompt.startsWith("Press Enter to accept") ? "" : undefined;
 }
 
 /** Waits for a command that has to succeed, and returns what it printed. */
