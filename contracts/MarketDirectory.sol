@@ -94,7 +94,12 @@ contract MarketDirectory {
     /// @param nonce of the caller's transaction that created the `JobMarket`, which gives its address
     /// @param deployment the document that the market's link names
     /// @param urls the server of each of the roster's members, or an empty string
-    function register(uint64 nonce, bytes calldata deployment, Roster calldata roster, string[] calldata urls) external {
+    function register(
+        uint64 nonce,
+        bytes calldata deployment,
+        Roster calldata roster,
+        string[] calldata urls
+    ) external {
         // Check: a market is listed once.
         address market = _computeAddress(msg.sender, nonce);
         Listing storage listing = listings[market];
@@ -157,7 +162,11 @@ contract MarketDirectory {
     /// @return urls the server of each of the roster's members, or an empty string
     function getListing(
         address market
-    ) external view returns (Listing memory listing, Roster memory roster, address[] memory voters, string[] memory urls) {
+    )
+        external
+        view
+        returns (Listing memory listing, Roster memory roster, address[] memory voters, string[] memory urls)
+    {
         listing = listings[market];
         roster = _getRoster(listing.roster);
         voters = _getVoters(listings[market]);
@@ -235,9 +244,11 @@ contract MarketDirectory {
         voters = new address[](founders.length);
 
         uint256 count = 0;
-        for (uint256 i = 0; i < founders.length; ++i) if (!_isRepeated(founders, i)) voters[count++] = founders[i].provider;
+        for (uint256 i = 0; i < founders.length; ++i)
+            if (!_isRepeated(founders, i)) voters[count++] = founders[i].provider;
 
         // Shortens the array.
+        // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             mstore(voters, count)
         }
@@ -275,6 +286,7 @@ contract MarketDirectory {
 contract Document {
     constructor(bytes memory document) {
         bytes memory code = abi.encode(document);
+        // solhint-disable-next-line no-inline-assembly
         assembly ("memory-safe") {
             return(add(code, 0x20), mload(code))
         }

@@ -13,7 +13,7 @@ contract MarketDirectoryTest {
     Vm private constant vm = Vm(address(uint160(uint256(keccak256("hevm cheat code")))));
     address private constant LAUNCHER = address(0xADA);
     address private constant STRANGER = address(0xBE2);
-    bytes private constant DEPLOYMENT = '{"name":"test"}';
+    bytes private constant DEPLOYMENT = "a deployment";
     uint256 private constant NOW = 1_800_000_000;
     MarketDirectory private directory;
     address private market;
@@ -70,7 +70,11 @@ contract MarketDirectoryTest {
     }
 
     function requireNoVote(address account) private {
-        requireRefused(account, buildRoster(1), abi.encodeWithSelector(MarketDirectory.NotVoter.selector, market, account));
+        requireRefused(
+            account,
+            buildRoster(1),
+            abi.encodeWithSelector(MarketDirectory.NotVoter.selector, market, account)
+        );
     }
 
     function requireListedAt(address creator, uint64 nonce) private {
@@ -99,8 +103,16 @@ contract MarketDirectoryTest {
         vm.prank(LAUNCHER);
         directory.register(1, DEPLOYMENT, buildRoster(2), given);
 
-        (, MarketDirectory.Roster memory roster, address[] memory voters, string[] memory urls) = directory.getListing(market);
-        MarketDirectory.Listing memory expected = MarketDirectory.Listing(bytes20(sha256(DEPLOYMENT)), 1, 1, id, LAUNCHER);
+        (, MarketDirectory.Roster memory roster, address[] memory voters, string[] memory urls) = directory.getListing(
+            market
+        );
+        MarketDirectory.Listing memory expected = MarketDirectory.Listing(
+            bytes20(sha256(DEPLOYMENT)),
+            1,
+            1,
+            id,
+            LAUNCHER
+        );
         require(keccak256(abi.encode(getListing())) == keccak256(abi.encode(expected)), "listing");
         require(bytes20(sha256(abi.encode(roster))) == id, "roster");
         require(voters.length == 1 && voters[0] == LAUNCHER, "voters");
@@ -242,7 +254,11 @@ contract MarketDirectoryTest {
         MarketDirectory.Roster memory roster = buildRoster(0);
         roster.amendments = new bytes20[](1);
         roster.amendments[0] = bytes20(sha256("keys"));
-        requireRefused(LAUNCHER, roster, abi.encodeWithSelector(MarketDirectory.UnknownDocument.selector, roster.amendments[0]));
+        requireRefused(
+            LAUNCHER,
+            roster,
+            abi.encodeWithSelector(MarketDirectory.UnknownDocument.selector, roster.amendments[0])
+        );
 
         directory.publish("keys");
         bytes20 base = getId(0);
