@@ -74,6 +74,7 @@ test("reports a job opened with another folder copy's offer, whether or not this
       signer: { address: testAddress(2) },
       secret: new Uint8Array(32),
       reader: fakeReader(),
+      clock: { now: () => 0 },
       guard: { get: () => undefined, recognizes: () => false },
       store,
       logger,

@@ -31,7 +31,7 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
         published.markKnown(job.jobId);
         return publishOffer(ports, job, effect.validUntil, signal);
       case "judge-panel":
-        return judge(ports, job, effect.place);
+        return judge(ports, job, effect.place, signal);
       case "follow-messages":
         return followMessages(ports, job.jobId, signal);
       case "answer":

@@ -1,4 +1,4 @@
-import type { Hex, JobFacts, Requirements } from "@quorate/core";
+import { type Hex, type JobFacts, pause, type Requirements, unixSeconds } from "@quorate/core";
 import { getJobFacts, type JobState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";
@@ -6,8 +6,11 @@ import type { PerformPorts } from "../performing/perform-ports.ts";
 import { readFullGasPrice } from "../runtime/chain-reader.ts";
 import { judgeOfferedPanel } from "./judge-panel.ts";
 
+/** A share of the commit window: half of the time in which a seat can be declined. */
+const BACKLOG_GRACE = 1 / 8;
+
 /** Checks an opened job's panel, and whether there is enough time and gas for the job. */
-export async function judge(ports: PerformPorts, job: JobState, place: number): Promise<void> {
+export async function judge(ports: PerformPorts, job: JobState, place: number, signal: AbortSignal): Promise<void> {
   const facts = getJobFacts(job);
   if (facts === undefined) return;
   const { stays, reasons } =
@@ -15,7 +18,16 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
       ? { stays: true, reasons: [{ code: "UNKNOWN_OFFER", message: "the offer is not in this journal" }] }
       : judgeOfferedPanel(ports.policy, job, facts, place);
   if (job.offer === undefined) ports.logger.error("offer_unknown", { jobId: job.jobId, reason: UNKNOWN_OFFER });
-  const overload = overloaded(ports, job, facts) ?? (await judgeGas(ports, job.jobId));
+
+  const ageS = unixSeconds(ports.clock) - facts.openedAt;
+  const graceS = stays ? facts.terms.commitWindow * BACKLOG_GRACE - Math.max(0, ageS) : 0;
+  const backlog = await awaitRoom(
+    () => overloaded(ports, job, facts),
+    graceS,
+    () => pause(1_000, signal),
+  );
+  const overload = backlog ?? (await judgeGas(ports, job.jobId));
+
   ports.logger.info("panel_judged", { jobId: job.jobId, stays, overloaded: overload !== undefined, reasons });
   ports.record({
     kind: "panel-judged",
@@ -28,6 +40,16 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
 export const UNKNOWN_OFFER: string =
   "The job was opened with a different offer from the one in this folder. " +
   "Either the folder is an older copy, or another computer runs this provider. If so, stop one.";
+
+/** Most jobs end long before their time limit, so a backlog gets some seconds to clear. Returns it if it stays. */
+export async function awaitRoom(
+  findBacklog: () => string | undefined,
+  seconds: number,
+  waitOneSecond: () => Promise<void>,
+): Promise<string | undefined> {
+  for (let left = seconds; left >= 1 && findBacklog() !== undefined; left--) await waitOneSecond();
+  return findBacklog();
+}
 
 function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
   const { requirements } = job;
