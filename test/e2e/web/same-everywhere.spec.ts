@@ -79,8 +79,9 @@ test("the SDK, the command line and the web app give one request the same estima
         shadows: 0,
         calloutBps: 1_000,
         standbyBps: 500,
-        commitWindow: 3_600,
-        revealWindow: 3_600,
+        // 18 runs at the time limit of a minute, and then an outage of half an hour plus finality.
+        commitWindow: 1_080,
+        revealWindow: 1_860,
         flags: Flag.SetVotes,
         callback: ZERO_ADDRESS,
         callbackGas: 0,
