@@ -48,7 +48,10 @@ export class RejectionTracker {
       }
     };
     const { exports } = new WebAssembly.Instance(new WebAssembly.Module(ADAPTER), { h: { f: told } });
-    const index = this.#table.grow(1, exports.f);
+
+    // WebKit can't call a slot that `grow` itself has filled.
+    const index = this.#table.grow(1);
+    this.#table.set(index, exports.f);
     new DataView(memory.buffer).setUint32(runtime + TRACKER_OFFSET, index, true);
   }
 
