@@ -75,7 +75,8 @@ function renderCommand(command: Command, depth: number): string {
 export function renderCli(program: Command): string {
   return joinBlocks(
     `${banner("the command tree of packages/cli")}\n# CLI reference`,
-    `Every command and option of \`quorate\`. \`--help\` prints the same for one command. The options of \`quorate\`
+    `Every command and option of \`quorate\`. \`--help\` prints the same for one command, and
+\`--help --all\` also lists the less common commands. The options of \`quorate\`
 itself work with every command. To install the CLI and learn the usual steps, read [the guide](../use/cli.md).`,
     renderCommand(program, 0),
   );

@@ -176,6 +176,28 @@ for (const [words, command] of all) {
   });
 }
 
+/** The commands that someone finds by following the help down from the top. */
+async function listShown(flags: readonly string[], words: readonly string[] = []): Promise<string[]> {
+  const { out } = await runHere([...words, "--help", ...flags]);
+  const children = all.find(([path]) => path.join() === words.join())?.[1].commands ?? [];
+  if (children.length === 0) return [words.join(" ")];
+
+  const shown = children.map((child) => child.name()).filter((name) => out.includes(`\n  ${name} `));
+  return (await Promise.all(shown.map((name) => listShown(flags, [...words, name])))).flat();
+}
+
+test("the help opens with where to start, and lists the usual commands by role", async () => {
+  const { out } = await runHere(["--help"]);
+  assert.deepEqual(out.match(/^\S.*:$/gm)?.slice(0, 3), ["Start here:", "Get started:", "Run jobs:"]);
+  assert.match(out, /^More commands: quorate --help --all$/m);
+  assert.equal((await listShown([])).length, 41);
+});
+
+test("--help --all lists every command", async () => {
+  const leaves = all.filter(([, command]) => command.commands.length === 0).map(([words]) => words.join(" "));
+  assert.deepEqual(await listShown(["--all"]), leaves);
+});
+
 const misuse: readonly [readonly string[], RegExp][] = [
   [[], /quorate needs a command/],
   [["job"], /quorate job needs a command. See: quorate job --help/],

@@ -7,6 +7,7 @@ import { redirectOutput } from "./framework/action.ts";
 import { completionScript, SHELLS, type Shell } from "./framework/completion.ts";
 import { ExitCode, getExitCode, withErrorCode } from "./framework/exit-codes.ts";
 import { layOutHelp } from "./framework/help.ts";
+import { layOutCommands } from "./framework/help-commands.ts";
 import type { Output } from "./output/output.ts";
 import { type Part, PartMissing, requirePart } from "./parts.ts";
 
@@ -167,6 +168,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
 
   configureSubcommands(program, "quorate");
   layOutHelp(program);
+  layOutCommands(program, argv?.includes("--all") === true);
   return program;
 }
 
