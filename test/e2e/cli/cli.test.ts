@@ -373,7 +373,7 @@ test("a job is requested, opened and watched by separate commands, each of them 
 
   await step(t, "Ctrl-C leaves the job running and says how to come back; the next watch goes to the end", async () => {
     const watching = startCommand(["job", "watch", jobId], user);
-    await watching.says(/… committing/);
+    await watching.says(/… job 0x\w+: /);
     watching.child.kill("SIGINT");
     const { code, stderr } = await watching.ended();
     assert.equal(code, 130, stderr);

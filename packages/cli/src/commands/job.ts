@@ -56,6 +56,7 @@ export function jobCommand(command: Command): void {
     .command("offers <job>")
     .description("show a job's offers, and which are eligible")
     .option("--wait <duration>", "how long to wait for offers", "20s")
+    .option(...VERBOSE)
     .action(lazyAction(async () => (await steps()).showOffers));
 
   command
@@ -104,6 +105,7 @@ export function jobCommand(command: Command): void {
     .option("--show <what>", "what others see: result, program or everything (default: result)")
     .option(...WAIT)
     .option("-y, --yes", "pay without asking first")
+    .option(...VERBOSE)
     .addHelpText(
       "after",
       "\nWrite {period} in a file name, address or argument where the month, week or day goes: " +

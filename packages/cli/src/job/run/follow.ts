@@ -86,7 +86,7 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
     paid: token.format(paid),
   }));
   const lines =
-    isQuiet(context) && context.output.isTerminal
+    isQuiet(context) && context.output.isLive && context.output.isTerminal
       ? formatTable(
           rows.map(({ role, provider, word, paid }) => [role, nameProviders(context, [provider]), word, paid]),
         )

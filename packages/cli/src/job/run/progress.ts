@@ -1,4 +1,4 @@
-// Displays a run's events: a few live lines in a terminal, and every step with --verbose or in a log.
+// Displays a run's events: a few live lines in a terminal, a line per stage in a log, and every step with --verbose.
 
 import type { Address, Hex } from "@quorate/core";
 import type { JobView, ReceivedOffer, SeatState, Selection } from "@quorate/sdk";
@@ -19,12 +19,17 @@ import { readTrust } from "../../state/trust-file.ts";
 
 /** Whether details are left out. */
 export function isQuiet({ output, options }: Context): boolean {
-  return output.isLive && options.verbose !== true;
+  return !output.json && options.verbose !== true;
 }
 
-/** A step that a terminal shows only with `--verbose`. */
+/** A step that is shown only with `--verbose` or `--json`. */
 export function detail(context: Context, text: string): void {
   if (!isQuiet(context)) context.output.step(text);
+}
+
+/** A stage that a log keeps. In a terminal, the live line stands for it. */
+function showStage(context: Context, text: string): void {
+  if (!isQuiet(context) || !context.output.isLive) context.output.step(text);
 }
 
 /** A job ID prefix that is long enough to use in a command. */
@@ -67,7 +72,7 @@ export function showEvents(context: Context, token: Token): (event: RunEvent) =>
       case "resumed":
         return showResumed(context, event.jobId);
       case "requested":
-        detail(context, `requested job ${event.jobId}`);
+        showStage(context, `requested job ${event.jobId}`);
         if (event.missingRelays.length > 0)
           output.warn(
             `Not every relay has the job: ${event.missingRelays.join(", ")} can't be used now. ` +
@@ -81,11 +86,10 @@ export function showEvents(context: Context, token: Token): (event: RunEvent) =>
         return output.step(describePanel(context, event.selection));
       case "opened": {
         const { hash, escrow, resumed } = event.opened;
-        const started =
-          `started. The contract holds ${token.format(escrow)}` +
-          `${hash === undefined ? "" : `, transaction ${hash}`}`;
+        const transaction = hash === undefined || isQuiet(context) ? "" : `, transaction ${hash}`;
+        const started = `started. The contract holds ${token.format(escrow)}${transaction}`;
         showView = showViews(context, token);
-        return detail(context, resumed ? "this job is already running, and you paid only once" : started);
+        return showStage(context, resumed ? "this job is already running, and you paid only once" : started);
       }
       case "status":
         return showView(event.view);
@@ -107,9 +111,8 @@ export function showLocalRun({ output }: Context, purpose: keyof typeof LOCAL_RU
 
 /** Says that an earlier command started this run. */
 export function showResumed(context: Context, jobId: Hex): void {
-  context.output.step(
-    `continuing with job ${isQuiet(context) ? shortId(jobId) : jobId}, which an earlier command began`,
-  );
+  const id = isQuiet(context) && context.output.isLive ? shortId(jobId) : jobId;
+  context.output.step(`continuing with job ${id}, which an earlier command began`);
 }
 
 /** Shows an offer as it arrives. */
@@ -119,6 +122,8 @@ export function showOffer(context: Context, received: ReceivedOffer, { missing }
     const verdict = `${judgement.accepted ? "usable" : "refused"}: ${judgement.reasons.join("; ")}`;
     detail(context, `offer from ${offer.provider}: ${token.format(offer.price)}, ${verdict}`);
   } else detail(context, `unusable offer from ${received.sender}: ${received.reason}`);
+
+  if (isQuiet(context) && !context.output.isLive) return;
   context.output.progress(missing.length === 0 ? "enough offers, waiting for cheaper ones" : missing.join(", "));
 }
 
@@ -174,6 +179,14 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
     showConfirming(context);
   };
 
+  let loggedStatus: JobView["statusName"] | undefined;
+  const showWait = (view: JobView): void => {
+    if (!context.output.isLive && view.statusName === loggedStatus) return;
+    loggedStatus = view.statusName;
+
+    context.output.progress(`job ${shortId(view.jobId)}: ${describeWait(context, view)}${describeTimeLeft(view)}`);
+  };
+
   return (view) => {
     const { output } = context;
     const { jobId, panel, openingIsGone = false } = view;
@@ -190,8 +203,7 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
       states.set(place, state);
     }
     if (view.money.refunded !== undefined) showSettlement(view);
-    else if (isQuiet(context))
-      output.progress(`job ${shortId(jobId)}: ${describeWait(context, view)}${describeTimeLeft(view)}`);
+    else if (isQuiet(context)) showWait(view);
     else output.progress(`${describeStatus(view)}${describeTimeLeft(view)}`);
   };
 }
