@@ -78,7 +78,7 @@ export function networkCommand(command: Command): void {
         output.result(
           { default: config.network, networks: config.networks },
           Object.keys(config.networks).length === 0
-            ? ["No network yet. Add one: quorate network add NAME --rpc URL --market ADDRESS --relay URL"]
+            ? ["No network yet. Join a market with: quorate join LINK"]
             : Object.entries(config.networks).map(
                 ([name, { chainId, market, relays, foundingProviders = [] }]) =>
                   `${name === config.network ? "*" : " "} ${name}  chain ${chainId}  market ${market}  ` +

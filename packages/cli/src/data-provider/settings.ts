@@ -88,7 +88,8 @@ export function readDataProviderSettings(home: string): DataProviderSettings {
   if (settings !== undefined) return settings;
   throw new FatalError(
     "CONFIG_NO_DOMAIN",
-    `There's no data provider in ${home} yet. Make one with quorate data-provider setup.`,
+    `There's no data provider in ${home} yet. ` +
+      "Make one with quorate join LINK --data-provider FILE, or without a link, with quorate data-provider setup.",
   );
 }
 

@@ -59,7 +59,8 @@ export function readProvider(home: string): ProviderSettings {
   if (!existsSync(file)) {
     throw new FatalError(
       "CONFIG_NO_PROVIDER",
-      `There's no provider in ${home} yet. Make one with quorate provider setup.`,
+      `There's no provider in ${home} yet. ` +
+        "Make one with quorate join LINK --provider, or without a link, with quorate provider setup.",
     );
   }
   try {

@@ -22,7 +22,7 @@ export async function status(context: Context, query: string | undefined): Promi
     `${view.queryId}  ${view.stage.padEnd(8)}  ${view.statement}`,
     ...(view.stage === "answered" ? [] : next(view).map((command) => `  Next: ${command}`)),
   ]);
-  const none = "This key has no queries yet. Start with: quorate query ask --help";
+  const none = "This key has no queries yet. Start with: quorate query check --help";
   context.output.result({ queries: views }, lines.length === 0 ? [none] : lines);
 }
 

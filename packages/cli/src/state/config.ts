@@ -109,7 +109,7 @@ export function chooseNetwork(config: Config, option: string | undefined): { nam
     throw new FatalError(
       "CONFIG_NO_NETWORK",
       names.length === 0
-        ? "No network is configured. Add one: quorate network add NAME --rpc URL --market ADDRESS --relay URL. " +
+        ? "No network is configured. Join a market with quorate join LINK. " +
             "For a local one, run quorate devnet start. It prints the line to paste."
         : `Several networks are configured (${names.join(", ")}) and none is chosen. ` +
             "Name one with --network, or: quorate network use NAME.",
@@ -120,7 +120,7 @@ export function chooseNetwork(config: Config, option: string | undefined): { nam
     throw new FatalError(
       "CONFIG_UNKNOWN_NETWORK",
       `There is no network "${name}". Known: ${names.join(", ") || "none"}. ` +
-        `Use one of them, or add it with quorate network add ${name}.`,
+        "Use one of them, or join its market with quorate join LINK.",
     );
   }
   return { name, network };

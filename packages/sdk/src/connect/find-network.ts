@@ -62,7 +62,7 @@ function findByName(name: string, home: string): FoundNetwork {
   const advice =
     name === "local"
       ? "Start a local market in this folder with quorate devnet start."
-      : `Add it with quorate network add ${name} --file FILE, or pass the path of its file, such as ./${name}.json.`;
+      : `Pass the market's link, or the path of its file, such as ./${name}.json.`;
   throw new FatalError(
     "CONFIG_UNKNOWN_NETWORK",
     `There is no network "${name}" in ${home}. Known: ${Object.keys(saved).join(", ") || "none"}. ${advice}`,
