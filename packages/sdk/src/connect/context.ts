@@ -6,7 +6,7 @@ import type { Paymaster } from "../client.ts";
 import { createConnection, type MarketConnection, withSigner } from "../connection/connection.ts";
 import type { JobSettings } from "../connection/job-client.ts";
 import { readHistory } from "../connection/read-history.ts";
-import { loadToken, type Token, withTokenFormat } from "./amounts.ts";
+import { type Amount, loadToken, requireToken, type Token, toBaseUnits, withTokenFormat } from "./amounts.ts";
 import { getDefaultHome } from "./find-network.ts";
 import { findMarket, type Market } from "./market.ts";
 import { checkOptions } from "./options.ts";
@@ -31,6 +31,11 @@ export type ConnectOptions = {
   readonly rpc?: string | readonly string[] | undefined;
   /** The ERC-20 token that you pay in. Default: the network's. */
   readonly token?: Address | undefined;
+  /**
+   * The most that jobs, batches and series may put in escrow in any 24 hours. It holds across restarts, and across
+   * connections that set it with the same `directory` or `store`. Gas and queries don't count. Default: no limit.
+   */
+  readonly dailyJobBudget?: Amount | undefined;
   /** Pays the gas, if the wallet takes a paymaster (EIP-5792). A local account doesn't. */
   readonly paymaster?: Paymaster | undefined;
   /** Holds keys and runs, in a folder per market and account. Default: `sdk` in the state folder. */
@@ -57,7 +62,7 @@ export type ConnectionContext = {
   readonly token: Token | undefined;
   readonly stores: AccountStores;
   /** How programs run on this machine, and the providers' track records. */
-  readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "history" | "via">;
+  readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "history" | "via" | "dailyJobBudget">;
   readonly checks?: CheckHooks | undefined;
   warn(message: string): void;
 };
@@ -69,6 +74,7 @@ const schema = z.strictObject({
   trust: z.unknown().optional(),
   rpc: z.union([urlSetting, z.array(urlSetting).min(1)], "expected one or more URLs").optional(),
   token: addressSetting.optional(),
+  dailyJobBudget: z.unknown().optional(),
   paymaster: z.strictObject({ url: urlSetting, context: z.record(z.string(), z.unknown()).optional() }).optional(),
   directory: text.optional(),
   store: z.custom(isStore, "expected a store, such as postgresStore(url) from quorate/postgres").optional(),
@@ -91,6 +97,8 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const reader = createConnection(network, publicClient, logger);
   const address = options.token ?? network.token;
   const token = address && (await loadToken(reader.jobs, address, warn));
+  const budget = options.dailyJobBudget;
+  const dailyJobBudget = budget === undefined ? undefined : toBaseUnits(budget, "dailyJobBudget", requireToken(token));
 
   const storeOptions = { home: resolve(home), directory, store, passphrase, fromBlock: network.fromBlock, warn };
   const { stores, sending } = await openStores({ ...reader.jobs, wallet }, storeOptions);
@@ -98,5 +106,5 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster });
 
   const history = await readHistory(connection, market.trustPolicy, wallet.account.address);
-  return { market, connection, token, stores, jobs: { run, referenceRun, history }, warn };
+  return { market, connection, token, stores, jobs: { run, referenceRun, history, dailyJobBudget }, warn };
 }

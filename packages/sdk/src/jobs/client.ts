@@ -7,6 +7,8 @@ import type { RunStore } from "./storage/run-store.ts";
 export type JobClientOptions = RequesterOptions & {
   /** Holds the progress of runs, batches and series. Keys stay in the key store. */
   readonly runStore: RunStore;
+  /** The most that the workflows put in escrow in any 24 hours, in base units, across all clients of `runStore`. */
+  readonly dailyJobBudget?: bigint | undefined;
   /** Runs programs on this machine. Default: the sandbox, in this thread. */
   readonly run?: PackageRunner | undefined;
   /**

@@ -6,6 +6,7 @@ import type { JobToOpen } from "../../requester/payment/job-opener.ts";
 import { completeJobOptions } from "../../requester/request/build-request.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { Selection } from "../../trust/select-offers.ts";
+import { reserveDailyBudget } from "../pricing/daily-budget.ts";
 import { getSecondPanelPreferences } from "../second-panel.ts";
 import { budgetTooLow, requireFunds } from "./checks.ts";
 import { confirmSecondPanel } from "./give-up.ts";
@@ -17,7 +18,7 @@ import { type Attempt, type AttemptEnd, getCommitted, getCurrent, getDishonest, 
 type RequestStep = Extract<Step, { type: "request" }>;
 
 /** The part of a session that decides who gets a job. */
-type PanelSession = Pick<Session, "state" | "call" | "emit">;
+type PanelSession = Pick<Session, "client" | "state" | "call" | "emit">;
 
 /** Collects offers for a part, and pays for a panel. With `request`, it publishes a new request first. */
 export async function openPart(session: Session, part: number, request?: RequestStep): Promise<void> {
@@ -124,7 +125,7 @@ function getTotalWith(state: RunState, part: number, escrow: bigint): bigint {
 }
 
 async function approvePanel(
-  { state, call, emit }: PanelSession,
+  { client, state, call, emit }: PanelSession,
   part: number,
   { jobId, request }: JobRecord,
   selection: Selection,
@@ -138,7 +139,8 @@ async function approvePanel(
 
   const secondPanel = state.secondPanel && getRepairedEnd(state, part) === undefined;
   const proposal = { jobId, request, selection, escrow, secondPanel, maxTotal: state.maxTotal };
-  if ((await call.confirm?.(proposal)) !== false) return;
+  if ((await call.confirm?.(proposal)) === false)
+    throw new FatalError("RUN_DECLINED", "The job wasn't opened, and you haven't paid.", { details: { jobId } });
 
-  throw new FatalError("RUN_DECLINED", "The job wasn't opened, and you haven't paid.", { details: { jobId } });
+  await reserveDailyBudget(client, { jobId, escrow }, call);
 }

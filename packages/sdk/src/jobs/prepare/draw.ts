@@ -12,6 +12,8 @@ import type { Network } from "../../network.ts";
 import { getContext, type JobClient } from "../client.ts";
 import { requireFunds } from "../engine/checks.ts";
 import { findJobOfId, idReused } from "../engine/claim.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
+import { reserveDailyBudget } from "../pricing/daily-budget.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
 import type { RunOptions } from "../types.ts";
 import { prepareRun } from "./prepare-run.ts";
@@ -88,6 +90,7 @@ async function prepareDraw(client: JobClient, job: Draw, { opensNow, ...call }: 
   const { options, maxTotal } = resolveRunTerms({ ...job, options: plan.options });
   const payer = { context: getContext(client), state: { parts: [] }, options, call };
   if (opensNow) await requireFunds(payer, options, undefined);
+  if (opensNow) await reserveDailyBudget(client, { escrow: getMaxJobCost(options) }, call);
 
   if ((await job.draw.confirm?.({ maxTotal })) !== false) return plan;
   throw new FatalError("RUN_DECLINED", "The list wasn't locked, and you haven't paid.");
