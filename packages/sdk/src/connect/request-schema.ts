@@ -21,6 +21,7 @@ const SOURCE_SHAPE = {
   program: text,
   data: z.union([text, z.array(text)], "expected a path or a list of paths. Pass content in files").optional(),
   files,
+  localFiles: flag,
   stdin: text.optional(),
   args,
   env: texts,

@@ -153,3 +153,23 @@ describe("loadProgram", () => {
     assert.equal((await loadProgram(source, { rehearse: true })).isRehearsal, true);
   });
 });
+
+it("without local files, no part of a request reads from disk", async () => {
+  const path = import.meta.filename;
+  const script = { program: "main.js", files: { "main.js": "print(1)" } };
+  const table = { program: "totals", files: { "hours.csv": "group,amount\nAda,7\n" } };
+  const sources = [
+    { program: path },
+    { program: `main.js=${path}` },
+    { ...script, data: path },
+    { ...script, data: ["main.js"] },
+    { ...script, stdin: path },
+    { ...table, table: { mapping: path } },
+    { ...table, program: "reward-root", settings: { previous: path } },
+  ];
+
+  for (const source of sources)
+    await assert.rejects(loadProgram({ ...source, localFiles: false }), { message: /can't read local files/ });
+  for (const source of [script, table])
+    assert.deepEqual(await loadProgram({ ...source, localFiles: false }), await loadProgram(source));
+});

@@ -8,6 +8,7 @@ import { withExtraFiles } from "./extra-files.ts";
 import { withConvertedCopies } from "./own-tables.ts";
 import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
+import { requireInMemory } from "./require-in-memory.ts";
 import { PLACEHOLDERS } from "./seed-placeholders.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
@@ -29,11 +30,14 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
 }
 
 async function loadSource(source: ProgramSource, options: LoadOptions): Promise<LoadedProgram> {
-  const { program, settings, table = {} } = source;
+  const { program, settings, table = {}, localFiles = true } = source;
   const { ask, spelling = SOURCE_SPELLING } = options;
   const ready = await (options.findProgram ?? findProgram)(program);
+  if (!localFiles) requireInMemory(source, ready);
+
   const isFile =
-    Object.hasOwn(source.files ?? {}, program) || statSync(program, { throwIfNoEntry: false })?.isFile() === true;
+    Object.hasOwn(source.files ?? {}, program) ||
+    (localFiles && statSync(program, { throwIfNoEntry: false })?.isFile() === true);
   if (ready !== undefined && !isFile) return await loadReady(ready, source, { ...options, spelling });
 
   if (ready !== undefined && source.runtime === undefined) {

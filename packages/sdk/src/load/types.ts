@@ -14,6 +14,11 @@ export type ProgramSource = {
   readonly data?: string | readonly string[] | undefined;
   /** More files, by name, with their content. */
   readonly files?: Readonly<Record<string, string | Uint8Array>> | undefined;
+  /**
+   * Whether names may be paths on this computer. Set it to false for a request that someone else wrote: the job then
+   * gets nothing but `files` and ready programs. Default true.
+   */
+  readonly localFiles?: boolean | undefined;
   /** The path of a file for standard input, or a key of `files`. */
   readonly stdin?: string | undefined;
   readonly args?: readonly string[] | undefined;
