@@ -35,7 +35,7 @@ export async function toJobDraft(
   call: Call,
   request: Job,
   purpose: Purpose,
-): Promise<{ readonly draft: JobDraft } & WithTables> {
+): Promise<{ readonly draft: JobDraft; readonly isRehearsal: boolean } & WithTables> {
   const { context, client } = call;
   const { program, frontEnd, label } = request;
   const terms = parseTerms(context, request, purpose);
@@ -61,7 +61,7 @@ export async function toJobDraft(
     draw,
     hooks: frontEnd,
   };
-  return { draft, tables: describeTables(pkg) };
+  return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
 }
 
 /** @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`; what `loadProgram` throws. */

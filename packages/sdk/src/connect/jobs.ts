@@ -1,4 +1,4 @@
-import { type Hex, isQuorateError, type Package, type RunLimits } from "@quorate/core";
+import { type Hex, isQuorateError, type RunLimits, readProgramResult } from "@quorate/core";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import { runBatchDraft } from "../jobs/batch/run-batch.ts";
@@ -7,7 +7,7 @@ import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { sizeJob } from "../jobs/prepare/size-job.ts";
-import type { JobDraft } from "../jobs/prepare/types.ts";
+import type { JobDraft, SizedWork } from "../jobs/prepare/types.ts";
 import { estimateJob, type JobEstimate } from "../jobs/pricing/estimate.ts";
 import { runDraft, startDraft } from "../jobs/run-job.ts";
 import { runSeriesDraft, type SeriesOptions, type SeriesOutput } from "../jobs/series/run-series.ts";
@@ -39,6 +39,13 @@ import {
   seriesSchema,
 } from "./request-schema.ts";
 
+/** What an estimate learned from running the program here. */
+type LocalPreview = {
+  readonly limits: RunLimits;
+  /** The program's output. Undefined if it didn't run or succeed, and for a draw that has no seed yet. */
+  readonly text?: string | undefined;
+};
+
 /** The calls of a connection that take a program and its files. */
 export type JobCalls = {
   /**
@@ -48,7 +55,7 @@ export type JobCalls = {
   estimateJob(
     request: EstimateRequest,
     options?: Pick<RunOptions, "signal">,
-  ): Promise<JobEstimate & WithWarnings & WithTables & { readonly limits: RunLimits }>;
+  ): Promise<JobEstimate & WithWarnings & WithTables & LocalPreview>;
   /**
    * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call
    * continues, and pays for no job twice.
@@ -100,10 +107,13 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       checkOptions("estimateJob", jobSchema, request);
 
       const call = await begin(options);
-      const { draft, tables } = await toJobDraft(call, request, "estimate");
-      const pkg = await sizeForEstimate(call, draft);
+      const { draft, tables, isRehearsal } = await toJobDraft(call, request, "estimate");
+      const { pkg, result } = await sizeForEstimate(call, draft);
       const estimate = await estimateJob(call.client, { ...pickOptions(draft, RUN_PARAMETERS), package: pkg }, options);
-      return { ...estimate, limits: pkg.manifest.limits, warnings: call.warnings, tables };
+
+      const hasOutput = result?.kind === "ok" && !isRehearsal;
+      const text = hasOutput ? new TextDecoder().decode(readProgramResult(result.output).output) : undefined;
+      return { ...estimate, limits: pkg.manifest.limits, text, warnings: call.warnings, tables };
     },
 
     async runJob(request, options = {}) {
@@ -163,15 +173,15 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
 }
 
 /** Gives a package the limits that `runJob` would. A program that it would refuse keeps its own, with a warning. */
-async function sizeForEstimate({ client, signal, warn }: Call, draft: JobDraft): Promise<Package> {
+async function sizeForEstimate({ client, signal, warn }: Call, draft: JobDraft): Promise<Omit<SizedWork, "jobs">> {
   const pkg = toPackage(draft.package);
-  if (Object.keys(draft.autoLimits ?? {}).length === 0) return pkg;
+  if (Object.keys(draft.autoLimits ?? {}).length === 0) return { pkg };
 
   try {
-    return (await sizeJob(client, pkg, draft, { signal })).pkg;
+    return await sizeJob(client, pkg, draft, { signal });
   } catch (error) {
     if (!isQuorateError(error, "PREVIEW_FAILED") && !isQuorateError(error, "RESULT_EMPTY")) throw error;
     warn(error.message);
-    return pkg;
+    return { pkg };
   }
 }
