@@ -6,6 +6,7 @@ import { runCeremony } from "./ceremony.ts";
 import { assertCommandsRan } from "./commands.ts";
 import { installAndStartMarket } from "./install.ts";
 import { launchAndJoin } from "./launch.ts";
+import { runMcpServer } from "./mcp.ts";
 import { runBackend, runConsumer, runLender } from "./projects.ts";
 import { deployMarket, manageAccounts, orderJob, runBatches, runJobInSteps, writePrograms } from "./scenarios.ts";
 import { openTerminal } from "./terminal.ts";
@@ -21,6 +22,7 @@ test("the installed package on the oldest supported Node", { concurrency: 4 }, a
     t.test("makes keys in a ceremony of three, and deploys them", () => runCeremony(user, market)),
     t.test("creates the lender's site, where the guides' imports resolve", () => runLender(user)),
     t.test("creates the backend", () => runBackend(user)),
+    t.test("creates the MCP server, which keeps to its daily budget", () => runMcpServer(user)),
     t.test("runs a job step by step", () => runJobInSteps(openTerminal(user, "steps"), market)),
     t.test("runs a batch and a recurring job", () => runBatches(openTerminal(user, "batches"), market)),
     t.test("follows a contract's order", () => orderJob(openTerminal(user, "orders"), market)),

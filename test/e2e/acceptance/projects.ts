@@ -38,7 +38,11 @@ async function installDependencies(folder: string, run: Project["run"]): Promise
   await installing;
 }
 
-async function createProject(user: User, template: string, variables: Record<string, string> = {}): Promise<Project> {
+export async function createProject(
+  user: User,
+  template: string,
+  variables: Record<string, string> = {},
+): Promise<Project> {
   const terminal = openTerminal(user, "my projects");
   await terminal.run(`quorate create ${template} ${template}`);
 
