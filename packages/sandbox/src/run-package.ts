@@ -1,5 +1,5 @@
 import { FailureCause, type Package, ReportCode } from "@quorate/core";
-import { type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
+import { type EngineInput, type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
 import { runEngine } from "./internal/run-engine.ts";
 import type { RunOptions, RunResult, Usage } from "./result.ts";
 
@@ -9,12 +9,17 @@ import type { RunOptions, RunResult, Usage } from "./result.ts";
  *
  * @param pkg From `decodePackage`.
  */
-export async function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
+export function runPackage({ manifest, files }: Package, options: RunOptions = {}): Promise<RunResult> {
+  return runInProcess({ manifest, files }, options);
+}
+
+/** {@link runPackage} with the engine's own options. */
+export async function runInProcess(input: EngineInput, options: RunOptions = {}): Promise<RunResult> {
   const startedAt = performance.now();
   options.signal?.throwIfAborted();
   let result: EngineResult;
   try {
-    result = await runEngine(pkg);
+    result = await runEngine(input);
   } catch (error) {
     result = hostFailure(error, NO_USAGE);
   }

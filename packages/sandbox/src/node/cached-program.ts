@@ -2,10 +2,10 @@ import { readvSync } from "node:fs";
 import type { MeteredProgram } from "../internal/engine.ts";
 import { bodyStart, type MeteredHeader, PREFIX_BYTES } from "../internal/frames.ts";
 
-/** Length of a hash. */
-export const HASH_BYTES = 32;
-/** The program's offset in a cache file, after two hashes that the parent verifies. */
-export const FRAME_START: number = 2 * HASH_BYTES;
+/** Length of the CRC-32 that a cache file starts with. */
+export const CHECKSUM_BYTES = 4;
+/** The program's offset in a cache file, after the checksum and a SHA-256, which the parent verifies. */
+export const FRAME_START: number = CHECKSUM_BYTES + 32;
 
 /** The cache file's inherited descriptor. The child has no path to it. */
 const CACHE_DESCRIPTOR = 3;
@@ -14,10 +14,10 @@ const CACHE_DESCRIPTOR = 3;
 const MAX_BUFFERS = 1_024;
 
 /** Reads a cached program. Its initial memory is read straight from the file into place. */
-export function readCached(): Omit<MeteredProgram, "sha256"> {
+export function readCached(descriptor: number = CACHE_DESCRIPTOR): Omit<MeteredProgram, "sha256"> {
   const take = (at: number, length: number): Uint8Array => {
     const bytes = new Uint8Array(length);
-    fill([bytes], at);
+    fill(descriptor, [bytes], at);
     return bytes;
   };
   const headerStart = FRAME_START + PREFIX_BYTES;
@@ -27,6 +27,7 @@ export function readCached(): Omit<MeteredProgram, "sha256"> {
     code: take(headerEnd, header.code),
     fill: (memory) =>
       fill(
+        descriptor,
         header.memory.map(([at, length]) => memory.subarray(at, at + length)),
         headerEnd + header.code,
       ),
@@ -34,12 +35,12 @@ export function readCached(): Omit<MeteredProgram, "sha256"> {
 }
 
 /** Fills the buffers in order from a file offset. */
-function fill(buffers: readonly Uint8Array[], start: number): void {
+function fill(descriptor: number, buffers: readonly Uint8Array[], start: number): void {
   let at = start;
   for (let first = 0; first < buffers.length; first += MAX_BUFFERS) {
     const some = buffers.slice(first, first + MAX_BUFFERS);
     const length = some.reduce((sum, buffer) => sum + buffer.length, 0);
-    if (readvSync(CACHE_DESCRIPTOR, some, at) !== length) throw new Error("the cached program is truncated");
+    if (readvSync(descriptor, some, at) !== length) throw new Error("the cached program is truncated");
     at += length;
   }
 }

@@ -18,11 +18,8 @@ async function warmUp(name: string | undefined, version = ""): Promise<void> {
   const engine = engines.find((each) => each.name === name);
   if (engine !== undefined) await loadEngine(engine.name);
   if (name === "quickjs") {
-    const { compileInterpreter, startInterpreter } = await import("../internal/quickjs/module.ts");
-    const { inflateSync } = await import("node:zlib");
-    const earlier = isEarlier({ name, version });
-    await compileInterpreter(earlier, (text) => inflateSync(Buffer.from(text, "base64"), { chunkSize: 2 ** 20 }));
-    await startInterpreter(2 ** 24, earlier);
+    const { startInterpreter } = await import("../internal/quickjs/module.ts");
+    await startInterpreter(2 ** 24, isEarlier({ name, version }));
     await (await import("../internal/quickjs/hash-provider.ts")).loadHashProvider();
   }
 }

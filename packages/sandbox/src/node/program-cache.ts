@@ -1,18 +1,19 @@
 import { createHash } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import type { Package } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 import { PAGE_BYTES } from "../internal/engine.ts";
 import { readFunctionNames } from "../internal/wasm/names.ts";
-import { FRAME_START, HASH_BYTES } from "./cached-program.ts";
+import { CHECKSUM_BYTES, FRAME_START } from "./cached-program.ts";
 
 /** A program that is the same in many jobs, such as an interpreter. */
 export type SharedProgram = {
   /** The path of its cache file, which may not exist. */
   readonly path: string;
   /** Returns the program's SHA-256 in hex if an intact cache file has it. */
-  check(kept: CachedProgram): Promise<string | undefined>;
+  check(kept: Pick<CachedProgram, "check">): Promise<string | undefined>;
   /** Caches the instrumented program from the child. If that fails, it's instrumented again next time. */
   keep(frame: Uint8Array): Promise<void>;
 };
@@ -28,6 +29,8 @@ export type CachedProgram = {
   check(): Promise<string | undefined>;
 };
 
+/** Part of each file's name. Raise it when the layout or the instrumented code changes. */
+const CACHE_VERSION = 2;
 /** Enough for each interpreter with the common memory limits. */
 const MAX_FILES = 16;
 /** Hashing one slice takes under a millisecond, so the event loop isn't blocked. */
@@ -66,7 +69,7 @@ export function getCachePath(
   { engine, limits }: Pick<Package["manifest"], "engine" | "limits">,
 ): string {
   const name = createHash("sha256").update(cid).digest("hex");
-  return join(folder, `${name}-${engine.version}-${Math.floor(limits.memoryBytes / PAGE_BYTES)}`);
+  return join(folder, `${name}-${engine.version}-${Math.floor(limits.memoryBytes / PAGE_BYTES)}-v${CACHE_VERSION}`);
 }
 
 /** Opens a cache file, if it exists. */
@@ -74,35 +77,39 @@ export async function openCached(path: string): Promise<CachedProgram | undefine
   const file = await open(path).catch(() => undefined);
   if (file === undefined) return undefined;
   let checking: Promise<string | undefined> | undefined;
-  const check = (): Promise<string | undefined> => (checking ??= checkFile(file).catch(() => undefined));
+  const check = (): Promise<string | undefined> =>
+    (checking ??= checkFile(file).finally(() => file.close().catch(() => {})));
   return { path, descriptor: file.fd, check };
 }
 
-/** A file starts with its own hash, since a flipped bit would cost a bond, and then the program's hash. */
-async function checkFile(file: FileHandle): Promise<string | undefined> {
+/**
+ * Returns the SHA-256 of an intact file's program, in hex. The file has a checksum, since a flipped bit would cost a
+ * bond. A hash would take longer than a short program, and whoever could forge the file could forge its hash too.
+ */
+export async function checkFile(file: FileHandle): Promise<string | undefined> {
   try {
     const slice = Buffer.alloc(SLICE_BYTES);
     const { bytesRead } = await file.read(slice, 0, FRAME_START, 0);
     if (bytesRead < FRAME_START) return undefined;
-    const [own, program] = [slice.toString("hex", 0, HASH_BYTES), slice.toString("hex", HASH_BYTES, FRAME_START)];
-    const hash = createHash("sha256");
-    for (let at = HASH_BYTES, length = 1; length > 0; at += length) {
+    const expected = slice.readUInt32LE();
+    const program = slice.toString("hex", CHECKSUM_BYTES, FRAME_START);
+
+    let checksum = 0;
+    for (let at = CHECKSUM_BYTES, length = 1; length > 0; at += length) {
       length = (await file.read(slice, 0, SLICE_BYTES, at)).bytesRead;
-      hash.update(slice.subarray(0, length));
+      if (length > 0) checksum = crc32(slice.subarray(0, length), checksum);
     }
-    return hash.digest("hex") === own ? program : undefined;
-  } finally {
-    await file.close();
+    return checksum === expected ? program : undefined;
+  } catch {
+    return undefined;
   }
 }
 
-async function hashBytes(...parts: readonly Uint8Array[]): Promise<string> {
+async function hashBytes(bytes: Uint8Array): Promise<string> {
   const hash = createHash("sha256");
-  for (const part of parts) {
-    for (let at = 0; at < part.length; at += SLICE_BYTES) {
-      hash.update(part.subarray(at, at + SLICE_BYTES));
-      await new Promise(setImmediate);
-    }
+  for (let at = 0; at < bytes.length; at += SLICE_BYTES) {
+    hash.update(bytes.subarray(at, at + SLICE_BYTES));
+    await new Promise(setImmediate);
   }
   return hash.digest("hex");
 }
@@ -110,10 +117,12 @@ async function hashBytes(...parts: readonly Uint8Array[]): Promise<string> {
 async function write(path: string, source: Uint8Array, frame: Uint8Array): Promise<void> {
   const folder = join(path, "..");
   await mkdir(folder, { recursive: true, mode: 0o700 });
+
   const program = Buffer.from(await hashBytes(source), "hex");
-  await writeFileAtomic(path, [Buffer.from(await hashBytes(program, frame), "hex"), program, frame], {
-    durable: false,
-  });
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32LE(crc32(frame, crc32(program)));
+  await writeFileAtomic(path, [checksum, program, frame], { durable: false });
+
   // The CLI keeps its downloads in a subfolder.
   const files = (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile());
   const paths = files.map(({ name }) => join(folder, name));

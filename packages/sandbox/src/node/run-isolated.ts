@@ -146,6 +146,9 @@ export async function runInChild(
   // It may have died while waiting. A fresh process shows whether the host works.
   if (started !== undefined && !run.hasPackage)
     return runInChild(decoded, { ...options, started: undefined }, entryFor, mayKeep);
+  // Preparing a program for the cache takes more memory than running it, which must not decide the vote.
+  if (run.awaitsMetered && ending.kind === "died")
+    return runInChild(decoded, { ...options, started: undefined }, entryFor, false);
   const elapsedMs = clock.now() - startedAt;
   switch (ending.kind) {
     case "result": {
@@ -247,6 +250,11 @@ class ChildRun {
   /** Whether the child has received its package. Until then, it has seen no untrusted code. */
   get hasPackage(): boolean {
     return this.#hasPackage;
+  }
+
+  /** Whether the child was asked for the instrumented program. */
+  get awaitsMetered(): boolean {
+    return this.#awaitsMetered;
   }
 
   wait(signal: AbortSignal | undefined): Promise<Ending> {

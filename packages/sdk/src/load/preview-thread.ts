@@ -1,6 +1,7 @@
 // The worker thread that runs the user's own package on platforms without process isolation.
 import { parentPort, workerData } from "node:worker_threads";
 import type { Package } from "@quorate/core";
-import { runPackage } from "@quorate/sandbox";
+import { runPackageCached } from "@quorate/sandbox/node";
+import { cacheFolder } from "./cache-folder.ts";
 
-parentPort?.postMessage(await runPackage(workerData as Package));
+parentPort?.postMessage(await runPackageCached(workerData as Package, cacheFolder()));

@@ -58,10 +58,20 @@ export type Interpreter = {
 
 const compiled = new Map<boolean, Promise<WebAssembly.Module>>();
 
-/** Decodes base64 and inflates it. */
-type Unpack = (text: string) => Uint8Array | Promise<ArrayBuffer>;
+/** The parts of Node that {@link unpack} uses. */
+type Host = {
+  readonly process?: {
+    getBuiltinModule?(name: "node:zlib"): { inflateSync(bytes: Uint8Array, options: object): Uint8Array };
+  };
+  readonly Buffer?: { from(text: string, encoding: "base64"): Uint8Array };
+};
 
-function unpackPortably(text: string): Promise<ArrayBuffer> {
+/** Decodes base64 and inflates it. For the portable way, Node would load and compile its whole HTTP client. */
+function unpack(text: string): Uint8Array | Promise<ArrayBuffer> {
+  const host = globalThis as unknown as Host;
+  const zlib = host.process?.getBuiltinModule?.("node:zlib");
+  if (zlib && host.Buffer) return zlib.inflateSync(host.Buffer.from(text, "base64"), { chunkSize: 2 ** 20 });
+
   const letters = atob(text);
   const packed = new Uint8Array(letters.length);
   for (let at = 0; at < packed.length; at += 1) packed[at] = letters.charCodeAt(at);
@@ -72,9 +82,8 @@ function unpackPortably(text: string): Promise<ArrayBuffer> {
  * Compiles the interpreter, once per process.
  *
  * @param isEarlier Whether to use legacy fuel counting.
- * @param unpack A faster alternative to the portable one, for which Node loads its whole HTTP client.
  */
-export function compileInterpreter(isEarlier: boolean, unpack: Unpack = unpackPortably): Promise<WebAssembly.Module> {
+function compileInterpreter(isEarlier: boolean): Promise<WebAssembly.Module> {
   const compile = async (): Promise<WebAssembly.Module> => {
     const text = isEarlier
       ? (await import("../../generated/quickjs-module-earlier.ts")).QUICKJS_MODULE

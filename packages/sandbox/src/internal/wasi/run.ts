@@ -49,7 +49,7 @@ export async function runWasi(input: EngineInput): Promise<EngineResult> {
   const programHash = await hashProgram(input);
 
   const known = programs.get(program);
-  const key = `${manifest.engine.version} ${memoryBytes}`;
+  const key = `${programHash.join()} ${manifest.engine.version} ${memoryBytes}`;
   const compiled =
     known?.key === key ? known.compiled : await compile(program, input, findPatch(manifest, programHash));
   if ("kind" in compiled) return compiled;
@@ -60,7 +60,7 @@ export async function runWasi(input: EngineInput): Promise<EngineResult> {
   return (await warmUp(compiled, input, run)) ?? run(fuel);
 }
 
-/** A package's tasks share one compiled program. The key has the settings that it was instrumented with. */
+/** A package's tasks share one compiled program. The key has its hash, since bytes can change, and its settings. */
 const programs = new WeakMap<Uint8Array, { readonly key: string; readonly compiled: CompiledProgram }>();
 
 function findPatch({ engine }: Manifest, programHash: Uint8Array): ModulePatch {

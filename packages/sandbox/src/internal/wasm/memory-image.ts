@@ -11,10 +11,12 @@ const MEMORY_SECTION = 5;
 const DATA_SECTION = 11;
 const I32_CONST = 0x41;
 const END = 0x0b;
+/** A frame's header lists each segment, in up to 24 bytes. */
+const MAX_SEGMENTS = 40_000;
 
 /**
  * Extracts a module's data segments. They're most of a snapshotted interpreter, and compilers copy and hash every byte.
- * If a segment may not fit in memory, the module is returned unchanged for the compiler to handle.
+ * The compiler never sees an extracted segment, so if it might refuse one, the module is returned unchanged.
  *
  * @param module Already instrumented, so its sections are well-formed.
  */
@@ -41,12 +43,13 @@ export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
     }
     const emptied = new ByteWriter();
     const count = section.u32();
+    if (count > MAX_SEGMENTS) return unchanged;
     emptied.u32(count);
     for (let index = 0; index < count; index += 1) {
       // Only kind 0 has no memory index, and compilers emit no other active kind.
       if (section.u32() !== 0 || section.byte() !== I32_CONST) return unchanged;
-      const at = unsigned(section);
-      if (section.byte() !== END) return unchanged;
+      const at = readAddress(section);
+      if (at === undefined || section.byte() !== END) return unchanged;
       const length = section.u32();
       if (at + length > memoryBytes) return unchanged;
       memory.push({ at, bytes: module.subarray(section.pos, section.pos + length) });
@@ -61,12 +64,12 @@ export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
   return { code: out.view(), memory };
 }
 
-/** Reads an address, which the format encodes as a signed number. */
-function unsigned(reader: ByteReader): number {
-  let result = 0;
+/** Reads an address, which the format encodes as a signed number. Undefined if it's negative or has stray bits. */
+function readAddress(reader: ByteReader): number | undefined {
+  let address = 0;
   for (let shift = 0; ; shift += 7) {
     const byte = reader.byte();
-    result |= (byte & 0x7f) << shift;
-    if (byte < 0x80) return ((byte & 0x40) !== 0 && shift < 28 ? result | (-1 << (shift + 7)) : result) >>> 0;
+    address += (byte & 0x7f) * 2 ** shift;
+    if (byte < 0x80) return byte < 0x40 && address < 2 ** 31 ? address : undefined;
   }
 }
