@@ -30,12 +30,12 @@ export {
   withLimits,
 } from "./jobs/fit-limits.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
-export { EMPTY_RESULT, requireOutput } from "./jobs/local-run.ts";
 export { getDrawSettings, lockDraw } from "./jobs/prepare/draw.ts";
 export type { FitPackage, RunPlan, TaskTrial } from "./jobs/prepare/types.ts";
 export { fitWindows } from "./jobs/prepare/windows.ts";
 export { sortByLikelyPanel } from "./jobs/pricing/likely-panel.ts";
 export { findTermsProblem, termsNotTaken } from "./jobs/pricing/takers.ts";
+export { EMPTY_RESULT, requireOutput } from "./jobs/require-output.ts";
 export { isUnpaid } from "./jobs/run-job.ts";
 export { needsSecondPanel } from "./jobs/second-panel.ts";
 export { parseRun, RUN_PREFIX } from "./jobs/storage/run-record.ts";

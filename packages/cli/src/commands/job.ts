@@ -15,7 +15,7 @@ const VERBOSE = ["--verbose", "show every offer, address and transaction"] as co
 export function jobCommand(command: Command): void {
   withOutOptions(withPackageOptions(command.command("preview <program>")))
     .description("run a program locally for free, as providers would")
-    .action(lazyAction(async () => (await import("../job/result/result.ts")).previewJob));
+    .action(lazyAction(async () => (await import("../job/result/preview-job.ts")).previewJob));
 
   const rules = withPackageOptions(command.command("rules <program>"))
     .description("print a hash of everything but a job's data, to publish beforehand")

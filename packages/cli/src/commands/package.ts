@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { chooseToken } from "../chain/token.ts";
 import { action } from "../framework/action.ts";
 import { showPrices } from "../job/request/terms.ts";
-import { previewJob } from "../job/result/result.ts";
+import { previewJob } from "../job/result/preview-job.ts";
 import { loadPackage } from "../package/load-package.ts";
 import { checkStartup } from "../package/preview.ts";
 import { examples, findProject, PROJECT_FILE, type Project, resolveInside } from "../package/project.ts";

@@ -1,9 +1,9 @@
 import { FatalError, type Package, programHashOf, readProgramResult, type TaskResult } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import type { BatchOutput } from "../jobs/batch/types.ts";
-import { EMPTY_RESULT } from "../jobs/local-run.ts";
 import { describeFailures } from "../jobs/prepare/size-batch.ts";
 import type { TaskTrial } from "../jobs/prepare/types.ts";
+import { EMPTY_RESULT } from "../jobs/require-output.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 
 /** A task's result. `text` is its standard output, decoded as UTF-8. */

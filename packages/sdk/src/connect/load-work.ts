@@ -43,7 +43,8 @@ export function describeTables({ tables = [] }: LoadedProgram): TableReading[] {
 }
 
 async function findWarnings(pkg: LoadedProgram, hasTasks: boolean): Promise<readonly string[]> {
-  const ready = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
+  const mayHaveSeed = !pkg.isRehearsal && pkg.manifest.engine.name === "quickjs";
+  const ready = mayHaveSeed ? programOfHash(programHashOf(pkg)) : undefined;
   const hasTypedSeed = ready !== undefined && getUnverifiedSeedSource(ready, pkg.manifest.args) !== undefined;
 
   return [

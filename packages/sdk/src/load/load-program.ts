@@ -1,18 +1,11 @@
 import { statSync } from "node:fs";
-import { basename } from "node:path";
-import { FatalError, isSafeFileName } from "@quorate/core";
-import { argumentsOf, findProgram, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
-import { requireHolders } from "../origins/require-holders.ts";
-import { addOrigins, requireAmounts, requireUnchanged } from "./add-origins.ts";
-import { withExtraFiles } from "./extra-files.ts";
-import { withConvertedCopies } from "./own-tables.ts";
+import { FatalError } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
+import { addOrigins, requireUnchanged } from "./add-origins.ts";
 import { packageFiles } from "./package-files.ts";
-import { withPreparedTables } from "./ready-tables.ts";
 import { requireInMemory } from "./require-in-memory.ts";
-import { PLACEHOLDERS } from "./seed-placeholders.ts";
-import { resolveSettingAliases } from "./setting-aliases.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
-import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";
+import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
 /**
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
@@ -38,7 +31,11 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
   const isFile =
     Object.hasOwn(source.files ?? {}, program) ||
     (localFiles && statSync(program, { throwIfNoEntry: false })?.isFile() === true);
-  if (ready !== undefined && !isFile) return await loadReady(ready, source, { ...options, spelling });
+  if (ready !== undefined && !isFile) {
+    // The table readers take longer to load than a short script takes to run.
+    const { loadReady } = await import("./load-ready.ts");
+    return await loadReady(ready, source, { ...options, spelling });
+  }
 
   if (ready !== undefined && source.runtime === undefined) {
     throw new FatalError(
@@ -67,69 +64,9 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
     );
   }
 
-  return await withConvertedCopies(await packageFiles(source, spelling), table, { ask, spelling });
-}
+  const pkg = await packageFiles(source, spelling);
+  if (Object.values(table).every((value) => value === undefined)) return pkg;
 
-async function loadReady(
-  ready: Program,
-  source: ProgramSource,
-  { rehearse, ask, confirmMapping, spelling, origins = [] }: LoadOptions & { readonly spelling: OptionSpelling },
-): Promise<LoadedProgram> {
-  if (source.args !== undefined) {
-    throw new FatalError(
-      "USAGE_PROGRAM",
-      `${ready.name} takes its settings with ${spelling.option("settings")}, not with ${spelling.option("args")}.`,
-    );
-  }
-
-  const isForHolders = ready.name === "holder-rewards";
-  if (isForHolders) requireAmounts(origins);
-  const later = ready.options.filter(({ comesLater }) => comesLater !== undefined);
-  const isRehearsal =
-    rehearse === true && later.length > 0 && later.every(({ name }) => source.settings?.[name] === undefined);
-  const placeholders = isRehearsal
-    ? later.map(({ name, comesLater = "number" }) => [name, PLACEHOLDERS[comesLater]] as const)
-    : [];
-
-  const inMemory = Object.keys(source.files ?? {});
-  const { data, settings } = withExtraFiles(
-    ready,
-    {
-      data: [source.data ?? []].flat(),
-      settings: { ...resolveSettingAliases(ready, source.settings ?? {}), ...Object.fromEntries(placeholders) },
-    },
-    inMemory,
-  );
-
-  const problem = settingsProblem(ready, settings, (name) => spelling.option("settings", `${name}=VALUE`));
-  if (problem !== undefined)
-    throw new FatalError("USAGE_PROGRAM", `${problem} See: quorate program show ${ready.name}`);
-  const program = `${ready.name}.js`;
-  if (inMemory.includes(program))
-    throw new FatalError("USAGE_FILE", `${program} is the program's name. Give the file another one.`);
-
-  const packed = await packageFiles(
-    {
-      ...source,
-      program,
-      files: { [program]: await ready.source(), ...source.files },
-      // A ready program takes its table by any name, also one that a package can't have.
-      data: data.map((path) => (path.includes("=") || isSafeFileName(basename(path)) ? path : `table.csv=${path}`)),
-      args: argumentsOf(settings.from === PLACEHOLDERS.source ? settings : markTypedSeed(ready, settings)),
-    },
-    spelling,
-  );
-
-  const pkg = await withPreparedTables(
-    packed,
-    ready,
-    { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
-    { ask, confirmMapping, spelling },
-  );
-
-  // Rules can be announced before there is any data.
-  const hasData = pkg.files.size > 1;
-  const warning = isForHolders && hasData ? await requireHolders(origins, pkg.manifest.args) : undefined;
-  if (warning !== undefined) return { ...pkg, notes: [...(pkg.notes ?? []), warning] };
-  return isRehearsal ? { ...pkg, isRehearsal } : pkg;
+  const { withConvertedCopies } = await import("./own-tables.ts");
+  return await withConvertedCopies(pkg, table, { ask, spelling });
 }

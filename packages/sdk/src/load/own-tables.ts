@@ -16,7 +16,6 @@ export async function withConvertedCopies(
   { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
 ): Promise<LoadedProgram> {
   const unused = new Set(Object.entries(reading).flatMap(([name, value]) => (value === undefined ? [] : name)));
-  if (unused.size === 0) return pkg;
 
   let { manifest } = pkg;
   const files = new Map(pkg.files);

@@ -1,5 +1,4 @@
-import { FatalError, programHashOf } from "@quorate/core";
-import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
+import { FatalError } from "@quorate/core";
 import { type DrawProgress, parseDrawName, toFixedDraw } from "@quorate/sdk";
 import type { JobRequest } from "@quorate/sdk/node";
 import { showSending } from "../../chain/show-waits.ts";
@@ -26,16 +25,6 @@ export function checkDrawOptions({ isRehearsal }: ReadyPackage, { announce, seed
     );
   }
   if (announce !== undefined) parseDrawName(announce);
-}
-
-/** Warnings for a draw whose seed was typed in. */
-export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
-  const program = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
-  if (program === undefined || getUnverifiedSeedSource(program, pkg.manifest.args) === undefined) return [];
-  return [
-    "You typed the seed, and nothing checks where it comes from. A certificate will say that you could have " +
-      "chosen who wins. For a draw that others can verify, leave out seed and from.",
-  ];
 }
 
 /** The `draw` of a request, if its package still needs a seed. `confirm` may throw to decline. */

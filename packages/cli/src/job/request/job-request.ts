@@ -12,10 +12,11 @@ import type { LoadedPackage } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import { checkStartup, getShortResult, getStartupWarning, preview, requireResult } from "../../package/preview.ts";
 import { requireDestination } from "../result/save-result.ts";
-import { checkDrawOptions, toDrawRequest, typedSeedWarnings } from "./draw.ts";
+import { checkDrawOptions, toDrawRequest } from "./draw.ts";
 import { fetchRunData, readRecipes } from "./origins.ts";
 import { checkFlags, getLabel, parseCommitWindow, parseTerms, parseVia, type RequestOptions } from "./request.ts";
 import { showSuggestedPrice, showTakers } from "./terms.ts";
+import { typedSeedWarnings } from "./typed-seed.ts";
 
 /** A command's program, with its data. */
 export type LoadedJob = {

@@ -4,7 +4,8 @@ import { canonicalJson, type Package, utf8 } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { newestEngine } from "@quorate/sandbox";
 import { buildManifest } from "@quorate/testkit";
-import { describeReadyResult, describeShown } from "./result.ts";
+import { describeReadyResult } from "./print-result.ts";
+import { describeShown } from "./result.ts";
 
 const source = (await findProgram("draw")?.source()) ?? "";
 const build = (program: string, env: Record<string, string> = {}): Package => ({

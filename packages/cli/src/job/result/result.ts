@@ -1,130 +1,21 @@
 import { basename } from "node:path";
-import {
-  FatalError,
-  type Hex,
-  type Package,
-  parseManifest,
-  readJson,
-  readProgramResult,
-  readTaskResults,
-  shellWord,
-  utf8,
-} from "@quorate/core";
-import { summarizeResult } from "@quorate/programs";
+import { FatalError, type Hex, parseManifest, readJson, readProgramResult, shellWord, utf8 } from "@quorate/core";
 import {
   type Certificate,
   type CertificateShows,
   encodeCertificate,
-  identifyProgram,
   parseCertificateTitle,
   type Requester,
 } from "@quorate/sdk";
-import { EMPTY_RESULT, hasOrigins, isSameLimits } from "@quorate/sdk/internal";
+import { hasOrigins } from "@quorate/sdk/internal";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Context } from "../../framework/context.ts";
-import { formatTable, oneLine } from "../../output/output.ts";
-import { loadAndConfirm } from "../../package/confirm-mapping.ts";
-import type { ProgramOptions } from "../../package/load-package.ts";
-import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
-import { sizeProgram } from "../../package/preview.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { isLocal, type Network } from "../../state/config.ts";
-import { typedSeedWarnings } from "../request/draw.ts";
-import { fetchData } from "../request/origins.ts";
-import { describeCost } from "../request/terms.ts";
 import { detail, shortId } from "../run/progress.ts";
 import { proposeShows } from "./certificate-prompt.ts";
-import { type OutOptions, requireDestination, requireWritableFile, saveResult } from "./save-result.ts";
-
-/** `job preview`: writes the result where a job's result would go, and returns it. */
-export async function previewJob(
-  context: Context,
-  program: string,
-  options: ProgramOptions & OutOptions,
-): Promise<Uint8Array> {
-  const { output: out } = context;
-  requireDestination(options);
-  const origins = await fetchData(context, options);
-  const pkg = await loadAndConfirm(context, program, { ...options, origins }, true);
-  for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
-    out.warn(text);
-  if (pkg.isRehearsal) {
-    out.warn("This preview's winners don't count. The real seed comes after the list is locked.");
-  }
-  out.progress(`running ${program} here`);
-  const defaultCost = describeCost(context, pkg);
-  const sized = await sizeProgram(pkg, context);
-  const { limits } = sized.pkg.manifest;
-  const cost = isSameLimits(limits, pkg.manifest.limits) ? defaultCost : describeCost(context, sized.pkg);
-
-  const { output: bytes, ...result } = sized.result;
-  const { output, files } = readProgramResult(bytes);
-  const { elapsedMs, fuel, memoryBytes } = result.usage;
-  const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;
-  if (result.diagnostics !== "") out.step(`not part of the result:\n${result.diagnostics.trimEnd()}`);
-  out.step(
-    `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel.toLocaleString("en")} units of fuel (` +
-      `${Math.ceil((100 * fuel) / limits.fuel)}% of its limit), ` +
-      `${Math.ceil(memoryBytes / 2 ** 20)} MiB of memory`,
-  );
-  if (bytes.length === 0) out.warn(EMPTY_RESULT);
-  const costLine = await cost;
-  if (costLine !== undefined) out.step(costLine);
-  if (options.out !== undefined) saveResult(options.out, bytes, options.overwrite);
-  if (files.size > 0)
-    out.step(options.out === undefined ? "to look at the files, add --out FOLDER" : `the files are in ${options.out}`);
-  const names = files.size === 0 ? {} : { files: [...files.keys()] };
-  if (out.json)
-    out.result({ ...result, limits, output: undefined, outputText: new TextDecoder().decode(output), ...names }, []);
-  // A program that writes files still prints its stdout to the terminal, as it would locally.
-  else if (options.out === undefined || files.size > 0) await print(context, output, async () => pkg);
-  return bytes;
-}
-
-/** Fetches the package that a result came from, or undefined if it's unavailable. */
-export type PackageSource = () => Promise<Package | undefined>;
-
-/** Prints a result: the exact bytes to a pipe, or a summary in a terminal if the program is known. */
-async function print({ output }: Context, bytes: Uint8Array, getPackage: PackageSource): Promise<void> {
-  const lines = output.isTerminal
-    ? (describeTasks(bytes) ?? describeReadyResult(await getPackage(), bytes))
-    : undefined;
-  if (lines === undefined) output.raw(bytes);
-  else output.result({}, lines);
-}
-
-/** The headline and table of a result, if its package is exactly a ready program. */
-export function describeReadyResult(pkg: Package | undefined, bytes: Uint8Array): readonly string[] | undefined {
-  const program = pkg && identifyProgram(pkg);
-  const summary = program?.kind === "ready" ? summarizeResult(program.sha256, bytes) : undefined;
-  if (summary === undefined) return undefined;
-  const { headline, table } = summary;
-  const rows = table === undefined || table.rows.length === 0 ? [] : formatTable([table.columns, ...table.rows]);
-  return [oneLine(headline), ...rows.map((row) => `  ${row}`)];
-}
-
-function describeFiles(files: ReadonlyMap<string, Uint8Array>): string {
-  const list = [...files].slice(0, MAX_LISTED_FILES).map(([name, { length }]) => `${name} (${length} bytes)`);
-  const more = files.size > MAX_LISTED_FILES ? ` and ${files.size - MAX_LISTED_FILES} more` : "";
-  return `${files.size === 1 ? "the file" : `${files.size} files:`} ${list.join(", ")}${more}`;
-}
-
-/** One line per task if the result is from `job map`, whose archive is unreadable in a terminal. */
-export function describeTasks(result: Uint8Array): readonly string[] | undefined {
-  try {
-    const lines = readTaskResults(result).map((task, index) => {
-      const text = task.kind === "ok" ? new TextDecoder().decode(readProgramResult(task.output).output) : "(failed)";
-      const line = oneLine(text.trimEnd());
-      return `task ${index + 1}: ${line.slice(0, MAX_TASK_LENGTH)}${line.length > MAX_TASK_LENGTH ? "…" : ""}`;
-    });
-    return lines.length === 0 ? undefined : [...lines, "The whole table is results.csv, in the folder of job map."];
-  } catch {
-    return undefined;
-  }
-}
-
-const MAX_TASK_LENGTH = 100;
-const MAX_LISTED_FILES = 10;
+import { describeFiles, type PackageSource, print } from "./print-result.ts";
+import { type OutOptions, requireWritableFile, saveResult } from "./save-result.ts";
 
 /**
  * Prints or saves a job's result.

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { newestEngine, runPackage } from "@quorate/sandbox";
 import { packageTasks, taskTable } from "@quorate/sdk/tasks";
-import { describeTasks } from "./result.ts";
+import { describeTasks } from "./print-result.ts";
 import { requireDestination, saveFiles, saveResult } from "./save-result.ts";
 
 let folder: string;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { type Package, utf8 } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
 import { warnAboutTrial } from "../../connect/batch.ts";
-import { EMPTY_RESULT } from "../local-run.ts";
+import { EMPTY_RESULT } from "../require-output.ts";
 import { sizeBatch } from "./size-batch.ts";
 
 async function plan(source: string) {

@@ -1,7 +1,8 @@
 import type { Package } from "@quorate/core";
 import type { JobClient } from "../client.ts";
 import { type FittedRun, fitLimits } from "../fit-limits.ts";
-import { requireFit, requireOutput, requireSuccess, runLocally } from "../local-run.ts";
+import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
+import { requireOutput } from "../require-output.ts";
 import type { RunOptions } from "../types.ts";
 import type { FitPackage, JobDraft, SizedWork } from "./types.ts";
 

@@ -1,0 +1,76 @@
+import { basename } from "node:path";
+import { FatalError, isSafeFileName } from "@quorate/core";
+import { argumentsOf, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
+import { requireHolders } from "../origins/require-holders.ts";
+import { requireAmounts } from "./add-origins.ts";
+import { withExtraFiles } from "./extra-files.ts";
+import { packageFiles } from "./package-files.ts";
+import { withPreparedTables } from "./ready-tables.ts";
+import { PLACEHOLDERS } from "./seed-placeholders.ts";
+import { resolveSettingAliases } from "./setting-aliases.ts";
+import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";
+
+/** Makes the package of a ready program, with its settings and its table checked. */
+export async function loadReady(
+  ready: Program,
+  source: ProgramSource,
+  { rehearse, ask, confirmMapping, spelling, origins = [] }: LoadOptions & { readonly spelling: OptionSpelling },
+): Promise<LoadedProgram> {
+  if (source.args !== undefined) {
+    throw new FatalError(
+      "USAGE_PROGRAM",
+      `${ready.name} takes its settings with ${spelling.option("settings")}, not with ${spelling.option("args")}.`,
+    );
+  }
+
+  const isForHolders = ready.name === "holder-rewards";
+  if (isForHolders) requireAmounts(origins);
+  const later = ready.options.filter(({ comesLater }) => comesLater !== undefined);
+  const isRehearsal =
+    rehearse === true && later.length > 0 && later.every(({ name }) => source.settings?.[name] === undefined);
+  const placeholders = isRehearsal
+    ? later.map(({ name, comesLater = "number" }) => [name, PLACEHOLDERS[comesLater]] as const)
+    : [];
+
+  const inMemory = Object.keys(source.files ?? {});
+  const { data, settings } = withExtraFiles(
+    ready,
+    {
+      data: [source.data ?? []].flat(),
+      settings: { ...resolveSettingAliases(ready, source.settings ?? {}), ...Object.fromEntries(placeholders) },
+    },
+    inMemory,
+  );
+
+  const problem = settingsProblem(ready, settings, (name) => spelling.option("settings", `${name}=VALUE`));
+  if (problem !== undefined)
+    throw new FatalError("USAGE_PROGRAM", `${problem} See: quorate program show ${ready.name}`);
+  const program = `${ready.name}.js`;
+  if (inMemory.includes(program))
+    throw new FatalError("USAGE_FILE", `${program} is the program's name. Give the file another one.`);
+
+  const packed = await packageFiles(
+    {
+      ...source,
+      program,
+      files: { [program]: await ready.source(), ...source.files },
+      // A ready program takes its table by any name, also one that a package can't have.
+      data: data.map((path) => (path.includes("=") || isSafeFileName(basename(path)) ? path : `table.csv=${path}`)),
+      args: argumentsOf(settings.from === PLACEHOLDERS.source ? settings : markTypedSeed(ready, settings)),
+    },
+    spelling,
+  );
+
+  const pkg = await withPreparedTables(
+    packed,
+    ready,
+    { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
+    { ask, confirmMapping, spelling },
+  );
+
+  // Rules can be announced before there is any data.
+  const hasData = pkg.files.size > 1;
+  const warning = isForHolders && hasData ? await requireHolders(origins, pkg.manifest.args) : undefined;
+  if (warning !== undefined) return { ...pkg, notes: [...(pkg.notes ?? []), warning] };
+  return isRehearsal ? { ...pkg, isRehearsal } : pkg;
+}
