@@ -10,8 +10,11 @@ import { formatComment, getDocComment } from "./schema.ts";
 /** The libraries that applications import. The others are listed by TypeDoc only. */
 const INDEXED = ["sdk", "receipt-check"];
 
-/** `quorate/sdk` exports their names too, but the index lists them once. */
-const LOWER_STEPS = ["actions", "certificates", "draws", "steps"].map((name) => `quorate/sdk/${name}`);
+const ROOT_INTRO = `Most programs need only \`connect\`, \`isQuorateError\` and \`checkCertificate\`. To check a query's receipt, use
+\`checkReceipt\` from [\`quorate/receipt-check\`](#quoratereceipt-check).
+
+It also exports the names of \`actions\`, \`certificates\`, \`draws\` and \`steps\`, and the workflows of \`jobs\`.
+Those copies are deprecated, and keep working.`;
 
 /** The entry points of libraries, by the name that users import. */
 function listEntries(libraries: readonly string[]): readonly { specifier: string; file: string }[] {
@@ -29,22 +32,24 @@ function summarize({ symbol, exported }: Export): string {
   return getDocComment(symbol).split(/(?<=\.)\s+(?=[A-Z`])|\n\n/)[0] ?? "";
 }
 
+/** The index lists these under their subpath only. */
+function isDeprecatedCopy(each: Export): boolean {
+  return summarize(each).startsWith("Deprecated. Import it from `sdk/");
+}
+
 /** The index of the SDK's exports. */
 export function renderSdkIndex(): string {
   const program = loadProgram(publicEntries().map(({ file }) => file));
-  const lowerNames = listEntries(INDEXED)
-    .filter(({ specifier }) => LOWER_STEPS.includes(specifier))
-    .flatMap(({ file }) => exportsOf(program, file).map(({ name }) => name));
 
   const sections = listEntries(INDEXED).map(({ specifier, file }) => {
-    const omitted = specifier === "quorate/sdk" ? lowerNames : [];
-    const exported = exportsOf(program, file).filter(({ name }) => !omitted.includes(name));
+    const exported = exportsOf(program, file).filter((each) => !isDeprecatedCopy(each));
     const listRows = (isValue: boolean): readonly (readonly string[])[] =>
       exported
         .filter(({ symbol }) => Boolean(symbol.flags & ts.SymbolFlags.Value) === isValue)
         .map((each) => [code(each.name), summarize(each)]);
     return joinBlocks(
       `## ${specifier}`,
+      specifier === "quorate/sdk" ? ROOT_INTRO : "",
       table(["Function, class or constant", "Summary"], listRows(true)),
       table(["Type", "Summary"], listRows(false)),
     );
@@ -54,7 +59,6 @@ export function renderSdkIndex(): string {
     `Every export of the SDK and the receipt checker, by entry point. If you install the packages separately,
 \`quorate/sdk\` is \`@quorate/sdk\`. To get started, read [the SDK guide](../integrate/sdk.md).
 [SDK calls](sdk-calls.md) has the parameters and return values of the main calls.`,
-    `The names of ${LOWER_STEPS.map((name) => code(name)).join(", ")} can also be imported from \`quorate/sdk\`.`,
     `On the documentation site, each name links to its TypeDoc page, with signatures, parameters and errors. Those pages
 also cover the libraries that the SDK is built on. \`npm run docs\` builds the site in a checkout.`,
     ...sections,
