@@ -4,6 +4,9 @@ import { join } from "node:path";
 import type { DefaultTheme, UserConfig } from "vitepress";
 import { slugify } from "./markdown.ts";
 
+export const DESCRIPTION =
+  "An escrow marketplace for replicated computing and zero-knowledge queries on EVM blockchains";
+
 const SECTIONS: Readonly<Record<string, string>> = {
   Start: "start/*.md",
   Concepts: "concepts/*.md",
@@ -32,7 +35,7 @@ const searchOptions = {
       : 1,
 };
 
-function createSidebar(source: string): DefaultTheme.SidebarItem[] {
+export function createSidebar(source: string): DefaultTheme.SidebarItem[] {
   const read = (page: string): string => readFileSync(join(source, page), "utf8");
   const index = read("index.md");
   const rank = (page: string): number => (index.includes(`(${page})`) ? index.indexOf(`(${page})`) : index.length);
@@ -50,7 +53,7 @@ function createSidebar(source: string): DefaultTheme.SidebarItem[] {
 export function createConfig(source: string): UserConfig<DefaultTheme.Config> {
   return {
     title: "Quorate",
-    description: "An escrow marketplace for replicated computing and zero-knowledge queries on EVM blockchains",
+    description: DESCRIPTION,
     srcExclude: ["public/**"],
     // The guides link to the servers of a local market.
     ignoreDeadLinks: [/^http:\/\/(localhost|127\.0\.0\.1)/],

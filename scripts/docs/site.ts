@@ -5,6 +5,7 @@ import { build } from "vitepress";
 import { writeFiles } from "../lib/emit.ts";
 import { repositoryFiles } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";
+import { renderLlmsIndex } from "./llms.ts";
 import { relocateLinks } from "./markdown.ts";
 import { buildTypeDoc } from "./sdk.ts";
 
@@ -26,10 +27,12 @@ export async function buildSite(): Promise<void> {
   // A link to a file that doesn't exist stays a link, for VitePress to report.
   const locate = (path: string): string | undefined =>
     path.endsWith(".md") && !paths.has(path) ? path : paths.get(path);
+  const pages = new Map<string, string>();
   for (const [file, path] of paths) {
     if (path === undefined) continue;
     if (file.endsWith(".md")) {
       let text = relocateLinks(readFileSync(join(root, file), "utf8"), file, locate);
+      pages.set(path, text);
       if (path === "reference/sdk.md") text = await buildTypeDoc(text, join(source, "public", "api"), "../api");
       writeFiles(source, [[path, text]]);
     } else {
@@ -45,4 +48,6 @@ export default (await import(url)).createConfig(${JSON.stringify(source)});\n`;
     ["tsconfig.json", "{}"],
   ]);
   await build(source, { outDir: siteFolder });
+
+  writeFiles(siteFolder, [...pages, ["llms.txt", renderLlmsIndex(source)]]);
 }
