@@ -1,4 +1,4 @@
-import { type Hex, type JobFacts, pause, type Requirements, unixSeconds } from "@quorate/core";
+import { type Hex, type JobFacts, pause, type Requirements } from "@quorate/core";
 import { getJobFacts, type JobState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";
@@ -19,7 +19,7 @@ export async function judge(ports: PerformPorts, job: JobState, place: number, s
       : judgeOfferedPanel(ports.policy, job, facts, place);
   if (job.offer === undefined) ports.logger.error("offer_unknown", { jobId: job.jobId, reason: UNKNOWN_OFFER });
 
-  const ageS = unixSeconds(ports.clock) - facts.openedAt;
+  const ageS = (ports.state().horizons?.head.timestamp ?? facts.openedAt) - facts.openedAt;
   const graceS = stays ? facts.terms.commitWindow * BACKLOG_GRACE - Math.max(0, ageS) : 0;
   const backlog = await awaitRoom(
     () => overloaded(ports, job, facts),
