@@ -11,7 +11,7 @@ export type EngineInput = {
   readonly metered?: MeteredProgram | undefined;
   /** Receives the instrumented program before it starts. */
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
-  /** Lets a long WebAssembly program start over with optimized code. */
+  /** Lets a long program start over with optimized code. */
   readonly optimizer?: Optimizer | undefined;
 };
 
@@ -21,8 +21,8 @@ export type Optimizer = {
   collectGarbage(): void;
   /** Has modules that are compiled from now on optimize each function at its first call. */
   skipBaseline(): void;
-  /** Waits briefly for the functions that are being optimized in the background. */
-  waitForCompiler(): void;
+  /** Waits for the functions that are being optimized in the background. */
+  waitForCompiler(timeoutMs: number): Promise<void>;
 };
 
 /** An instrumented program that an earlier run cached. */

@@ -1,11 +1,8 @@
 import type { Optimizer } from "../internal/engine.ts";
 
-const POLL_MS = 10;
-const MAX_POLLS = 30;
-/** CPU time per poll below which the compiler's thread counts as idle. */
-const IDLE_MICROSECONDS = 1_000;
+const EMPTY_MODULE = Uint8Array.of(0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00);
 
-/** Controls the V8 of a process that runs one package, and was started with `--expose-gc`. */
+/** Controls the V8 of a process that runs one package, and was started with `--expose-gc` and `--v8-pool-size=1`. */
 export const optimizer: Optimizer = {
   collectGarbage() {
     // The first collection only queues the memory for sweeping.
@@ -18,14 +15,16 @@ export const optimizer: Optimizer = {
     process.getBuiltinModule("node:v8").setFlagsFromString("--no-liftoff");
   },
 
-  waitForCompiler() {
-    const signal = new Int32Array(new SharedArrayBuffer(4));
-    for (let poll = 0; poll < MAX_POLLS; poll += 1) {
-      const before = process.cpuUsage();
-      Atomics.wait(signal, 0, 0, POLL_MS);
+  waitForCompiler(timeoutMs) {
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        clearTimeout(timer);
+        resolve();
+      };
+      const timer = setTimeout(finish, timeoutMs);
 
-      const { user, system } = process.cpuUsage(before);
-      if (user + system < IDLE_MICROSECONDS) return;
-    }
+      // The only background thread gets to this module once it has nothing left to optimize.
+      WebAssembly.compile(EMPTY_MODULE).then(finish, finish);
+    });
   },
 };

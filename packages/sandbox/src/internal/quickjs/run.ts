@@ -13,6 +13,7 @@ import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
+import { type CompiledProgram, warmUp } from "../warm-up.ts";
 import { ConsoleLog } from "./console-log.ts";
 import type { HashProvider } from "./hash-algorithms.ts";
 import { loadHashProvider } from "./hash-provider.ts";
@@ -56,7 +57,20 @@ export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   if (manifest.limits.memoryBytes < QUICKJS_INITIAL_PAGES * PAGE_BYTES) {
     return refuse("MemoryExceeded", `the interpreter needs ${QUICKJS_INITIAL_PAGES * PAGE_BYTES} bytes of memory`);
   }
+
   const seed = await randomSeed(input);
+  const program = programs.get(files) ?? {};
+  programs.set(files, program);
+
+  const run = (fuel: number): Promise<EngineResult> => execute(input, source, seed, fuel);
+  return (await warmUp(program, input, run)) ?? run(manifest.limits.fuel);
+}
+
+/** A package's tasks share one warm-up. */
+const programs = new WeakMap<EngineInput["files"], Pick<CompiledProgram, "isWarm">>();
+
+async function execute(input: EngineInput, source: Uint8Array, seed: Uint8Array, fuel: number): Promise<EngineResult> {
+  const { manifest } = input;
   let interpreter: Interpreter;
   let hashProvider: HashProvider;
   try {
@@ -65,7 +79,9 @@ export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   } catch (error) {
     return hostFailure(error, NO_USAGE);
   }
-  return new Run(input, interpreter, seed, hashProvider).execute(new TextDecoder().decode(source));
+
+  const withFuel = { ...input, manifest: { ...manifest, limits: { ...manifest.limits, fuel } } };
+  return new Run(withFuel, interpreter, seed, hashProvider).execute(new TextDecoder().decode(source));
 }
 
 class Run {

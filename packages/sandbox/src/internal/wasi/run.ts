@@ -13,6 +13,7 @@ import { hasNumpyKernel, isBare, isEarlier } from "../engines.ts";
 import { hashProgram, randomSeed } from "../random.ts";
 import { buildResult } from "../result.ts";
 import { FuelExhausted, HostFailed, OutputExceeded, ProgramExit } from "../stops.ts";
+import { type CompiledProgram, warmUp } from "../warm-up.ts";
 import { ModuleRejected } from "../wasm/bytes.ts";
 import {
   FUEL_EXPORT,
@@ -26,7 +27,6 @@ import { type ModulePatch, NO_PATCH } from "../wasm/patch.ts";
 import { HELD_PAGES_SHIFT, StateBit } from "../wasm/rewrite-function.ts";
 import { signatures } from "./abi.ts";
 import { WasiHost } from "./host.ts";
-import { type CompiledProgram, warmUp } from "./warm-up.ts";
 
 const WASI_MODULE = "wasi_snapshot_preview1";
 /** The state's flag bits, below the count of pages used by files. */

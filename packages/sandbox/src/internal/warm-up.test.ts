@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { command, wasiPackage } from "../../testing/build.ts";
-import { runWasi } from "./run.ts";
+import { command, quickjsPackage, wasiPackage } from "../testing/build.ts";
+import { runQuickjs } from "./quickjs/run.ts";
 import { WARM_UP_FUEL } from "./warm-up.ts";
+import { runWasi } from "./wasi/run.ts";
 
 const IMPORTS = `(import "wasi_snapshot_preview1" "random_get" (func $random (param i32 i32) (result i32)))
   (memory (export "memory") 64)`;
@@ -35,7 +36,7 @@ for (const [name, [fuel, ending, kind, expectedRestarts]] of Object.entries(case
         restarts += 1;
       },
       skipBaseline() {},
-      waitForCompiler() {},
+      async waitForCompiler() {},
     };
 
     const result = await runWasi({ ...create(), optimizer });
@@ -55,7 +56,7 @@ test("only a simple module is optimized as a whole", async () => {
       skipBaseline() {
         hasSkipped = true;
       },
-      waitForCompiler() {},
+      async waitForCompiler() {},
     };
 
     await runWasi({ ...wasiPackage(program, { limits: { fuel: WARM_UP_FUEL.large * 4 } }), optimizer });
@@ -64,3 +65,27 @@ test("only a simple module is optimized as a whole", async () => {
 
   assert.deepEqual([await isOptimizedWhole(10), await isOptimizedWhole(2_000)], [true, false]);
 });
+
+// In the earlier version, the fuel limit seeds the random numbers.
+for (const options of [{}, { version: "0.32.0+5" }]) {
+  test(`long JavaScript starts over once for all tasks, with the same bytes and fuel: ${JSON.stringify(options)}`, async () => {
+    // Reading the clock costs 5,000 units.
+    const source = `print(Math.random()); console.error("started");
+      for (let n = 0; n < ${WARM_UP_FUEL.large / 5_000}; n += 1) Date.now();
+      print(Math.random(), Date.now());`;
+    const pkg = quickjsPackage(source, { ...options, limits: { fuel: WARM_UP_FUEL.large * 4 } });
+    let restarts = 0;
+    const optimizer = {
+      collectGarbage() {
+        restarts += 1;
+      },
+      skipBaseline() {},
+      async waitForCompiler() {},
+    };
+
+    const expected = await runQuickjs(pkg);
+    assert.deepEqual(await runQuickjs({ ...pkg, optimizer }), expected);
+    assert.deepEqual(await runQuickjs({ ...pkg, optimizer }), expected);
+    assert.deepEqual([expected.kind, restarts], ["ok", 1]);
+  });
+}

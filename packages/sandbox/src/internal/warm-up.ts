@@ -1,6 +1,6 @@
 // V8 uses a function's optimized code only from its next call on, which never comes for `main` or an interpreter's loop.
 // So a long program is stopped early and starts over. It's deterministic and can't read its fuel, so it can't tell.
-import type { EngineInput, EngineResult } from "../engine.ts";
+import type { EngineInput, EngineResult } from "./engine.ts";
 
 /** A program that is ready to run. */
 export type CompiledProgram = {
@@ -14,6 +14,8 @@ export type CompiledProgram = {
 export const WARM_UP_FUEL = { small: 500_000_000, large: 1_500_000_000 } as const;
 /** With a lower fuel limit, as a multiple of that, starting over can't pay off. */
 const MIN_FUEL_RATIO = 4;
+/** The longest wait for the optimizer, which counts toward the job's time. */
+const MAX_WAIT = { ms: 3_000, shareOfWallTime: 0.05 } as const;
 
 /** An empty custom section. V8 would reuse the compiled code of an identical module. */
 const PADDING = [0x00, 0x01, 0x00];
@@ -24,7 +26,7 @@ const PADDING = [0x00, 0x01, 0x00];
  * @returns The result, if it ends.
  */
 export async function warmUp(
-  program: CompiledProgram,
+  program: Partial<CompiledProgram>,
   { manifest, optimizer }: EngineInput,
   run: (fuel: number) => Promise<EngineResult>,
 ): Promise<EngineResult | undefined> {
@@ -38,7 +40,7 @@ export async function warmUp(
   optimizer.collectGarbage();
   program.isWarm = true;
   if (smallCode === undefined) {
-    optimizer.waitForCompiler();
+    await optimizer.waitForCompiler(Math.min(MAX_WAIT.ms, MAX_WAIT.shareOfWallTime * manifest.limits.wallTimeMs));
     return undefined;
   }
 
