@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { utf8 } from "@quorate/core";
+import { FailureCause, utf8 } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
 import { checkCertificate, getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
 import {
@@ -23,6 +23,7 @@ import {
   startRun,
 } from "@quorate/sdk/jobs";
 import { getAbiItem } from "viem";
+import { createArchive } from "../../../packages/sandbox/src/internal/archive.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Behavior, serveWithFaults } from "./faulty-market.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
@@ -213,6 +214,24 @@ describe("runJob", () => {
     const [run] = await listRuns(client.runStore);
     assert.equal(run?.attempts[0]?.end?.unconfirmed, true);
   });
+
+  for (const [what, fault] of Object.entries({
+    program: { kind: "failed", cause: FailureCause.Trap, exitCode: 0 },
+    task: { kind: "ok", output: createArchive([{ name: "1.failed", content: utf8('{"cause":"Trap"}') }]) },
+  } as const)) {
+    it(`accuses nobody when a ${what} traps in a browser, and returns the result unverified`, async (t) => {
+      const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
+      const run = async () => ({ ...fault, usage, diagnostics: "" });
+      const { client, parameters } = await setUp(t, [RIGHT, RIGHT, RIGHT, RIGHT], { run });
+      const { attempts } = await startRun(client, { ...parameters, localRun: false });
+
+      Reflect.set(globalThis, "WorkerGlobalScope", {});
+      t.after(() => Reflect.deleteProperty(globalThis, "WorkerGlobalScope"));
+
+      const { text, verified, dishonest } = await resumeRun(client, attempts[0]?.jobId ?? "0x", { verify: true });
+      assert.deepEqual([text, verified, dishonest], [RIGHT, false, []]);
+    });
+  }
 
   it("catches colluders in a job that was started without a local run, if asked to verify", async (t) => {
     const { client, parameters } = await setUp(t, ["lie", "lie", "lie", RIGHT]);

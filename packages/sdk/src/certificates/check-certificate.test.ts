@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Manifest, shareFile, utf8 } from "@quorate/core";
+import { FailureCause, type Manifest, shareFile, utf8 } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
 import {
@@ -122,6 +122,23 @@ describe("the first sentence", () => {
     const { verdict, facts, title, program } = await check(certify({ title: "Totals" }), {}, { again: true });
     assert.deepEqual([verdict, facts, title, program], ["refused", [], undefined, undefined]);
   });
+});
+
+test("a rerun's trap or compile error counts against the providers, except in a browser", async (t) => {
+  const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
+  const rerun = (cause: FailureCause) =>
+    check(certify(), {}, { again: async () => ({ kind: "failed", cause, exitCode: 0, usage, diagnostics: "" }) });
+  assert.equal((await rerun(FailureCause.Trap)).verdict, "refused");
+
+  Reflect.set(globalThis, "WorkerGlobalScope", {});
+  t.after(() => Reflect.deleteProperty(globalThis, "WorkerGlobalScope"));
+
+  for (const cause of [FailureCause.Trap, FailureCause.ProgramInvalid]) {
+    const { sentence, steps } = await rerun(cause);
+    assert.match(sentence, /^Accepted .* it couldn't be run again here\.$/);
+    assert.match(steps.at(-1)?.words ?? "", /^This browser couldn't confirm/);
+  }
+  assert.equal((await rerun(FailureCause.NonZeroExit)).verdict, "refused");
 });
 
 test("a rejection doesn't quote unknown keys from the certificate", async () => {

@@ -13,6 +13,7 @@ import { type Address, createPublicClient, fallback, type Hex, http, type Public
 import { parseNotBefore } from "../draws/not-before.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
+import { mayBeBrowserFault } from "../internal/browser-fault.ts";
 import { limitSignal } from "../internal/limit-signal.ts";
 import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
@@ -398,7 +399,7 @@ async function rerun(
   certificate: Certificate,
   pkg: Package | undefined,
   { again, signal }: CheckCertificateOptions,
-  { again: words }: CertificateWording,
+  { again: words, browserFault }: Required<CertificateWording>,
 ): Promise<CertificateStep> {
   const id = "again";
   if (pkg === undefined || getShows(certificate) !== "everything") return { id, state: "skipped", words: words.hidden };
@@ -408,7 +409,9 @@ async function rerun(
   if (run.kind === "report") return { id, state: "unknown", words: `${words.unfinished} ${run.detail}` };
 
   const isSame = run.kind === "ok" && equalBytes(run.output, certificate.result);
-  return isSame ? { id, state: "passed", words: words.same } : { id, state: "refused", words: words.different };
+  if (isSame) return { id, state: "passed", words: words.same };
+  if (mayBeBrowserFault(run)) return { id, state: "unknown", words: browserFault };
+  return { id, state: "refused", words: words.different };
 }
 
 function createClient(rpc: readonly string[] = [], signal: AbortSignal): PublicClient | undefined {

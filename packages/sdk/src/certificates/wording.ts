@@ -28,6 +28,8 @@ export type CertificateWording = {
   readonly shows: Readonly<Record<"result" | "partial" | "everything", string>>;
   readonly chain: Readonly<Record<"settled" | "notFinal" | "oneNode" | "skipped", string>>;
   readonly again: Readonly<Record<"same" | "different" | "hidden" | "unfinished", string>>;
+  /** A rerun failed in a way that may be the browser's own fault. */
+  readonly browserFault?: string;
   readonly alterations: Readonly<Record<ProgramAlteration, string>>;
   readonly caveats: {
     readonly programHidden: CaveatWords;
@@ -128,6 +130,7 @@ export const certificateWording: Required<CertificateWording> = {
     hidden: "The certificate doesn't show both program and data, so it can't be run again.",
     unfinished: "This computer can't finish running the program.",
   },
+  browserFault: "This browser couldn't confirm the result. Check it on the command line, with quorate check --again.",
   alterations: {
     engine: "It gave a ready program's file to an engine or interpreter that the program wasn't made for.",
     environment: "It added environment variables to a ready program.",

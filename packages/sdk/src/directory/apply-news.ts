@@ -1,12 +1,12 @@
 // What a newer directory changes for a member: its servers, verifiers and founders, and never its contracts.
 
 import { isDeepStrictEqual } from "node:util";
-import { type Address, isAddressEqual } from "viem";
 import type { Network, NetworkFile } from "../network.ts";
 import { addNewerKeys } from "../queries/replaced-verifier.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { type Directory, followServers, getNetworkFile, getRoster, listAdmitted } from "./directory.ts";
 import { formatLink } from "./link.ts";
+import { type Listed, listMissing } from "./list-missing.ts";
 
 /** What a member has chosen and confirmed. */
 export type Membership = {
@@ -107,10 +107,4 @@ function listUnconfirmed(
     ...trustPolicy.allow,
     ...trustPolicy.deny,
   ]);
-}
-
-type Listed = { readonly provider: Address };
-
-function listMissing<T extends Listed>(list: readonly T[], others: readonly Listed[]): readonly T[] {
-  return list.filter(({ provider }) => !others.some((other) => isAddressEqual(other.provider, provider)));
 }

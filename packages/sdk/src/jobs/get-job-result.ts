@@ -63,6 +63,11 @@ export async function getJobResult(
 
     const resultHash = view.tally[0]?.resultHash;
     if (outcome !== "result" || local.result?.kind !== "ok" || resultHash === undefined) throw error;
+
+    // A local run that wasn't counted against the providers can differ from their result.
+    const { localVote } = await requireRecord(getContext(client), jobId);
+    if (localVote?.resultHash !== resultHash) throw error;
+
     const bytes = local.result.output;
     await deliverToSelf(client, record, bytes, signal);
     const from = record.request.requester;

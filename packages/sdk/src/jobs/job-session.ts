@@ -1,5 +1,6 @@
 import { RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
+import { mayBeBrowserFault } from "../internal/browser-fault.ts";
 import { getMaxEscrow } from "../requester/request/build-request.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";
 import type { PreparedPackage } from "../requester/request/make-package.ts";
@@ -109,7 +110,7 @@ async function prepareAgain(
     local.result = await runLocally(client, local.package, signal);
     signal?.throwIfAborted();
 
-    if (!hasLocalResult(local)) {
+    if (!hasLocalResult(local) || mayBeBrowserFault(local.result)) {
       throw new RetryableError(
         "LOCAL_RUN_UNFINISHED",
         "This machine ran the program before, but can't finish it now, so nothing would check a second panel. " +

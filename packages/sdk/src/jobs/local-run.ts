@@ -12,6 +12,7 @@ import {
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
+import { mayBeBrowserFault } from "../internal/browser-fault.ts";
 import { describeFailure } from "../internal/describe-failure.ts";
 import { previewPackage } from "../requester/request/preview-package.ts";
 import { hashLocalResult } from "../requester/results/result-hash.ts";
@@ -69,10 +70,14 @@ export function requireSuccess(result: RunResult): void {
   const cause = (Object.keys(FailureCause) as (keyof typeof FailureCause)[]).find(
     (name) => FailureCause[name] === result.cause,
   );
+  const elsewhere = mayBeBrowserFault(result)
+    ? "but this browser couldn't confirm that it fails elsewhere"
+    : "and would fail at every provider";
+
   throw new FatalError(
     "PREVIEW_FAILED",
     `The program fails on this machine (${describeFailure(cause ?? "Trap", exitCode)}), ` +
-      "and would fail at every provider. You haven't paid. " +
+      `${elsewhere}. You haven't paid. ` +
       `Fix it, or raise its limits.${diagnostics.trim() === "" ? "" : `\n${diagnostics.trimEnd()}`}`,
     { details: { cause: cause ?? "Trap", exitCode } },
   );
@@ -80,14 +85,24 @@ export function requireSuccess(result: RunResult): void {
 
 /**
  * Saves the vote that an honest provider would cast, given a local run. A report is inconclusive, so it isn't saved.
+ *
+ * @param settledHash What may be a browser's own failure is saved only if it has this hash.
+ * @returns `record` itself if nothing was saved.
  */
-export async function saveLocalVote(client: JobClient, record: JobRecord, result: RunResult): Promise<JobRecord> {
+export async function saveLocalVote(
+  client: JobClient,
+  record: JobRecord,
+  result: RunResult,
+  settledHash?: Hex,
+): Promise<JobRecord> {
   if (result.kind === "report") return record;
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), record.jobId);
   const localVote =
     result.kind === "ok"
       ? { outcome: Outcome.Ok, resultHash: hashLocalResult(resultKey, result.output) }
       : { outcome: Outcome.Failed, resultHash: resultHashOf(resultKey, encodeFailure(result)) };
+  if (localVote.resultHash !== settledHash && mayBeBrowserFault(result)) return record;
+
   return updateRecord(getContext(client), record.jobId, (current) => ({ ...current, localVote }));
 }
 

@@ -33,18 +33,23 @@ export async function verifyJob(
   { local = {}, run = false, signal, onEvent }: VerifyJobOptions = {},
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
+  const settledHash = view.tally[0]?.resultHash;
   let record = await requireRecord(getContext(client), jobId);
 
   const compute = async (runner: JobClient["run"]): Promise<boolean> => {
     const result = await tryRun({ ...client, run: runner }, jobId, local, signal);
     if (result === undefined) return false;
+
+    const saved = await saveLocalVote(client, record, result, settledHash);
+    if (saved === record) return false;
+
     local.result = result;
-    record = await saveLocalVote(client, record, result);
+    record = saved;
     return true;
   };
 
   if (run && (local.result === undefined || local.result.kind === "report")) await compute(client.run);
-  else if (local.result !== undefined) record = await saveLocalVote(client, record, local.result);
+  else if (local.result !== undefined) record = await saveLocalVote(client, record, local.result, settledHash);
 
   const { outcome, dishonest } = judgeJob(view, record.localVote);
   // A quorum that agrees with the local run has confirmed it already.

@@ -12,6 +12,7 @@ import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react"
 import { type Address, isAddressEqual, sha256 } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { networkKey, useNames, useSession, useTrustPolicy } from "../connection/index.ts";
+import { explain } from "../lib/explain.ts";
 import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
@@ -139,10 +140,15 @@ function findNetwork(given: Certificate | string, all: readonly NetworkConfig[])
 function runHere(signal: AbortSignal): PackageRunner {
   return async (pkg) => {
     const { run } = await import("../workers/run.ts");
-    const tried = await run(pkg, signal);
-    if (tried.kind !== "out-of-time" && tried.kind !== "stopped") return tried;
     const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
-    return { kind: "report", code: ReportCode.WallTime, detail: "It ran out of time.", usage };
+
+    try {
+      const tried = await run(pkg, signal);
+      if (tried.kind !== "out-of-time" && tried.kind !== "stopped") return tried;
+      return { kind: "report", code: ReportCode.WallTime, detail: "It ran out of time.", usage };
+    } catch (error) {
+      return { kind: "report", code: ReportCode.HostFailure, detail: explain(error).message, usage };
+    }
   };
 }
 

@@ -14,6 +14,7 @@ export const wording: CertificateWording = {
   ...certificateWording,
   locale,
   readyProgram: nameProgram,
+  again: { ...certificateWording.again, unfinished: certificateWording.browserFault },
   caveats: {
     ...caveats,
     providersUnknown: (known) => ({

@@ -1,4 +1,5 @@
 import { FailureCause, nameOf } from "@quorate/core";
+import { mayBeBrowserFault } from "@quorate/sdk/internal";
 import type { TriedRun } from "../../workers/run.ts";
 
 /** The message for a finished preview. */
@@ -28,6 +29,13 @@ export function describePreview(run: TriedRun): PreviewMessage {
     case "ok":
       return { tone: "good", title: "It works", text: "Every provider gets exactly this result." };
     case "failed":
+      if (mayBeBrowserFault(run)) {
+        return {
+          tone: "warn",
+          title: "This browser couldn't confirm that it works",
+          text: "The program crashed or didn't load. The fault may be the program's or this browser's. To find out, run quorate job preview on your computer.",
+        };
+      }
       return {
         tone: "bad",
         title: "The program can't finish",

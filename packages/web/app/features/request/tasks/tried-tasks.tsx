@@ -37,6 +37,9 @@ export default function TriedTasks({
               <strong>The program fails for {Object.values(tasks.rows[failed.number] ?? {}).join(", ")}.</strong> If you
               send it like this, you pay for the failure too.
             </p>
+            {failed.result.kind === "failed" && failed.result.cause === "Trap" ? (
+              <p>This browser couldn't confirm that it fails elsewhere. Try it on the command line.</p>
+            ) : undefined}
           </Note>
           <section className={styles.source} aria-label="What the program said">
             <pre>{failed.said || "It said nothing."}</pre>
