@@ -149,11 +149,8 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
       chart: { x: "period", y: "index" },
     };
   },
-  totals: ({ lines, total, groups }, { number, count }) => ({
-    headline:
-      total === undefined
-        ? `${count(lines, "line")} in ${count(list(groups).length, "group")}.`
-        : `${count(lines, "line")} in ${count(list(groups).length, "group")}, with a total of ${number(total)}.`,
+  totals: ({ lines, total, groups }, format) => ({
+    ...describeTotals({ lines, total, groups }, format),
     table: table(groups, { group: "Group", lines: "Lines", total: "Total" }),
     chart: { x: "group", y: total === undefined ? "lines" : "total" },
   }),
@@ -181,6 +178,21 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     chart: { x: "name", y: "amount" },
   }),
 };
+
+/** Groups without a grand total may be different currencies, so none of them is the largest. */
+function describeTotals({ lines, total, groups }: Fields, { number, count }: Format): ResultSummary {
+  if (total === undefined) return { headline: `${count(lines, "line")} in ${count(list(groups).length, "group")}.` };
+
+  const note = `${count(lines, "line")} in ${count(list(groups).length, "group")}, with a total of ${number(total)}.`;
+  const [first, second] = list(groups).toSorted((a, b) => Number(b.total) - Number(a.total));
+
+  // Rounding can make two totals look tied, but can't swap them.
+  const hasLargest = Number(first?.total) > Number(second?.total);
+  if (!hasLargest) return { headline: note };
+
+  const answer = `${text(first?.group)} has the most, with ${number(first?.total)}.`;
+  return { headline: [answer, note].join(" "), lead: { answer, note } };
+}
 
 /** The root and the total are two ABI words. */
 function summarizeRoot(result: Uint8Array, { number }: Format): ResultSummary {

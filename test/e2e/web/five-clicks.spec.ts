@@ -49,8 +49,11 @@ for (const size of ["desktop", "phone"] as const) {
     expect(await readAmounts(getPayButton(page))).toStrictEqual([held]);
     const gas = Number(/Around ([\d.]+)\sETH/.exec((await amounts.getByText(/ETH$/).textContent()) ?? "")?.[1]);
     expect(gas).toBeGreaterThan(0);
-    await expect(checkout).toContainText("Preview: 6 lines in 3 groups, with a total of 780.");
+    await expect(checkout).toContainText(
+      "Preview: East has the most, with 265. 6 lines in 3 groups, with a total of 780.",
+    );
     if (size === "desktop") await expect(checkout).toBeInViewport({ ratio: 1 });
+    else await expect(checkout.getByText(/a second round costs up to [\d.]+\stUSD more/)).toBeInViewport({ ratio: 1 });
     await savePicture(page, `checkout-ready-${size}`);
     await pressInView(getPayButton(page));
 

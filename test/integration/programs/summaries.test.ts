@@ -21,7 +21,7 @@ const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = 
   tender: ["North Pier ranks first, with 92.00 points.", "1|North Pier|92.00|60.00|32.00"],
   settlement: ["2 meters used 154.5, for a total of 61.80.", "Flat 1|1040|1150|110|44.00"],
   "price-index": ["The index is 103.70 in 2027, with 2026 as 100 (2 items, method laspeyres).", "2026|100.00"],
-  totals: ["4 lines in 2 groups, with a total of 20.75.", "Ada|2|13.75"],
+  totals: ["Ada has the most, with 13.75. 4 lines in 2 groups, with a total of 20.75.", "Ada|2|13.75"],
   compare: ["2 on both lists, 1 only on the first, and 1 only on the second.", "Daria|only in the first|1|0"],
   statistics: ["5 numbers, with an average of 5 and a median of 4.", "Sum|25"],
   chart: ["A chart with 3 bars.", "Monday|120"],

@@ -233,7 +233,7 @@ describe("a ready program's result", () => {
       { group: "2027", lines: 2, total: "7" },
     ];
     const summary = summarize(identify("totals"), utf8(JSON.stringify({ lines: 3, total: "2416.25", groups })));
-    assert.equal(summary?.headline, "3 lines in 2 groups, with a total of 2,416.25.");
+    assert.equal(summary?.headline, "2026 has the most, with 2,409.25. 3 lines in 2 groups, with a total of 2,416.25.");
     const { columns, rows, formatCell, chart } = describeDisplay(summary, { group: "Year" }) ?? assert.fail();
     assert.deepEqual(
       [
