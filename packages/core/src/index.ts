@@ -57,6 +57,7 @@ export * from "./parsing/number-input.ts";
 export * from "./parsing/settings.ts";
 export * from "./parsing/shell-word.ts";
 export * from "./parsing/text-input.ts";
+export { installPolyfills } from "./polyfills.ts";
 export * from "./protocol/commitment.ts";
 export * from "./protocol/facts.ts";
 export * from "./protocol/job.ts";

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import { FatalError, installPolyfills, isQuorateError, RetryableError } from "@quorate/core";
 
 /** Defines what a custom element checks and how it renders the result. */
 export type CheckElementParts<Options, Checked> = {
@@ -75,6 +75,8 @@ details > * + * { margin-top: .75rem; }
 export function makeCheckElement<Options extends object, Checked>(
   parts: CheckElementParts<Options, Checked>,
 ): CustomElementConstructor {
+  installPolyfills();
+
   const { name, thing } = parts;
   const Class = class extends HTMLElement {
     /** Frameworks without property support set these as attributes. */

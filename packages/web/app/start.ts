@@ -1,7 +1,12 @@
+import { installPolyfills } from "@quorate/core";
 import { wantedLanguage } from "./shell/language.ts";
 
 /** The translated apps, by the path of their catalog. */
 const translated = import.meta.glob<typeof import("./main.tsx")>("../languages/*.po");
+
+// Every supported browser has these. `start-failure.js` tells the others what they need.
+if (!("isWellFormed" in String.prototype && "timeout" in AbortSignal)) throw new TypeError("This browser is too old.");
+installPolyfills();
 
 const language = wantedLanguage();
 document.documentElement.lang = language;

@@ -11,6 +11,7 @@ import type { WebMarket } from "./support/local-market.ts";
 import { assertAccessible } from "./support/looks.ts";
 import { playSite, SITE } from "./support/other-site.ts";
 import { fillIdentity, hrefOf, longRequest, PAY } from "./support/question-form.ts";
+import { restrictBrowser } from "./support/restricted.ts";
 import { seedEmployee } from "./support/seed.ts";
 import type { Visitor } from "./support/visitor.ts";
 
@@ -103,8 +104,9 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await expect(subject.page.getByText("Answered", { exact: true })).toBeVisible();
   await Promise.all([asker.leave(), subject.leave()]);
 
-  // Whoever is shown the receipt needs no wallet.
+  // Whoever is shown the receipt needs no wallet, no storage and no recent browser.
   const stranger = await visit();
+  await restrictBrowser(stranger.context);
   await stranger.open("#/check");
   await chooseFile(stranger.page, file);
   await expect(

@@ -31,6 +31,7 @@ import {
 } from "wagmi";
 import { isLocalChain, type NetworkConfig } from "../../src/config.ts";
 import { sendingStore } from "../data/sending.ts";
+import { getLocalStorage } from "../lib/local-storage.ts";
 import { type HubOptions, MarketProvider } from "../market/index.ts";
 import { burnerConnector, isBurner } from "./burner.ts";
 import type { CreateConnectors } from "./connectors.ts";
@@ -256,6 +257,7 @@ function buildConfig(network: NetworkConfig, createConnectors: CreateConnectors)
   const chain = toViemChain(network);
   return createConfig({
     chains: [chain],
+    ...(getLocalStorage() === undefined && { storage: null }),
     // wagmi adds the wallets that announce themselves (EIP-6963).
     connectors: [
       ...createConnectors(),

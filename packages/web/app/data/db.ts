@@ -63,6 +63,14 @@ async function open(): Promise<Database> {
   }
 }
 
+/** Whether this browser lets the app store anything. */
+export function hasStorage(): Promise<boolean> {
+  return openDatabase().then(
+    () => true,
+    () => false,
+  );
+}
+
 /** What is thrown when something could not be kept. */
 export function unavailable(cause: unknown): FatalError {
   return new FatalError(
@@ -101,11 +109,20 @@ export async function putAllDurably(store: DurableStore, entries: Readonly<Recor
   for (const key of Object.keys(entries)) notify(store, key);
 }
 
+/** Opens a channel to the other tabs. A browser that denies storage may have none. */
+export function openChannel(name: string): BroadcastChannel | undefined {
+  try {
+    return new BroadcastChannel(`quorate/${name}`);
+  } catch {
+    return undefined;
+  }
+}
+
 /** A change that another tab, or this one, made. */
 export type Change = { readonly store: keyof QuorateSchema | "runs"; readonly key: string };
 
 const listeners = new Set<(change: Change) => void>();
-const channel = typeof BroadcastChannel === "undefined" ? undefined : new BroadcastChannel("quorate/changes");
+const channel = openChannel("changes");
 channel?.addEventListener("message", ({ data }: MessageEvent<Change>) => tell(data));
 // Node, where the stores are tested, would wait for it; browsers do not have this.
 (channel as { unref?: () => void } | undefined)?.unref?.();
@@ -133,5 +150,16 @@ export function onChange(listener: (change: Change) => void): () => void {
 
 /** Runs a task that no other tab of this browser may run at the same time. */
 export async function exclusively<T>(name: string, task: () => Promise<T>): Promise<T> {
-  return await navigator.locks.request(`quorate/${name}`, task);
+  return await (await getLocks()).request(`quorate/${name}`, task);
+}
+
+/**
+ * Web Locks, which browsers deny along with storage, and on pages without HTTPS.
+ *
+ * @throws FatalError `STORAGE_UNAVAILABLE`.
+ */
+export async function getLocks(): Promise<LockManager> {
+  await openDatabase();
+  if (navigator.locks === undefined) throw unavailable(new TypeError("navigator.locks is missing"));
+  return navigator.locks;
 }

@@ -1,7 +1,10 @@
 import { useSyncExternalStore } from "react";
-import { onChange, openDatabase, putDurably } from "./db.ts";
+import { hasStorage, onChange, openDatabase, putDurably } from "./db.ts";
 
 type Entry = { value: unknown; isLoaded: boolean; loading?: Promise<void> | undefined };
+
+/** What checking a certificate or receipt needs. Without storage these last as long as the page. Keys never may. */
+const DISPOSABLE = /^(theme$|networks?$|check\/|listing\/)/;
 
 const entries = new Map<string, Entry>();
 const listeners = new Set<() => void>();
@@ -16,7 +19,14 @@ function getEntry(key: string): Entry {
 }
 
 async function load(key: string): Promise<void> {
-  const value = await (await openDatabase()).get("settings", key);
+  show(key, await readSetting(key).catch(() => getEntry(key).value));
+}
+
+async function isInMemory(key: string): Promise<boolean> {
+  return DISPOSABLE.test(key) && !(await hasStorage());
+}
+
+function show(key: string, value: unknown): void {
   entries.set(key, { value, isLoaded: true });
   for (const listener of listeners) listener();
 }
@@ -27,6 +37,7 @@ onChange(({ store, key }) => {
 
 /** Reads a setting once. */
 export async function readSetting<T>(key: string): Promise<T | undefined> {
+  if (await isInMemory(key)) return getEntry(key).value as T | undefined;
   return (await (await openDatabase()).get("settings", key)) as T | undefined;
 }
 
@@ -36,7 +47,8 @@ export async function readSetting<T>(key: string): Promise<T | undefined> {
  * @param value - Undefined deletes the setting.
  */
 export async function writeSetting(key: string, value: unknown): Promise<void> {
-  await putDurably("settings", key, value);
+  if (await isInMemory(key)) show(key, value);
+  else await putDurably("settings", key, value);
 }
 
 /** A setting as a component sees it. */
@@ -47,10 +59,10 @@ export type Setting<T> = {
   readonly write: (value: T | undefined) => Promise<void>;
 };
 
-/** A setting that follows changes of all tabs. */
+/** A setting that follows changes of all tabs. One that can't be read is undefined. */
 export function useSetting<T>(key: string): Setting<T> {
   const entry = useSyncExternalStore(subscribe, () => getEntry(key));
-  if (!entry.isLoaded && entry.loading === undefined) entry.loading = load(key).catch(() => {});
+  if (!entry.isLoaded && entry.loading === undefined) entry.loading = load(key);
   return {
     isLoaded: entry.isLoaded,
     value: entry.value as T | undefined,

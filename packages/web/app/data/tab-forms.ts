@@ -22,6 +22,9 @@ async function storedForms(kind: FormKind): Promise<readonly string[]> {
 }
 
 async function takeForm(kind: FormKind): Promise<string> {
+  // Fails with a sentence where `sessionStorage` would throw its own error.
+  await openDatabase();
+
   const before = sessionStorage.getItem(REMEMBERED[kind]);
   // A page that is loaded again waits for itself to be gone.
   if (before !== null && (await lock(before, { signal: AbortSignal.timeout(LEAVING_MS) }))) return before;

@@ -14,12 +14,16 @@ function chosen(): string | undefined {
     return localStorage.getItem(KEY) ?? undefined;
   } catch {
     // Storage is blocked for this site.
-    return;
+    return new URLSearchParams(location.search).get(KEY) ?? undefined;
   }
 }
 
 /** Saves the visitor's choice and reloads the page in that language. */
 export function chooseLanguage(code: string): void {
-  localStorage.setItem(KEY, code);
-  location.reload();
+  try {
+    localStorage.setItem(KEY, code);
+    location.reload();
+  } catch {
+    location.search = `?${KEY}=${code}`;
+  }
 }

@@ -24,6 +24,16 @@ function ChainNotice(): ReactNode {
   const { restart } = useHub();
   const { network, isLocal } = useSession();
   if (problem === undefined) return;
+  if (problem.code === "STORAGE_UNAVAILABLE") {
+    return (
+      <Note>
+        <p>
+          <strong>This browser doesn't let the app store anything.</strong> You can still check certificates and
+          receipts. For everything else, open the app in its own tab over HTTPS, and allow storage or free some space.
+        </p>
+      </Note>
+    );
+  }
   if (problem.code === "CHAIN_RESET") {
     return (
       <Note tone="warn">

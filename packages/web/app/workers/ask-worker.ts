@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, installPolyfills, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
 
 /** What a worker of one task posts when it is done. */
 export type WorkerAnswer<Result> =
@@ -30,6 +30,8 @@ function toFailure(error: unknown): WorkerFailure {
  * @param task - Computes the result, and may report when loading ends and the work begins.
  */
 export function serveTask<Input, Result>(task: (input: Input, onStart: () => void) => Promise<Result>): void {
+  installPolyfills();
+
   const scope = self as unknown as {
     addEventListener(type: "message", listener: (event: MessageEvent<Input>) => void): void;
     postMessage(answer: WorkerAnswer<Result>): void;

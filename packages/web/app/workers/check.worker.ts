@@ -1,3 +1,4 @@
+import { installPolyfills } from "@quorate/core";
 import { type CheckReceiptOptions, checkReceipt } from "../../src/receipt-check/index.ts";
 import type { CheckMessage } from "./check.ts";
 
@@ -7,6 +8,8 @@ type Scope = {
   onmessage: ((event: MessageEvent<{ given: unknown; options: CheckReceiptOptions }>) => void) | null;
 };
 const scope = self as unknown as Scope;
+
+installPolyfills();
 
 scope.onmessage = ({ data: { given, options } }) => {
   checkReceipt(given, options).then(

@@ -341,7 +341,7 @@ function Storage(): ReactNode {
     placeholderData: (before) => before,
     queryFn: async () => {
       const logs = (await logsAbove(key, -1)).length;
-      const { usage } = await navigator.storage.estimate();
+      const { usage } = (await navigator.storage?.estimate?.()) ?? {};
       return { logs, usage };
     },
   });
