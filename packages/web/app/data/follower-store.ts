@@ -6,21 +6,35 @@ import type { StoredLog } from "./log.ts";
 /** Handle of the transaction in which logs and cursor move together. */
 export type IndexTransaction = IDBPTransaction<QuorateSchema, ("logs" | "cursors")[], "readwrite">;
 
-/** Cursor of a follower in IndexedDB: logs and cursor become durable together or not at all. */
-export function followerStore(network: string): FollowerStore<IndexTransaction> {
+/**
+ * Cursor of a follower in IndexedDB: logs and cursor become durable together or not at all.
+ *
+ * @param onOvertaken - Called when a commit is refused, because another tab has moved the cursor since it was loaded.
+ */
+export function followerStore(network: string, onOvertaken?: () => void): FollowerStore<IndexTransaction> {
+  let known: FollowerSnapshot | undefined;
+
   return {
     async load() {
-      return await (await openDatabase()).get("cursors", network);
+      known = dropRepeats(await (await openDatabase()).get("cursors", network));
+      return known;
     },
     async commit(update, deliver) {
       const database = await openDatabase();
       const transaction = database.transaction(["logs", "cursors"], "readwrite");
       try {
         const snapshot = await transaction.objectStore("cursors").get(network);
+        if (snapshot?.tail.at(-1)?.hash !== known?.tail.at(-1)?.hash) {
+          onOvertaken?.();
+          throw new TypeError("Another tab has moved the cursor.");
+        }
+
         // Nothing but requests of this transaction may be awaited in it: IndexedDB would end it.
         await deliver(transaction);
-        await transaction.objectStore("cursors").put(applyUpdate(snapshot, update), network);
+        const next = applyUpdate(known, update);
+        await transaction.objectStore("cursors").put(next, network);
         await transaction.done;
+        known = next;
       } catch (cause) {
         // The handler's own error: nothing of the batch is kept.
         await abort(transaction);
@@ -28,6 +42,18 @@ export function followerStore(network: string): FollowerStore<IndexTransaction> 
       }
     },
   };
+}
+
+/** A tab of 0.3.0 goes on following after it was replaced, and appends blocks that are already there. */
+function dropRepeats(snapshot: FollowerSnapshot | undefined): FollowerSnapshot | undefined {
+  if (snapshot === undefined) return undefined;
+
+  const tail: FollowerSnapshot["tail"][number][] = [];
+  for (const header of snapshot.tail) {
+    while ((tail.at(-1)?.number ?? -1) >= header.number) tail.pop();
+    tail.push(header);
+  }
+  return { ...snapshot, tail };
 }
 
 async function abort(transaction: Pick<IndexTransaction, "abort" | "done">): Promise<void> {

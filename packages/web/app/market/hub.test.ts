@@ -156,6 +156,45 @@ describe("a tab follows the market", () => {
     assert.deepEqual(known(await until(two, upTo(140))), tens(70, 140));
   });
 
+  test("and takes over from a hidden tab that still answers", async (t) => {
+    const options = network(new Chain(120));
+    const name = `quorate/follow/${options.key}`;
+    const replaced = assert.rejects(navigator.locks.request(name, () => new Promise(() => {})));
+
+    const hidden = new BroadcastChannel(name);
+    t.after(() => hidden.close());
+    hidden.onmessage = () => hidden.postMessage({ kind: "status", cursor: -1, isHidden: true });
+
+    assert.deepEqual(known(await until(open(options), upTo(120))), tens(70, 120));
+    await replaced;
+  });
+
+  test("and leads again once the tab that replaced it is gone", async () => {
+    const chain = new Chain(120);
+    const options = network(chain);
+    const hub = open(options);
+    await until(hub, upTo(120));
+
+    await navigator.locks.request(`quorate/follow/${options.key}`, { steal: true }, async () => {});
+    chain.height = 140;
+    const state = await until(hub, upTo(140));
+    assert.deepEqual([known(state), state.problem], [tens(70, 140), undefined]);
+  });
+
+  test("and can't write over what its successor has stored", async (t) => {
+    const options = network(new Chain(120));
+    const onOvertaken = t.mock.fn();
+    const stale = followerStore(options.key, onOvertaken);
+    await stale.load();
+    await until(open(options), upTo(120));
+
+    await assert.rejects(
+      stale.commit({ append: [], pruneBelow: 0 }, async () => {}),
+      /Another tab/,
+    );
+    assert.equal(onOvertaken.mock.callCount(), 1);
+  });
+
   test("and reports an unreachable RPC endpoint while it waits", async () => {
     const chain = new Chain(60);
     let isDown = true;

@@ -11,7 +11,7 @@ import {
   type LogFilter,
 } from "@quorate/chain";
 import { type Address, isQuorateError, pauseUnlessAborted } from "@quorate/core";
-import { exclusively } from "../data/db.ts";
+import { exclusively, openChannel } from "../data/db.ts";
 import {
   adoptHistory,
   followerStore,
@@ -26,6 +26,7 @@ import { tellChainIsBack } from "../lib/chain-is-back.ts";
 import { explain } from "../lib/explain.ts";
 import { countFirstVisitBlocks } from "./first-visit.ts";
 import { type HistoryProgress, readHistory } from "./history.ts";
+import { Leadership } from "./leadership.ts";
 import { emptyModel, foldLogs, type MarketModel } from "./model.ts";
 
 /** A block as far as people see it. */
@@ -98,6 +99,8 @@ type Message =
       readonly index: IndexUse | undefined;
       /** Absent from a tab with an older version. */
       readonly warnings?: readonly ChainWarning[];
+      /** Browsers slow down a hidden tab's timers, though it still answers. */
+      readonly isHidden?: boolean;
       /** Blocks were taken back: what was folded of them has to go. */
       readonly wasRolledBack: boolean;
     };
@@ -105,6 +108,9 @@ type Message =
 const POLL_MS = 1_000;
 const LOOK_MS = 1_000;
 const TICK_MS = 1_000;
+/** After so many ticks of silence, a visible tab asks whether the leader is awake, and then replaces it. */
+const ASK_TICKS = 2;
+const TAKE_OVER_TICKS = 5;
 /** How long a tab's word that it's being used holds. */
 const ATTENDED_MS = 3_000;
 /** An idle page may make one request per block, or per this time if blocks are faster. */
@@ -113,6 +119,8 @@ const MIN_IDLE_STEP_MS = 2_000;
 const IDLE_STEPS = 20;
 /** Setting that says that all of the history was asked for. */
 const wholeHistory = (key: string): string => `whole-history/${key}`;
+
+const isHidden = (): boolean => globalThis.document?.hidden === true;
 
 /**
  * Follows both markets of one network for all tabs of this browser: one tab reads the chain into the index, the others read the
@@ -132,9 +140,11 @@ export class MarketHub {
     warnings: [],
   };
   readonly #listeners = new Set<() => void>();
-  readonly #channel: BroadcastChannel;
+  readonly #channel: BroadcastChannel | undefined;
   readonly #end = new AbortController();
-  #isLeader = false;
+  readonly #leadership: Leadership;
+  /** Ticks of this tab, while it's visible, since it last heard the leader. Unlike a clock, they stop while it sleeps. */
+  #silentTicks = 0;
   #follower: Follower | undefined;
   /** Until when some tab needs every block, in milliseconds of `performance.now()`. */
   #attendedUntil = 0;
@@ -145,8 +155,9 @@ export class MarketHub {
 
   constructor(options: HubOptions) {
     this.options = options;
-    this.#channel = new BroadcastChannel(`quorate/follow/${options.key}`);
-    this.#channel.addEventListener("message", ({ data }: MessageEvent<Message>) => this.#hear(data));
+    this.#leadership = new Leadership(`follow/${options.key}`);
+    this.#channel = openChannel(`follow/${options.key}`);
+    this.#channel?.addEventListener("message", ({ data }: MessageEvent<Message>) => this.#hear(data));
   }
 
   readonly subscribe = (listener: () => void): (() => void) => {
@@ -167,13 +178,28 @@ export class MarketHub {
 
   #tick(): void {
     this.#set({});
+    this.#watchLeader();
 
     // A tab that nobody sees needs no newest block.
-    const isSeen = globalThis.document?.hidden !== true || isLocalChain(this.options.chainId);
+    const isSeen = !isHidden() || isLocalChain(this.options.chainId);
     if (!isSeen || !isAttended()) return;
 
-    if (this.#isLeader) this.#attend();
+    if (this.#leadership.isLeader) this.#attend();
     else this.#tell({ kind: "hello", isAttended: true });
+  }
+
+  /** A visible tab replaces a leader that doesn't answer. */
+  #watchLeader(): void {
+    if (this.#leadership.isLeader || isHidden()) return;
+
+    this.#silentTicks += 1;
+    if (this.#silentTicks >= TAKE_OVER_TICKS) this.#takeOver();
+    else if (this.#silentTicks >= ASK_TICKS) this.#tell({ kind: "hello" });
+  }
+
+  #takeOver(): void {
+    this.#silentTicks = 0;
+    this.#leadership.takeOver();
   }
 
   #attend(): void {
@@ -188,7 +214,7 @@ export class MarketHub {
 
   stop(): void {
     this.#end.abort();
-    this.#channel.close();
+    this.#channel?.close();
   }
 
   /** Forgets what was read of the chain, and reads it again; keys stay. */
@@ -255,6 +281,7 @@ export class MarketHub {
       };
       const parts = { before, fromBlock, through, filter: this.#filter() };
       const history = await readHistory({ ...parts, index, sources, chainId, signal, onProgress });
+      signal.throwIfAborted();
       await adoptHistory(key, { ...history, origin: { host, through, places: history.places } });
       this.#set({ since: history.snapshot.fromBlock, index: undefined });
       await this.#read(through, false);
@@ -274,17 +301,19 @@ export class MarketHub {
     return { address: queryMarket === undefined ? market : [market, queryMarket] };
   }
 
-  /** Waits until this tab is the one that follows, and follows. */
+  /** Follows whenever this tab is the leader. */
   async #lead(): Promise<void> {
-    const { signal } = this.#end;
     try {
-      await navigator.locks.request(`quorate/follow/${this.options.key}`, { signal }, async () => {
-        this.#isLeader = true;
-        await this.#read(0, false);
-        await this.#follow(signal);
+      await this.#leadership.run(this.#end.signal, async (term) => {
+        this.#silentTicks = 0;
+
+        // The last leader may have stored a rollback without announcing it.
+        const stored = await followerStore(this.options.key).load();
+        await this.#read(stored?.tail.at(-1)?.number ?? 0, this.#state.head !== undefined);
+        await this.#follow(term);
       });
     } catch (error) {
-      if (!signal.aborted) this.#fail(error);
+      if (!this.#end.signal.aborted) this.#fail(error);
     }
   }
 
@@ -292,7 +321,7 @@ export class MarketHub {
     const { key, chainId, confirmations, sources } = this.options;
     const fromBlock = await this.#firstBlock(signal);
     this.#set({ since: fromBlock });
-    const store = followerStore(key);
+    const store = followerStore(key, () => this.#leadership.resign());
     const chain = chainOf(chainId);
     const pollMs = chain === undefined ? POLL_MS : getPollIntervalMs(chain);
     let batch: Batch | undefined;
@@ -309,6 +338,7 @@ export class MarketHub {
       store: {
         load: () => store.load(),
         commit: async (update, deliver) => {
+          signal.throwIfAborted();
           await store.commit(update, deliver);
           if (batch !== undefined) {
             this.#overcome = follower.status().lastError;
@@ -370,18 +400,30 @@ export class MarketHub {
 
   #hear(message: Message): void {
     if (message.kind === "hello") {
-      if (this.#isLeader && message.isAttended) this.#attend();
-      else if (this.#isLeader) this.#announce();
+      if (this.#leadership.isLeader && message.isAttended) this.#attend();
+      else if (this.#leadership.isLeader) this.#announce();
       return;
     }
-    if (this.#isLeader) return;
+    if (this.#leadership.isLeader) {
+      // A tab that wakes up hears its successor before it learns that it was replaced.
+      if (message.wasRolledBack) void this.#read(0, true);
+      return;
+    }
+
+    this.#silentTicks = 0;
+    if (message.isHidden && !isHidden()) this.#takeOver();
+
+    // Hearing of the same block again mustn't set the chain's time back.
+    const { head } = message;
+    const known = this.#state.head;
+    const isNew = head !== undefined && (head.number !== known?.number || head.timestamp !== known.timestamp);
     this.#set({
       since: message.since,
       isCurrent: message.isCurrent,
       problem: message.problem,
       index: message.index,
       warnings: message.warnings ?? [],
-      ...(message.head === undefined ? {} : { head: { ...message.head, heardAt: performance.now() } }),
+      ...(isNew && { head: { ...head, heardAt: performance.now() } }),
     });
     void this.#read(message.cursor, message.wasRolledBack);
   }
@@ -397,12 +439,13 @@ export class MarketHub {
       problem,
       index,
       warnings,
+      isHidden: isHidden(),
       wasRolledBack,
     });
   }
 
   #tell(message: Message): void {
-    if (!this.#end.signal.aborted) this.#channel.postMessage(message);
+    if (!this.#end.signal.aborted) this.#channel?.postMessage(message);
   }
 
   /**
