@@ -3,30 +3,34 @@ import { parseNetworkFile } from "@quorate/sdk";
 import {
   addNewerKeys,
   type Listing,
+  listMissing,
   type MarketConnection,
   replaceServers,
   updateListing,
 } from "@quorate/sdk/internal";
-import { type Address, isAddressEqual } from "viem";
+import type { Address } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
-import { exclusively } from "../data/db.ts";
+import { exclusively, hasStorage } from "../data/db.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
 import { networkKey, trustKey } from "./networks.ts";
 
 type Providers = readonly { readonly provider: Address }[];
 
-/** Reads the market's listing, and applies it to the connection and to the visitor's trust list. */
+/**
+ * Reads the market's listing, and applies it to the connection and to the visitor's trust list. While the chain can't
+ * be read, the saved listing holds.
+ */
 export async function followMarket(configured: NetworkConfig, connection: MarketConnection): Promise<NetworkConfig> {
   const key = networkKey(configured);
   const known = await readSetting<Listing>(`listing/${key}`);
 
   // The site's operator chose the endpoint, and the visitor trusts them for the app itself.
   const options = { known, witnesses: connection.network.relays, warn: () => {} };
-  const listing = await updateListing(connection.jobs, options);
+  const listing = await updateListing(connection.jobs, options).catch(() => known);
   if (listing === undefined) return configured;
 
   if (listing !== known) {
-    await distrust(key, subtract(known?.founders ?? configured.foundingProviders ?? [], listing.founders));
+    await distrust(key, listMissing(known?.founders ?? configured.foundingProviders ?? [], listing.founders));
     await writeSetting(`listing/${key}`, listing);
   }
 
@@ -42,14 +46,11 @@ export async function followMarket(configured: NetworkConfig, connection: Market
 }
 
 async function distrust(networkKey: string, removed: Providers): Promise<void> {
+  if (removed.length === 0 || !(await hasStorage())) return;
+
   const key = trustKey(networkKey);
   await exclusively(key, async () => {
     const policy = await readSetting<{ readonly allow?: Providers }>(key);
-    if (policy?.allow !== undefined && removed.length > 0)
-      await writeSetting(key, { ...policy, allow: subtract(policy.allow, removed) });
+    if (policy?.allow !== undefined) await writeSetting(key, { ...policy, allow: listMissing(policy.allow, removed) });
   });
-}
-
-function subtract(list: Providers, others: Providers): Providers {
-  return list.filter(({ provider }) => !others.some((other) => isAddressEqual(other.provider, provider)));
 }
