@@ -23,7 +23,7 @@ export async function ensureBuilt(say: (line: string) => void): Promise<void> {
     "packages/{abi,chain,core,programs,proofs,receipt-check,sandbox,sdk,tables,web,wire}/{src,app,public}",
     "packages/web/languages",
     "packages/runtimes/src",
-    "packages/web/{index.html,vite.config.ts,documentation.ts,package.json}",
+    "packages/web/{index.html,vite.config.ts,documentation.ts,source-archive.ts,package.json}",
     "package-lock.json",
   ]);
   const stamp = join(web, "site/.built-from");

@@ -4,6 +4,7 @@ import react from "@vitejs/plugin-react";
 import { type BuildEnvironmentOptions, defineConfig, normalizePath, type Plugin, type UserConfig } from "vite";
 import { documentation } from "./documentation.ts";
 import { inEveryLanguage, languageOf, languages } from "./languages/plugin.ts";
+import { sourceArchive } from "./source-archive.ts";
 import { contentPolicy } from "./src/serve/policy.ts";
 
 /** Puts the policy into the built page: many static hosts set no headers. */
@@ -67,7 +68,7 @@ const datasets: string = `${normalizePath(dirname(dirname(createRequire(import.m
 const config: UserConfig = defineConfig({
   root: import.meta.dirname,
   base: "./",
-  plugins: [react(), policyInPage, documentation, languages],
+  plugins: [react(), policyInPage, documentation, languages, sourceArchive],
   resolve: {
     alias: [
       { find: /^vega-datasets\/data\//, replacement: datasets },

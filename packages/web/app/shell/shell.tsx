@@ -167,6 +167,7 @@ function Footer(): ReactNode {
         <span className="row">
           <a href={routes.settings}>Networks and settings</a>
           <a href="./licences.md">Licenses</a>
+          <a href="./source.zip">Source code (GPL)</a>
           <Button kind="quiet" isSmall onPress={() => choose(isDark ? "light" : "dark")}>
             {isDark ? "Use the light theme" : "Use the dark theme"}
           </Button>

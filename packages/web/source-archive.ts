@@ -1,0 +1,32 @@
+// The GPL lets every visitor have the app's source. Each build carries its own, so a changed app offers its changes.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { zipSync } from "fflate";
+import { normalizePath, type Plugin } from "vite";
+
+const root = join(import.meta.dirname, "../..");
+
+/** Only these, because a checkout may also hold its operator's keys and configuration. */
+const SOURCES = [
+  "{LICENSE,README.md,package.json,package-lock.json,hardhat.config.ts,tsconfig*.json}",
+  "{circuits,scripts,packages/*}/{LICENSE*,README.md,package.json,tsconfig.json,*.ts}",
+  "packages/{abi,chain,core,programs,proofs,receipt-check,runtimes,sandbox,sdk,tables,web,wire}/{src,scripts}/**/*.ts",
+  "packages/programs/programs/*.js",
+  "packages/web/{index.html,{app,languages,public}/**/*.*}",
+  "circuits/{circuits.json,src/**/*.circom}",
+  "contracts/**/*.sol",
+  "scripts/**/*.{ts,mjs}",
+];
+
+/** Adds `source.zip` to the built site. */
+export const sourceArchive: Plugin = {
+  name: "source-archive",
+  generateBundle() {
+    const paths = globSync(SOURCES, { cwd: root, exclude: ["**/*.test.ts", "**/node_modules"] });
+    const files = paths.sort().map((path) => [`quorate/${normalizePath(path)}`, readFileSync(join(root, path))]);
+
+    // A fixed date makes the build reproducible.
+    const source = zipSync(Object.fromEntries(files), { mtime: new Date(2000, 0, 1) });
+    this.emitFile({ type: "asset", fileName: "source.zip", source });
+  },
+};
