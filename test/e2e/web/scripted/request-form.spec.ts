@@ -58,7 +58,7 @@ test("a table of inputs can't be paid while it's being read, and the card then s
   await expect(getPayButton(page)).toBeEnabled();
 });
 
-test("the editor stands beside its result and logs, and an empty result isn't sold unasked", async ({ visit }) => {
+test("the editor stands above its result and logs, and an empty result isn't sold unasked", async ({ visit }) => {
   const { page, open } = await visit({ wallet: { isConnected: true } });
   await open("#/request");
   await page.getByRole("button", { name: "Write a program" }).click();
@@ -69,7 +69,7 @@ test("the editor stands beside its result and logs, and an empty result isn't so
   await expect(page.getByRole("cell", { name: "2653" })).toBeVisible();
   await expect(logs).toContainText("Files:");
   const [code, output] = await Promise.all([editor.boundingBox(), logs.boundingBox()]);
-  expect(output?.x).toBeGreaterThan((code?.x ?? 0) + (code?.width ?? 0));
+  expect(output?.y).toBeGreaterThan((code?.y ?? 0) + (code?.height ?? 0));
   await checkPage(page, "editor");
 
   await editor.fill('console.error("only a log");');

@@ -23,7 +23,7 @@ export function OwnProgram({
   readonly stored: StoredDraft;
   /** Copies the program into the editor. */
   readonly onEdit: () => void;
-  /** Stands beside the editor. */
+  /** Stands below the editor. */
   readonly preview: ReactNode;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
@@ -53,21 +53,19 @@ export function OwnProgram({
       {draft.source === "ready" || isWritten ? undefined : fileRow}
       {isWritten ? (
         <>
-          <div className={styles.workbench}>
-            <div className="stack-tight">
-              {fileRow}
-              <Suspense fallback={<Wait>Loading the editor</Wait>}>
-                <Editor
-                  key={program.name}
-                  language={language}
-                  label={`Source of ${program.name}`}
-                  text={textOf(program)}
-                  onChange={(text) => changeFiles({ ...files, program: written(text, program.name) })}
-                />
-              </Suspense>
-            </div>
-            {preview}
+          <div className="stack-tight">
+            {isUntouched ? undefined : fileRow}
+            <Suspense fallback={<Wait>Loading the editor</Wait>}>
+              <Editor
+                key={program.name}
+                language={language}
+                label={`Source of ${program.name}`}
+                text={textOf(program)}
+                onChange={(text) => changeFiles({ ...files, program: written(text, program.name) })}
+              />
+            </Suspense>
           </div>
+          {preview}
           <Disclosure title="What a program can use">
             <ul className="stack-tight">
               {getHints(language).map(({ code, about }) => (

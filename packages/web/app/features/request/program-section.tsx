@@ -37,7 +37,7 @@ export function ProgramSection({
   readonly terms: Terms | undefined;
   readonly prepared: Prepared;
   readonly problems: PartProblems | undefined;
-  /** Stands beside the editor. */
+  /** Stands below the editor. */
   readonly preview: ReactNode;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
@@ -69,6 +69,7 @@ export function ProgramSection({
       limits: getDefaultLimits("program.js"),
       ...once,
     });
+    scrollTo({ top: 0 });
   };
   const edit = (): void => {
     // The program goes on reading the columns that it knows.
@@ -82,11 +83,17 @@ export function ProgramSection({
       later: undefined,
       args: settings.map(([name, value]) => `${name}=${value}`).join("\n"),
     });
+    scrollTo({ top: 0 });
   };
   const title = ready?.program.title ?? (draft.source === "example" ? draft.label : "Your program");
+
+  // The editor comes first, so that it fits on the screen with its preview. The key keeps the card's state as it moves.
+  const isEditing = draft.source === "editor";
+  const data = <DataCard key="data" stored={stored} prepared={prepared} />;
+
   return (
     <>
-      <DataCard stored={stored} prepared={prepared} />
+      {!isEditing && data}
       <Card
         isPlain
         title={files.program === undefined ? "What do you want to do with it?" : title}
@@ -157,6 +164,7 @@ export function ProgramSection({
           ) : undefined}
         </div>
       </Card>
+      {isEditing && data}
     </>
   );
 }

@@ -157,31 +157,33 @@ function Tried({
   const logs = "diagnostics" in ended ? ended.diagnostics.trim() : "";
   return (
     <>
-      {ended.kind === "ok" ? (
-        <>
-          {isTrial ? (
-            <Note tone="warn">
-              <p>
-                <strong>This is a trial.</strong> The real draw needs a number that nobody knows yet.
-              </p>
-            </Note>
-          ) : undefined}
-          {program?.kind === "ready" && program.name === "holder-rewards" ? (
-            <Note tone="warn">
-              <p>Holders may be missing or wrong. To compare this list with the token, use the command line.</p>
-            </Note>
-          ) : undefined}
-          {summary && <p>{summary.headline}</p>}
-          <ResultView bytes={ended.output} name="result" headings={headings} summary={summary} />
-        </>
-      ) : (
-        <Note tone={tone}>
-          <p>
-            <strong>{title}.</strong> {text}
-          </p>
-        </Note>
-      )}
-      {logs !== "" || isEditing ? <Logs text={logs} /> : undefined}
+      <div className={isEditing ? styles.workbench : "stack"}>
+        {ended.kind === "ok" ? (
+          <div className="stack">
+            {isTrial ? (
+              <Note tone="warn">
+                <p>
+                  <strong>This is a trial.</strong> The real draw needs a number that nobody knows yet.
+                </p>
+              </Note>
+            ) : undefined}
+            {program?.kind === "ready" && program.name === "holder-rewards" ? (
+              <Note tone="warn">
+                <p>Holders may be missing or wrong. To compare this list with the token, use the command line.</p>
+              </Note>
+            ) : undefined}
+            {summary && <p>{summary.headline}</p>}
+            <ResultView bytes={ended.output} name="result" headings={headings} summary={summary} />
+          </div>
+        ) : (
+          <Note tone={tone}>
+            <p>
+              <strong>{title}.</strong> {text}
+            </p>
+          </Note>
+        )}
+        {logs !== "" || isEditing ? <Logs text={logs} /> : undefined}
+      </div>
       {"usage" in ended ? (
         <Disclosure title="How it ran">
           <Facts
