@@ -89,7 +89,7 @@ export function collectProblems(context: BrowserContext, problems: string[], exp
     if (message.location().url.endsWith("/v1/questions") && message.text().includes("status of 403")) return;
     if (["error", "warning"].includes(message.type())) add(`${message.type()}: ${message.text()}`);
   });
-  context.on("weberror", (error) => add(`uncaught: ${error.error().stack ?? error.error().message}`));
+  context.on("weberror", (error) => add(`uncaught: ${error.error().stack || error.error().message}`));
 }
 
 /** Puts a visitor's wallet into a new context, and opens a tab. */

@@ -1,5 +1,6 @@
 import { recoverSubjectSecret } from "@quorate/proofs";
 import type { SubjectAtProvider } from "../../../connection/subject.ts";
+import { requestPersistence } from "../../../data/persistence.ts";
 import { activateRecoveryKey, type StoredRecoveryKeys } from "../../../data/recovery-keys.ts";
 import { useSetting } from "../../../data/settings.ts";
 
@@ -18,7 +19,7 @@ export function useRecoveryKeys({ recoveryKey, slot, unlock, createClient }: Sub
 
   const activate = async (key: string): Promise<void> => {
     await activateRecoveryKey(slot, key);
-    void navigator.storage?.persist?.();
+    requestPersistence();
     await unlock(key);
   };
 

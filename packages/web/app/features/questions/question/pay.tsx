@@ -6,6 +6,7 @@ import type { OwnQuestion } from "../../../connection/asker.ts";
 import { Amount, useBalances, useSession } from "../../../connection/index.ts";
 import { useQueryClient } from "../../../connection/query-client.ts";
 import { knownKeys } from "../../../connection/verifiers.ts";
+import { requestPersistence } from "../../../data/persistence.ts";
 import { explain } from "../../../lib/explain.ts";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
 import { Button, Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
@@ -77,7 +78,10 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
           <Button
             kind="primary"
             isDisabled={!canSign || isShort || balances === undefined || paying.isPending}
-            onPress={() => paying.mutate(false)}
+            onPress={() => {
+              requestPersistence();
+              paying.mutate(false);
+            }}
           >
             {view.stage === "asking" ? (
               "Continue"

@@ -12,6 +12,7 @@ import { useAsker } from "../../../connection/asker.ts";
 import { useSession } from "../../../connection/index.ts";
 import { useSetting } from "../../../data/settings.ts";
 import { downloadJson, toLinkPart } from "../../../lib/share.ts";
+import { EvictionNote } from "../../../parts/eviction-note.tsx";
 import { makeReceiptLink } from "../../../parts/receipt-link.ts";
 import { LinkCode, SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
@@ -57,6 +58,7 @@ export function Receipt({ record }: { readonly record: QueryRecord }): ReactNode
               </Button>
             )}
           </SharedLink>
+          <EvictionNote />
           {code.data === undefined ? undefined : (
             <>
               <LinkCode text={code.data} label="QR code of the receipt" />

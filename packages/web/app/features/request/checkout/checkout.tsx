@@ -55,11 +55,11 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
             <p className={styles.summary}>
               <span>
                 {quote.likelyCost === undefined
-                  ? `At most ${formatAmount(quote.maxTotal, terms.context)}`
-                  : `Likely ${formatAmount(quote.likelyCost, terms.context)}`}
+                  ? `At most ${formatAmount(quote.maxTotal, terms.context)}, plus gas`
+                  : `Likely ${formatAmount(quote.likelyCost, terms.context)}, plus gas`}
               </span>
               <Button kind="quiet" isSmall onPress={() => card.current?.scrollIntoView()}>
-                See the amounts
+                See details
               </Button>
             </p>
             <NextStep order={order} terms={terms} quote={quote} />

@@ -1,5 +1,8 @@
+import { FatalError } from "@quorate/core";
+import { listMissing } from "@quorate/sdk/internal";
 import type { ReactNode } from "react";
 import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
+import { requestPersistence } from "../../../data/persistence.ts";
 import { count, formatAmount, type Unit } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
@@ -8,6 +11,7 @@ import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
 import type { LiveRun } from "../use-live-run.ts";
+import styles from "./checkout.module.css";
 import type { Order } from "./order.ts";
 import { listNames } from "./providers.tsx";
 import { useStartJob } from "./use-start-job.ts";
@@ -84,6 +88,14 @@ function describePayment({ takenNow, isTakenKnown }: Quote, unit: Unit): string 
   return isTakenKnown ? `Pay ${amount} and start` : `Pay up to ${amount} and start`;
 }
 
+function describeSecondRound({ secondPanel, max, takenNow, maxTotal }: Quote, unit: Unit): string | undefined {
+  if (!secondPanel) return undefined;
+
+  const most = formatAmount(max.secondPanel, unit);
+  if (takenNow === maxTotal) return `The amount includes up to ${most} for second rounds.`;
+  return `If there's no result, a second round costs up to ${most} more.`;
+}
+
 function Pay({
   order,
   terms,
@@ -92,7 +104,7 @@ function Pay({
   isPolicyOpen,
 }: Props & { readonly isReviewing: boolean; readonly isPolicyOpen: boolean }): ReactNode {
   const { stored, parts, batch, paying, ready } = order;
-  const { account, jobs } = useSession();
+  const { account, jobs, network, refreshNetwork } = useSession();
   const secret = useSecret();
   const startJob = useStartJob(order);
   const startBatch = useStartBatch(stored);
@@ -101,8 +113,20 @@ function Pay({
     batch === undefined && stored.draft.derivedKeys && account.signsPrivately !== false && secret === undefined;
   const isConnected = !account.isOnWrongNetwork && account.isContract !== undefined && jobs.wallet !== undefined;
   const isTyped = ready?.isFixed === false && ready.program.options.some(({ comesLater }) => comesLater !== undefined);
-  const start = (): Promise<void> =>
-    batch === undefined ? startJob(parts, quote, isReviewing) : startBatch(account, parts, batch, quote);
+
+  const start = async (): Promise<void> => {
+    requestPersistence();
+
+    const { foundingProviders = [] } = await refreshNetwork();
+    if (listMissing(network.foundingProviders ?? [], foundingProviders).length > 0) {
+      throw new FatalError(
+        "FORM_INCOMPLETE",
+        "The market has just removed a founding provider. You haven't paid. Check the providers and the price, then pay.",
+      );
+    }
+
+    await (batch === undefined ? startJob(parts, quote, isReviewing) : startBatch(account, parts, batch, quote));
+  };
 
   const getAssurance = () => {
     if (needsSecret) return "Under Advanced, let your wallet sign first.";
@@ -137,7 +161,8 @@ function Pay({
           {getAssurance()}{" "}
           {!isReviewing && quote.maxCost > quote.takenNow
             ? `If their offers are higher than listed, up to ${formatAmount(quote.maxCost, terms.context)} is taken.`
-            : undefined}
+            : undefined}{" "}
+          <span className={styles.phoneOnly}>{describeSecondRound(quote, terms.context)}</span>
         </p>
       )}
     </>

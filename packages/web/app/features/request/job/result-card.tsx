@@ -2,13 +2,14 @@ import { safeFileNames } from "@quorate/core";
 import type { CertificateShows, IdentifiedProgram, JobRecord, JobView } from "@quorate/sdk";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
-import { AddressName } from "../../../connection/index.ts";
+import { AddressName, useSession } from "../../../connection/index.ts";
 import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { summarize } from "../../../parts/result.ts";
 import { Answer, ResultView } from "../../../parts/result-view.tsx";
 import { Button, Card, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
 import { emptyDraft, getHeadings } from "../draft.ts";
 import { Agreement } from "./agreement.tsx";
+import { KeepCopy } from "./keep-copy.tsx";
 import { Dissenters } from "./round-outcome.tsx";
 import { getEnd, type PageRun } from "./use-run.ts";
 
@@ -28,6 +29,7 @@ export function ResultCard({
   readonly program: IdentifiedProgram | undefined;
 }): ReactNode {
   const { output, error, draft = emptyDraft, canSend, resume } = page;
+  const { account } = useSession();
   const [isSharing, setSharing] = useState(false);
   const summary = useMemo(() => output && summarize(program, output.bytes), [program, output]);
   const headings = useMemo(() => getHeadings(draft), [draft]);
@@ -48,6 +50,11 @@ export function ResultCard({
       </Card>
     );
   }
+
+  // A second round's keys may be random, and a test wallet is evicted along with them.
+  const isWalletElsewhere = account?.signsPrivately === true && !account.isBurner;
+  const canDeriveKey = draft.derivedKeys && isWalletElsewhere && output.jobId === page.first.jobId;
+
   return (
     <>
       <Agreement view={view}>
@@ -73,6 +80,7 @@ export function ResultCard({
           ) : undefined}
         </div>
       </Agreement>
+      {canDeriveKey ? undefined : <KeepCopy jobId={output.jobId} />}
       {isSharing ? (
         <Suspense>
           <ShareDialog

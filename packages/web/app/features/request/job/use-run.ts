@@ -1,10 +1,11 @@
 import { isQuorateError } from "@quorate/core";
 import type { ChainWait, JobView } from "@quorate/sdk";
-import type { Run, RunAttempt, RunEvent, RunOptions, RunOutput, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
+import type { Run, RunAttempt, RunEvent, RunOptions, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";
 import { useJobClient, useJobTrust, useSession } from "../../../connection/index.ts";
+import { requestPersistence } from "../../../data/persistence.ts";
 import {
   type Allowance,
   isConfirmed,
@@ -22,6 +23,7 @@ import { isExample, type RequestDraft } from "../draft.ts";
 import { loadJobForm } from "../draft-store.ts";
 import { forgetUnsent } from "./forget-unsent.ts";
 import { type KnownJob, useKnownJob } from "./use-job.ts";
+import { type ShownOutput, useUnlockedResult } from "./use-unlocked-result.ts";
 
 /** What a press allows. Without one, the run is only followed, and a wallet that prompts is asked for nothing. */
 export type Consent = Pick<RunOptions, "pendingPayment" | "redelivery"> & {
@@ -49,7 +51,7 @@ type Progress = {
   readonly paidJobId?: Hex;
   /** The second panel that waits for a press, or what rules one out. */
   readonly plan?: SecondPanelPlan | undefined;
-  readonly output?: RunOutput;
+  readonly output?: ShownOutput | undefined;
   readonly error?: unknown;
 };
 
@@ -79,7 +81,7 @@ export type PageRun = Progress & {
 
 /** Reads the run that a job belongs to, and continues it with the SDK's `resumeRun`, in one tab at a time. */
 export function useRun(jobId: Hex): PageRun {
-  const { account, jobs, relays, networkKey } = useSession();
+  const { account, jobs, relays, networkKey, refreshNetwork } = useSession();
   const { isRead, findRun } = useOwnRuns();
   const run = findRun(jobId);
   const firstId = run?.attempts[0]?.jobId ?? jobId;
@@ -161,6 +163,10 @@ export function useRun(jobId: Hex): PageRun {
     void spending(firstId, async () => {
       signal.throwIfAborted();
       show({ isQueued: false });
+
+      // A founder's removal changes the trust policy, which ends this call.
+      if (consent.pay !== undefined || consent.secondPanel === true) await refreshNetwork();
+
       const { resumeRun } = await import("../workflow.ts");
       return await resumeRun(client, firstId, options).catch(async (error: unknown) => {
         if (requestedAt !== undefined) await forgetUnsent(record?.label, requestedAt);
@@ -188,6 +194,7 @@ export function useRun(jobId: Hex): PageRun {
     resume(consent);
     if (consent.pay === undefined && consent.secondPanel !== true) return;
 
+    requestPersistence();
     setConfirmed(firstId, true);
     // The payment goes on even if the header can't show it.
     const allowed = stage === "published" ? consent.pay : allowance;
@@ -230,9 +237,12 @@ export function useRun(jobId: Hex): PageRun {
 
   useAttention(stage === "opening" || stage === "open" || progress.consent !== undefined);
 
+  const unlocked = useUnlockedResult(client, current.jobId, stage === "settled" && progress.isQueued === true);
+
   const isWaitingForPress = progress.plan !== undefined && isQuorateError(progress.error, "RUN_DECLINED");
   return {
     ...progress,
+    output: progress.output ?? unlocked,
     error: isWaitingForPress ? undefined : progress.error,
     run,
     first,

@@ -4,6 +4,7 @@ import { navigate } from "wouter/use-hash-location";
 import type { TaskRun } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { saveBytes } from "../../../lib/save.ts";
+import { EvictionNote } from "../../../parts/eviction-note.tsx";
 import { SheetButtons } from "../../../parts/result-view.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Card, ErrorNote, Note } from "../../../ui/index.ts";
@@ -62,6 +63,7 @@ export function ResultsCard({ run, all }: { readonly run: TaskRun; readonly all:
           </Note>
         )}
         {failure === undefined ? undefined : <ErrorNote error={failure} />}
+        {isDone ? <EvictionNote /> : undefined}
         <TaskTable rows={rows} results={results} reasons={reasons} />
       </div>
     </Card>

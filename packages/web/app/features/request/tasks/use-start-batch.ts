@@ -47,8 +47,6 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
       costs: {},
       again: (await isAgain(draft.again, work)) ? draft.again : undefined,
     };
-    // The storage is about to hold a key to money, and browsers evict storage that isn't marked as persistent.
-    void navigator.storage.persist();
     // The lock keeps two tabs from taking the same account.
     await exclusively(`purses/${networkKey}`, async () =>
       addRun(networkKey, { ...run, purse: await createPayer() }, { ...work, form: draft }),
