@@ -1,4 +1,5 @@
 // `npm run bench -- conformance`: whether packages give the same answers wherever they run.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,13 +8,14 @@ import { runBatch, summarizeResult } from "../packages/sandbox/src/testing/run-b
 import { keepFiles, prettyJson } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { requirePrograms } from "../scripts/test/requirements.ts";
+import { ENGINES } from "../test/e2e/web/support/engines/tab.ts";
 import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
 import { isSmoke, pickCases, pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- conformance [--only <text>] [--json] [--write]
 
-Runs all packages on record in a worker of Chromium, in a child process and under bubblewrap, in three fresh
-processes each, with other compilers of V8, and on little stack and memory. Outcome, bytes, fuel and memory must be those of
+Runs all packages on record in Firefox and WebKit, three times each in Chromium, a child process and bubblewrap,
+with other compilers of V8, and on little stack and memory. Outcome, bytes, fuel and memory must be those of
 test/vectors/answers.json. Where there is little room, and in a browser, a run may also end without an answer.
 
   --only   places whose name holds this text
@@ -22,7 +24,7 @@ test/vectors/answers.json. Where there is little room, and in a browser, a run m
 const RECORD = "test/vectors/answers.json";
 const cases = pickCases(
   [...conformancePackages].map(([name, make]) => ({ name, make })),
-  ["wasi: f64.div", "wasi: a call of another type"],
+  ["wasi: f64.div", "wasi: a call of another type", "js: a rejection that nothing handles"],
 );
 const names = cases.map(({ name }) => name);
 const packages = cases.map(({ make }) => make());
@@ -38,7 +40,9 @@ type Place = { readonly times: number; readonly small?: true; readonly run: () =
 const places: Readonly<Record<string, Place>> = {
   "child process": { times: REPEATS, run: child("process") },
   bubblewrap: { times: REPEATS, run: child("bubblewrap") },
-  "web app": { times: REPEATS, small: true, run: () => runInPage(packages) },
+  "web app in Chromium": { times: REPEATS, small: true, run: () => runInPage(ENGINES.Chromium, packages) },
+  "web app in Firefox": { times: 1, small: true, run: () => runInPage(ENGINES.Firefox, packages) },
+  "web app in WebKit": { times: 1, small: true, run: () => runInPage(ENGINES.WebKit, packages) },
   ...Object.fromEntries(COMPILERS.map((flag) => [`V8 with ${flag}`, { times: 1, run: child("process", flag) }])),
   "little stack": { times: 1, small: true, run: child("process", "--stack-size=500") },
   "little memory": { times: 1, small: true, run: child("process", ...LOW_MEMORY) },
@@ -55,7 +59,9 @@ if (write) {
   keepFiles({ [RECORD]: prettyJson(Object.fromEntries(names.map((name, at) => [name, answers[at]]))) }, true);
 } else {
   if ("bubblewrap".includes(only)) requirePrograms("bubblewrap");
-  if ("web app".includes(only)) requirePrograms("chromium-headless-shell");
+  if ("web app in Chromium".includes(only)) requirePrograms("chromium-headless-shell");
+  if ("web app in Firefox".includes(only)) requirePrograms("firefox-esr");
+  if ("web app in WebKit".includes(only)) requirePrograms("webkit2gtk-driver", "xvfb");
 
   const record = JSON.parse(readFileSync(join(root, RECORD), "utf8")) as Record<string, string>;
   let [runs, differences] = [0, 0];

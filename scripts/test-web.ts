@@ -14,7 +14,8 @@ Tests the web app in Chromium with Playwright, against a scripted market and a l
   --readme                only retakes the README's screenshot
   --full                  has no effect: all tests run by default
 
-Chromium has to be on the PATH, or named by QUORATE_CHROMIUM.`;
+Chromium has to be on the PATH, or named by QUORATE_CHROMIUM. The tests in engines/ also need Debian's
+firefox-esr, webkit2gtk-driver and xvfb.`;
 
 const { screenshots, only, readme } = readOptions(USAGE, {
   full: { type: "boolean" },

@@ -14,7 +14,7 @@ import {
   updateCosts,
   writeCosts,
 } from "./test/costs.ts";
-import { debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
+import { browserPackages, debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
 import { waitForIdleCore } from "./test/idle.ts";
 import { killAll } from "./test/run-program.ts";
 import { runStep, type StepResult } from "./test/run-step.ts";
@@ -114,8 +114,9 @@ function ensureSystemPackages(steps: readonly Step[]): boolean {
   if (!steps.some(({ usesSystemPackages }) => usesSystemPackages)) return true;
 
   const mayInstall = options.install || isCi;
+  const browsers = steps.some(({ usesAllBrowsers }) => usesAllBrowsers) ? browserPackages : [];
   const missing = [
-    ensureDebianPackages(debianPackages, mayInstall),
+    ensureDebianPackages([...debianPackages, ...browsers], mayInstall),
     ...condaPackages.map((name) => ensureCondaPackage(name, mayInstall)),
   ].filter((message) => message !== undefined);
   if (missing.length > 0) console.error(`${missing.join("\n")}\nOr add --install to this command.`);

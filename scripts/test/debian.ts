@@ -6,7 +6,7 @@ import { delimiter, resolve } from "node:path";
 /** A Debian package. It counts as installed if `program`, a name on the path or an absolute file, exists. */
 export type DebianPackage = { readonly name: string; readonly program: string; readonly why: string };
 
-/** Everything that `npm run test:full` needs from Debian. */
+/** What any step with system packages may need from Debian. */
 export const debianPackages: readonly DebianPackage[] = [
   { name: "bubblewrap", program: "bwrap", why: "the sandbox's stronger isolation" },
   { name: "postgresql", program: "pg_ctlcluster", why: "imports, workers and standbys on a real server" },
@@ -16,6 +16,13 @@ export const debianPackages: readonly DebianPackage[] = [
   { name: "qemu-user", program: "qemu-aarch64", why: "the sandbox's answers on arm64" },
   { name: "libstdc++6-arm64-cross", program: "/usr/aarch64-linux-gnu/lib/libstdc++.so.6", why: "Node under qemu" },
   { name: "libatomic1-arm64-cross", program: "/usr/aarch64-linux-gnu/lib/libatomic.so.1", why: "Node under qemu" },
+];
+
+/** The other two browser engines. They're large, so only the steps that use them ask for them. */
+export const browserPackages: readonly DebianPackage[] = [
+  { name: "firefox-esr", program: "firefox-esr", why: "the web app in Firefox" },
+  { name: "webkit2gtk-driver", program: "WebKitWebDriver", why: "the web app in WebKit" },
+  { name: "xvfb", program: "Xvfb", why: "WebKit's display" },
 ];
 
 /** The system access that this module needs. Tests substitute their own. */

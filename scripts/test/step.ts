@@ -36,6 +36,8 @@ export type Step = {
   readonly conflicts?: readonly string[];
   /** Whether it may use the programs from Debian and conda-forge. */
   readonly usesSystemPackages?: boolean;
+  /** Whether it also needs Firefox and WebKit. */
+  readonly usesAllBrowsers?: boolean;
   /** Whether one of its tests is a long scenario, which gets a longer time limit. */
   readonly isLong?: boolean;
   readonly work: Work;

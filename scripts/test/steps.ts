@@ -125,6 +125,13 @@ function listBrowserSteps(): readonly Step[] {
       ...needs,
       work: { kind: "playwright", files: scripted, shard: "1/1" },
     },
+    {
+      name: "browser/engines",
+      tier: "extended",
+      ...needs,
+      usesAllBrowsers: true,
+      work: { kind: "playwright", files: findExtended("test/e2e/web/engines"), shard: "1/1" },
+    },
     ...parts,
   ];
 }
@@ -148,6 +155,7 @@ function createSmokeStep(name: string, command: string): Step {
     // Seven agents of the installed package keep real deadlines.
     ...(name === "chaos succession" && { after: ["packed"], conflicts: MARKET_STEPS }),
     usesSystemPackages: true,
+    usesAllBrowsers: name === "bench conformance",
     work: commands(script(`${name} gives correct results at its smallest size`, `${command} --smoke`)),
   };
 }

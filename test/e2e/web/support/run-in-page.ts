@@ -1,4 +1,4 @@
-// Runs packages as the web app tries them: by the same call, in a worker, in Chromium.
+// Runs packages as the web app tries them: by the same call, in a worker, in a browser.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -6,8 +6,9 @@ import { FailureCause, nameOf, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { build } from "esbuild";
 import { summarizeResult } from "../../../../packages/sandbox/src/testing/run-batch.ts";
-import { launchChromium } from "../../../../scripts/lib/chromium.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
+import type { StartDriver } from "./engines/driver.ts";
+import { openTab } from "./engines/tab.ts";
 
 type Encoded = { readonly manifest: Package["manifest"]; readonly files: readonly (readonly [string, string])[] };
 
@@ -19,7 +20,7 @@ self.onmessage = ({ data }) => previewPackage(data).then(
 );`;
 
 /** Runs packages in sequence in a worker of a fresh browser, and returns `summarizeResult` for each. */
-export async function runInPage(packages: readonly Package[]): Promise<readonly string[]> {
+export async function runInPage(engine: StartDriver, packages: readonly Package[]): Promise<readonly string[]> {
   const { outputFiles } = await build({
     stdin: { contents: WORKER, resolveDir: join(root, "packages/web/app/workers") },
     bundle: true,
@@ -31,15 +32,14 @@ export async function runInPage(packages: readonly Package[]): Promise<readonly 
     response.setHeader("content-type", url === "/run.js" ? "text/javascript" : "text/html");
     response.end(url === "/run.js" ? outputFiles[0]?.text : "<!doctype html><title>Trials</title>");
   }).listen(0, "127.0.0.1");
-  // Debian's headless shell crashes on any address out of bounds that is left to the processor to notice.
-  const browser = await launchChromium("--js-flags=--wasm-enforce-bounds-checks");
+
   try {
-    const page = await browser.newPage();
-    await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+    await using tab = await openTab(engine);
+    await tab.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
     const answers: string[] = [];
     for (const { manifest, files } of packages) {
       const encoded = [...files].map(([name, bytes]) => [name, Buffer.from(bytes).toString("base64")] as const);
-      const { output, ...result } = await page.evaluate(tryPackage, { manifest, files: encoded });
+      const { output, ...result } = await tab.call(tryPackage, { manifest, files: encoded });
       if (result.kind === "ok") answers.push(summarizeResult({ ...result, output: Buffer.from(output, "base64") }));
       else
         answers.push(
@@ -48,7 +48,6 @@ export async function runInPage(packages: readonly Package[]): Promise<readonly 
     }
     return answers;
   } finally {
-    await browser.close();
     server.close();
   }
 }

@@ -1,0 +1,54 @@
+// Debian's WebKitGTK, over WebDriver. It has no headless mode, so it draws on a virtual display.
+import { expect } from "@playwright/test";
+import { freePorts } from "../../../support/free-ports.ts";
+import { createHome, type Driver, startProgram, TIMEOUT_MS, waitForOutput } from "./driver.ts";
+
+export async function startWebKit(resources: AsyncDisposableStack, proxyPort: number): Promise<Driver> {
+  const server = await startServer(resources);
+
+  const address = `127.0.0.1:${proxyPort}`;
+  const alwaysMatch = {
+    proxy: { proxyType: "manual", httpProxy: address, sslProxy: address, noProxy: ["localhost", "127.0.0.1"] },
+    timeouts: { script: TIMEOUT_MS, pageLoad: TIMEOUT_MS },
+  };
+  const { sessionId } = await send<{ sessionId: string }>(`${server}/session`, { capabilities: { alwaysMatch } });
+  const session = `${server}/session/${sessionId}`;
+
+  return {
+    goto: (url) => send(`${session}/url`, { url }),
+    evaluate: (expression) => send(`${session}/execute/sync`, { script: `return ${expression};`, args: [] }),
+    screenshot: async () => Buffer.from(await send<string>(`${session}/screenshot`), "base64"),
+  };
+}
+
+async function startServer(resources: AsyncDisposableStack): Promise<string> {
+  const home = createHome(resources);
+
+  // Xvfb picks a free display itself, so parallel tests can't take the same one.
+  const screen = await startProgram(resources, ["Xvfb", "-displayfd", "1", "-nolisten", "tcp", "-noreset"], {});
+  const display = await waitForOutput(screen, /^(\d+)\n/m);
+
+  const port = await freePorts(1);
+  await startProgram(resources, ["WebKitWebDriver", "--host=127.0.0.1", `--port=${port}`], {
+    HOME: home,
+    DISPLAY: `:${display}`,
+    LANG: "C.UTF-8",
+    // There's no desktop and no GPU.
+    DBUS_SESSION_BUS_ADDRESS: "disabled:",
+    NO_AT_BRIDGE: "1",
+    WEBKIT_DISABLE_COMPOSITING_MODE: "1",
+  });
+
+  const server = `http://127.0.0.1:${port}`;
+  await expect(() => send(`${server}/status`, undefined, 5_000)).toPass({ timeout: TIMEOUT_MS });
+  return server;
+}
+
+async function send<Value>(url: string, body?: object, timeoutMs: number = TIMEOUT_MS): Promise<Value> {
+  const post = body && { method: "POST", body: JSON.stringify(body) };
+  const response = await fetch(url, { ...post, signal: AbortSignal.timeout(timeoutMs) });
+
+  const { value } = await response.json();
+  if (!response.ok) throw new Error(`${url}: ${value.error}: ${value.message}`);
+  return value;
+}
