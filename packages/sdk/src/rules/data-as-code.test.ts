@@ -1,10 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
+import { buildSync } from "esbuild";
 import { loadProgram } from "../load/load-program.ts";
 import { hashRules } from "./hash-rules.ts";
 
 const DATA = { "v.json": "", "v.txt": "" };
+
+function bundle(script: string): string {
+  const stdin = { contents: `exports.a = ${script}` };
+  return buildSync({ stdin, bundle: true, write: false, format: "esm", external: ["fs"] }).outputFiles[0]?.text ?? "";
+}
 
 /** Scripts, by the files that they could run. */
 const SCRIPTS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
@@ -14,9 +20,16 @@ const SCRIPTS: Readonly<Record<string, Readonly<Record<string, readonly string[]
       'if (require.main === module) print(require("./v.json"), require("fs").readFileSync("v.txt"))',
       '// We require a quorum, and import votes.\nawait import("./lib.js"); Array.from("v.txt")',
       'print(kind === "import" ? 1 : 2)',
+      bundle('require("fs")'),
     ],
     "v.json": ['import v from "./v.json" with { type: "json" }', "import(`./v.json`)"],
-    "v.txt": ['require("./v.txt/a/..")', "require(name)", "const load = require;", 'requ\\u0069re("./v.txt")'],
+    "v.txt": [
+      'require("./v.txt/a/..")',
+      "require(name)",
+      bundle("require(name)"),
+      "const load = require;",
+      'requ\\u0069re("./v.txt")',
+    ],
     "v.json v.txt": ['import("./v" + ending)', 'import "./v\\x2ejson"', "eval(text)", "new Function(text)"],
   },
   "main.lua": {

@@ -50,6 +50,14 @@ const LOADERS: Readonly<Record<string, readonly Loader[]>> = {
 /** Environment variables that tell an interpreter what to load. */
 const LOADER_VARIABLE = /^(LUA_(INIT|PATH)|PYTHON(PATH|STARTUP|INSPECT)|RUBYOPT)/;
 
+/** How esbuild hands `require` to a bundle. */
+const BUNDLED_REQUIRE = `var __require = /* @__PURE__ */ ((x) => typeof require !== "undefined" ? require : typeof Proxy !== "undefined" ? new Proxy(x, {
+  get: (a, b) => (typeof require !== "undefined" ? require : a)[b]
+}) : x)(function(x) {
+  if (typeof require !== "undefined") return require.apply(this, arguments);
+  throw Error('Dynamic require of "' + x + '" is not supported');
+});`;
+
 /** Lists the data files that custom code could run. Only call it for a program that the user chose or requires. */
 export function listRunnableData(job: IdentifiedJob): readonly string[] {
   const { manifest, files, program } = job;
@@ -61,7 +69,7 @@ export function listRunnableData(job: IdentifiedJob): readonly string[] {
   if (loaders === undefined) return [];
 
   const scripts = [program.file, ...(program.loadsModules ? program.otherCode : [])];
-  const sources = scripts.map((name) => decodeLetters(new TextDecoder().decode(files.get(name))));
+  const sources = scripts.map((name) => unwrapRequire(decodeLetters(new TextDecoder().decode(files.get(name)))));
   const loaded = new Set(sources.flatMap((source) => loaders.flatMap((loader) => listLoaded(source, loader, data))));
   return data.filter((name) => loaded.has(name));
 }
@@ -75,6 +83,12 @@ function listLoaded(source: string, { pattern, spares }: Loader, data: readonly 
 function mayOpen(path: string | undefined, name: string): boolean {
   if (path === undefined || path.endsWith("dev/stdin")) return true;
   return path.split("/").some((segment) => isDataFile(segment) && `/${name}`.endsWith(`/${segment}`));
+}
+
+/** That alias is known, so its uses count as those of `require`. esbuild names each module's wrapper like it. */
+function unwrapRequire(source: string): string {
+  if (!source.includes(BUNDLED_REQUIRE)) return source;
+  return source.replace(BUNDLED_REQUIRE, ";").replaceAll(/(?<!=> function )\b__require\b/g, "require");
 }
 
 /** JavaScript allows escapes in names. */
