@@ -48,6 +48,7 @@ export {
 export * from "./packaging/package-cipher.ts";
 export * from "./packaging/program-result.ts";
 export * from "./packaging/shared-file.ts";
+export { findSpacedNamesInUse, isSpacedFileName } from "./packaging/spaced-names.ts";
 export * from "./packaging/task-results.ts";
 export * from "./parsing/amounts.ts";
 export * from "./parsing/canonical-json.ts";

@@ -1,7 +1,8 @@
 import { bigEndian, concatBytes, equalBytes, utf8 } from "../bytes.ts";
 import { FatalError } from "../errors.ts";
 import { canonicalJson, readJson } from "../parsing/canonical-json.ts";
-import { isSafeFileName, type Manifest, parseManifest } from "./manifest.ts";
+import { type Manifest, parseManifest } from "./manifest.ts";
+import { isDataFileName } from "./spaced-names.ts";
 
 /** A program and its data. */
 export type Package = {
@@ -57,7 +58,7 @@ export function decodePackage(bytes: Uint8Array): Package {
   const files = new Map<string, Uint8Array>();
   let previous = "";
   for (let index = 0; index < count; index++) {
-    const name = decodeName(reader.take(reader.integer(2)));
+    const name = decodeName(reader.take(reader.integer(2)), manifest);
     if (name <= previous) malformed("its files are not in order, or one is there twice");
     files.set(name, reader.take(reader.integer(4)).slice());
     previous = name;
@@ -108,9 +109,9 @@ function decodeManifest(bytes: Uint8Array): Manifest {
   return manifest;
 }
 
-function decodeName(bytes: Uint8Array): string {
+function decodeName(bytes: Uint8Array, { engine }: Manifest): string {
   const name = String.fromCharCode(...bytes.subarray(0, 256));
-  if (bytes.length > 255 || !isSafeFileName(name)) malformed("the name of a file is not safe");
+  if (bytes.length > 255 || !isDataFileName(name, engine)) malformed("the name of a file is not safe");
   return name;
 }
 
@@ -128,7 +129,7 @@ export function checkFileNames(manifest: Manifest, own: readonly string[]): Read
   const known = new Set(names);
   if (known.size < names.length) malformed("it contains a file that its manifest lists as shared");
   for (const name of names) {
-    if (!isSafeFileName(name)) malformed(`${JSON.stringify(name)} isn't a safe relative file name`);
+    if (!isDataFileName(name, manifest.engine)) malformed(`${JSON.stringify(name)} isn't a safe relative file name`);
   }
   for (const name of names) {
     for (let slash = name.indexOf("/"); slash !== -1; slash = name.indexOf("/", slash + 1)) {

@@ -48,6 +48,7 @@ export type EngineResult =
       readonly usage: EngineUsage;
       readonly diagnostics: string;
       readonly wasRefusedMemory?: true;
+      readonly wasLogOmitted?: true;
     }
   | {
       readonly kind: "failed";

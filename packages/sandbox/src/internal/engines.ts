@@ -1,7 +1,13 @@
 import type { Engine } from "@quorate/core";
 
+/** The default versions, plus spaces in file names, and streams in JavaScript. Only packages that need them get them. */
+export const EXTENDED_ENGINES: Readonly<Record<Engine["name"], Engine>> = {
+  "wasi-p1": Object.freeze({ name: "wasi-p1", version: "1.5.0" }),
+  quickjs: Object.freeze({ name: "quickjs", version: "0.32.0+10" }),
+};
+
 /**
- * This build's engines, with each one's current version first. Any change to the host functions, instrumentation or
+ * This build's engines, with each one's default version first. Any change to the host functions, instrumentation or
  * interpreter that could affect a result or a fuel count requires a new version.
  *
  * Packages that name an earlier version run on the current engine and get the same answer as before. The exceptions are
@@ -21,6 +27,7 @@ export const engines: readonly Engine[] = Object.freeze([
   Object.freeze({ name: "quickjs", version: "0.32.0+3" }),
   Object.freeze({ name: "wasi-p1", version: "1.0.0" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+1" }),
+  ...Object.values(EXTENDED_ENGINES),
 ]);
 
 /** Whether this build supports exactly this engine version. */
@@ -39,7 +46,7 @@ export function isEarlier({ version }: Engine): boolean {
   return LEGACY_VERSIONS.includes(version);
 }
 
-/** Returns an engine's newest version. */
+/** Returns the version of an engine for new packages. `withRequiredEngine` raises it for those that need more. */
 export function newestEngine(name: Engine["name"]): Engine {
   return engines.find((engine) => engine.name === name) as Engine;
 }
@@ -84,6 +91,16 @@ export function hasUnsignedBigInts(engine: Engine): boolean {
 /** Whether an engine's JavaScript has the Node compatibility layer in `quickjs/compat`. */
 export function hasCompatLayer(engine: Engine): boolean {
   return engine.name === "quickjs" && hasUnsignedBigInts(engine) && engine.version !== "0.32.0+8";
+}
+
+/** Whether an engine's JavaScript has the layer in `quickjs/streams`. */
+export function hasStreams({ version }: Engine): boolean {
+  return version === EXTENDED_ENGINES.quickjs.version;
+}
+
+/** The version that seeds random numbers. A script that only mentions streams ran without them, and keeps its result. */
+export function getSeedVersion(engine: Engine): string {
+  return hasStreams(engine) ? "0.32.0+9" : engine.version;
 }
 
 /** Whether an engine gives numpy a SIMD kernel for matrix products, which take less fuel with it. */

@@ -166,7 +166,11 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
       if (body.length > outputLimit || body.length !== usage.outputBytes) throw new Error("the output is too long");
       const output = new Uint8Array(body);
       const result = { kind: "ok", output, usage, diagnostics: text(fields.diagnostics) } as const;
-      return fields.wasRefusedMemory === true ? { ...result, wasRefusedMemory: true } : result;
+      return {
+        ...result,
+        ...(fields.wasRefusedMemory === true && { wasRefusedMemory: true }),
+        ...(fields.wasLogOmitted === true && { wasLogOmitted: true }),
+      };
     }
     case "failed": {
       const cause = member(fields.cause, FAILURE_CAUSES);

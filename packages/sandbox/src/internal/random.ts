@@ -1,6 +1,6 @@
 import { chacha20 } from "@noble/ciphers/chacha.js";
 import type { EngineInput } from "./engine.ts";
-import { isLikeNode } from "./engines.ts";
+import { getSeedVersion, isLikeNode } from "./engines.ts";
 
 const BLOCK_BYTES = 4_096;
 const NONCE = new Uint8Array(12);
@@ -59,7 +59,7 @@ export async function randomSeed(input: EngineInput, programHash?: Uint8Array): 
   const { engine, program, args, env, stdin, limits } = manifest;
   const facts = [
     "quorate/random/v1",
-    [engine.name, engine.version],
+    [engine.name, getSeedVersion(engine)],
     [program, args, Object.entries(env).sort(([a], [b]) => (a < b ? -1 : 1)), stdin ?? null],
     // A task's limits depend on the number of tasks in its job, so including them would prevent rerunning it alone.
     isLikeNode(engine) ? [] : [limits.fuel, limits.memoryBytes, limits.outputBytes],

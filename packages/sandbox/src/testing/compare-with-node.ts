@@ -25,7 +25,13 @@ export async function assertSameAsNode(source: string, options: PackageOptions =
 /** Bundles a script with the installed packages that it imports. */
 export function bundleScript(contents: string): string {
   const stdin = { contents, resolveDir: import.meta.dirname };
-  const { outputFiles } = buildSync({ stdin, bundle: true, write: false, format: "iife", external: ["node:*"] });
+  const { outputFiles } = buildSync({
+    stdin,
+    bundle: true,
+    write: false,
+    format: "iife",
+    external: ["node:*", "stream"],
+  });
   return outputFiles[0]?.text ?? "";
 }
 

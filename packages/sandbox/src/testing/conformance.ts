@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { engines } from "../internal/engines.ts";
+import { EXTENDED_ENGINES, engines } from "../internal/engines.ts";
 import { exportsModule, longImportModule } from "./binary.ts";
 import { command, type PackageOptions, quickjsPackage, wasiPackage } from "./build.ts";
 
@@ -573,7 +573,7 @@ function earlierVersions(): readonly Case[] {
     .filter(([name]) => KEPT.includes(name))
     .flatMap(([name, make]) =>
       engines
-        .filter((engine) => engine.name === make().manifest.engine.name)
+        .filter((engine) => engine.name === make().manifest.engine.name && engine !== EXTENDED_ENGINES[engine.name])
         .slice(1)
         .map(
           (engine): Case => [
@@ -587,8 +587,27 @@ function earlierVersions(): readonly Case[] {
     );
 }
 
+/** What the extended versions add. */
+function extendedVersions(): readonly Case[] {
+  const lines = `const input = require("fs").createReadStream(__dirname + "/a b.txt");
+    for await (const line of require("readline").createInterface({ input })) print(line, import.meta.url);`;
+  const listFolder = new Map(current).get("wasi: entries of a folder") as Case[1];
+  const extend = ({ manifest, files }: Package): Package => ({
+    manifest: { ...manifest, engine: EXTENDED_ENGINES[manifest.engine.name] },
+    files: new Map(files).set("a b.txt", new TextEncoder().encode("é\r\nb")),
+  });
+  return [
+    ["js: lines of a stream", () => extend(quickjsPackage(lines, { limits: { fuel: 5_000_000_000 } }))],
+    ["wasi: a name with a space", () => extend(listFolder())],
+  ];
+}
+
 /**
  * Packages with recorded answers, by name. They cover files, text, numbers, time, randomness, every failure and every
  * limit.
  */
-export const conformancePackages: ReadonlyMap<string, () => Package> = new Map([...current, ...earlierVersions()]);
+export const conformancePackages: ReadonlyMap<string, () => Package> = new Map([
+  ...current,
+  ...earlierVersions(),
+  ...extendedVersions(),
+]);

@@ -2,7 +2,7 @@
 import type { Engine } from "@quorate/core";
 
 /** Every other version has a known difference, if only in its random numbers. */
-const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.4.0", quickjs: "0.32.0+9" };
+const CURRENT_ENGINES: readonly string[] = ["wasi-p1@1.4.0", "wasi-p1@1.5.0", "quickjs@0.32.0+9", "quickjs@0.32.0+10"];
 
 /** On these, a ready program gives its usual result, or fails for lack of a hash function. */
 const READY_ENGINES: readonly string[] = [
@@ -10,6 +10,7 @@ const READY_ENGINES: readonly string[] = [
   "quickjs@0.32.0+7",
   "quickjs@0.32.0+8",
   "quickjs@0.32.0+9",
+  "quickjs@0.32.0+10",
 ];
 
 /** Formats an engine as readers require it, such as `wasi-p1@1.3.0`. */
@@ -18,8 +19,8 @@ export function formatEngine({ name, version }: Engine): string {
 }
 
 /** Whether new jobs use this engine. */
-export function isCurrentEngine({ name, version }: Engine): boolean {
-  return CURRENT_VERSIONS[name] === version;
+export function isCurrentEngine(engine: Engine): boolean {
+  return CURRENT_ENGINES.includes(formatEngine(engine));
 }
 
 /** Whether ready programs are known to give their usual results on this engine. */

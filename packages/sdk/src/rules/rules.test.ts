@@ -33,7 +33,8 @@ const withEngine = ({ manifest, files }: Package, version: string): Package => (
 });
 
 test("a checker knows the sandbox's current engines", () => {
-  for (const engine of engines) assert.equal(isCurrentEngine(engine), engine === newestEngine(engine.name));
+  const defaults = [newestEngine("wasi-p1"), newestEngine("quickjs")];
+  assert.deepEqual(engines.filter(isCurrentEngine), [...defaults, ...engines.slice(-2)]);
   assert.ok(isReadyEngine(newestEngine("quickjs")));
 });
 

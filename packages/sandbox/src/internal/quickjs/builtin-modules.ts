@@ -1,5 +1,5 @@
 import type { Engine } from "@quorate/core";
-import { hasCompatLayer } from "../engines.ts";
+import { hasCompatLayer, hasStreams } from "../engines.ts";
 
 /** Modules of Node that programs find, with the names that they can import. */
 const EXPORTS: Readonly<Record<string, string>> = {
@@ -27,13 +27,26 @@ const COMPAT_EXPORTS: Readonly<Record<string, string>> = {
   util: "TextDecoder TextEncoder callbackify debuglog deprecate format formatWithOptions inherits inspect isDeepStrictEqual promisify stripVTControlCharacters types",
 };
 
+/** The modules with the layer for streams. */
+const STREAM_EXPORTS: Readonly<Record<string, string>> = {
+  ...COMPAT_EXPORTS,
+  fs: `${EXPORTS.fs} createReadStream createWriteStream`,
+  process: `${EXPORTS.process} stdin`,
+  readline: "createInterface promises",
+  "readline/promises": "createInterface",
+  stream: "Duplex PassThrough Readable Stream Transform Writable compose finished pipeline promises",
+  "stream/promises": "finished pipeline",
+  string_decoder: "StringDecoder",
+  url: `${EXPORTS.url} fileURLToPath pathToFileURL`,
+};
+
 /**
  * Tells whether JavaScript programs find a module of Node.
  *
  * @param specifier `fs` or `node:fs`.
  */
 export function hasModule(specifier: string): boolean {
-  return Object.hasOwn(COMPAT_EXPORTS, nameOf(specifier));
+  return Object.hasOwn(STREAM_EXPORTS, nameOf(specifier));
 }
 
 /**
@@ -43,12 +56,17 @@ export function hasModule(specifier: string): boolean {
  * @returns Undefined for modules that aren't there.
  */
 export function builtinModule(engine: Engine, specifier: string): string | undefined {
-  const modules = hasCompatLayer(engine) ? COMPAT_EXPORTS : EXPORTS;
+  const modules = getExports(engine);
   const name = nameOf(specifier);
   if (!Object.hasOwn(modules, name)) return undefined;
 
   const names = (modules[name] as string).split(" ").join(", ");
   return `const found = require("${name}"); export default found; export const { ${names} } = found;`;
+}
+
+function getExports(engine: Engine): Readonly<Record<string, string>> {
+  if (hasStreams(engine)) return STREAM_EXPORTS;
+  return hasCompatLayer(engine) ? COMPAT_EXPORTS : EXPORTS;
 }
 
 function nameOf(specifier: string): string {

@@ -1,6 +1,6 @@
 import type { Engine } from "@quorate/core";
 import type { EngineInput } from "../engine.ts";
-import { isBare, isEarlier } from "../engines.ts";
+import { hasStreams, isBare, isEarlier } from "../engines.ts";
 import type { OutputBuffer, TailBuffer } from "../output.ts";
 import type { DeterministicRandom } from "../random.ts";
 import type { WrittenFile } from "../result.ts";
@@ -13,7 +13,7 @@ import { type HostCalls, type Interpreter, readCString } from "./module.ts";
 import type { OpenHashes } from "./open-hashes.ts";
 import { Operation } from "./operations.ts";
 import type { ReasonKeeper } from "./rejections.ts";
-import { isUtf8, readSource } from "./source.ts";
+import { addModulePath, isUtf8, readSource } from "./source.ts";
 import { findTimeZone } from "./time-zones.ts";
 import { WrittenFiles } from "./written-files.ts";
 
@@ -193,7 +193,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     this.#interpreter.charge(FuelCost.module);
     const bytes = this.#files.get(name);
     const source = bytes === undefined ? undefined : readSource(bytes);
-    if (source !== undefined) return this.#newText(source);
+    if (source !== undefined) return this.#newText(this.#withModulePath(source, name));
 
     const builtin = bytes === undefined && !this.#isBare ? builtinModule(this.#engine, name) : undefined;
     if (builtin !== undefined) return this.#newText(new TextEncoder().encode(builtin));
@@ -223,6 +223,12 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   release(context: number, address: number): void {
     this.#ffi.QTS_FreeValuePointer(context as never, address as never);
+  }
+
+  #withModulePath(source: Uint8Array, name: string): Uint8Array {
+    if (!hasStreams(this.#engine)) return source;
+    this.#interpreter.charge(source.length * FuelCost.textByte);
+    return new TextEncoder().encode(addModulePath(new TextDecoder().decode(source), name));
   }
 
   #content(file: number): Uint8Array {

@@ -1,10 +1,13 @@
 import type { Engine } from "@quorate/core";
 import { COMPAT_LIBRARIES } from "../../generated/compat.ts";
 import { LIBRARIES } from "../../generated/platform.ts";
-import { hasCompatLayer } from "../engines.ts";
+import { STREAM_LIBRARIES } from "../../generated/streams.ts";
+import { hasCompatLayer, hasStreams } from "../engines.ts";
 
 /** Returns the source of a library that programs compile on first use, or an empty string. */
 export function getLibrary(engine: Engine, name: string): string {
+  if (hasStreams(engine) && Object.hasOwn(STREAM_LIBRARIES, name)) return STREAM_LIBRARIES[name] as string;
+
   const source = Object.hasOwn(LIBRARIES, name) ? (LIBRARIES[name] as string) : "";
   if (!hasCompatLayer(engine)) return source;
   return Object.hasOwn(COMPAT_LIBRARIES, name) ? (COMPAT_LIBRARIES[name] as string) : withoutUtcAdvice(source);

@@ -1,10 +1,12 @@
 import type { Engine } from "@quorate/core";
 import { COMPAT } from "../../generated/compat.ts";
 import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
+import { STREAMS } from "../../generated/streams.ts";
 import {
   hasCompatLayer,
   hasIntl,
   hasOwnDataPath,
+  hasStreams,
   hasUnsignedBigInts,
   isBare,
   isEarlier,
@@ -33,6 +35,7 @@ export function preludeOf(engine: Engine, names: readonly string[]): string {
 }
 
 function getRecentPrelude(engine: Engine): string {
+  if (hasStreams(engine)) return STREAMS_PRELUDE;
   if (hasCompatLayer(engine)) return COMPAT_PRELUDE;
   return hasUnsignedBigInts(engine) ? UNSIGNED_BIGINT_PRELUDE : SIGNED_BIGINT_PRELUDE;
 }
@@ -175,9 +178,10 @@ const AS_UINT_N = `
 const WITH_UNSIGNED_BIGINTS: Version = { ...WITH_LANGUAGES, random: "", more: WITH_LANGUAGES.more + AS_UINT_N };
 const UNSIGNED_BIGINT_PRELUDE = textOf(WITH_UNSIGNED_BIGINTS);
 
-const COMPAT_PRELUDE = textOf({
+/** @param layer Runs between the platform and the compatibility layer. */
+const withCompat = (layer: string): Version => ({
   ...WITH_UNSIGNED_BIGINTS,
-  more: `${withoutUtcAdvice(WITH_UNSIGNED_BIGINTS.more)}
+  more: `${withoutUtcAdvice(WITH_UNSIGNED_BIGINTS.more)}${layer}
   const compat = ${COMPAT}({
     ask: asking.ask, encode: asking.encode, quorate, send, bytesOf,
     askWithBuffer(operation, buffer, number) {
@@ -190,6 +194,8 @@ const COMPAT_PRELUDE = textOf({
     if (result !== undefined) host(${CompatOperation.DiscardLog});`,
   result: "{ run, flush: () => { flush(); end(); }, describe, tick: platform.tick, start: compat.start }",
 });
+const COMPAT_PRELUDE = textOf(withCompat(""));
+const STREAMS_PRELUDE = textOf(withCompat(`${STREAMS}({ ask: asking.ask, program: parse(facts).program });`));
 
 function textOf(version: Version): string {
   const { definitions, bytesOfData, known, names, files, random, more, exported, onResult, result } = version;

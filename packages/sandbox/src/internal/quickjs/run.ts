@@ -8,7 +8,7 @@ import {
   NO_USAGE,
   PAGE_BYTES,
 } from "../engine.ts";
-import { hasCompatLayer, isBare, isEarlier, isLikeNode } from "../engines.ts";
+import { hasCompatLayer, hasStreams, isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
@@ -22,7 +22,7 @@ import { splitMemoryLimit } from "./memory-limit.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
 import { OpenHashes } from "./open-hashes.ts";
 import { preludeOf } from "./prelude.ts";
-import { markAsMain, readSource } from "./source.ts";
+import { addModulePath, markAsMain, readSource } from "./source.ts";
 
 /** The offset of the `Math.random` state in the QuickJS context. There is no setter, so a test pins this offset. */
 const RANDOM_STATE_OFFSET = 224;
@@ -38,6 +38,8 @@ const MAX_STACK_LINES = 20;
 const DESCRIBE_FUEL = 100_000_000n;
 
 type Cause = Extract<EngineResult, { kind: "failed" }>["cause"];
+
+type Collected = Pick<Extract<EngineResult, { kind: "ok" }>, "output" | "diagnostics" | "wasLogOmitted">;
 
 /** An exit that the interpreter reported, with a human-readable reason. */
 type Ending = { readonly exitCode: number; readonly describe?: () => string };
@@ -141,13 +143,14 @@ class Run {
   }
 
   /** The output and files of a successful run, or its log if it has neither. */
-  #collectResult(diagnostics: string): NonNullable<ReturnType<ConsoleLog["toResult"]>> {
+  #collectResult(diagnostics: string): Collected | "OutputExceeded" {
     const files = this.#written();
     const logged = files.length === 0 ? this.#log.toResult() : undefined;
     if (logged !== undefined) return logged;
 
     const output = buildResult(this.#output.bytes(), files, this.#input.manifest.limits.outputBytes);
-    return output === undefined ? "OutputExceeded" : { output, diagnostics };
+    if (output === undefined) return "OutputExceeded";
+    return this.#log.hasLines ? { output, diagnostics, wasLogOmitted: true } : { output, diagnostics };
   }
 
   #note(text: string): void {
@@ -225,7 +228,8 @@ class Run {
     };
     const started = start && context.callFunction(start, context.undefined);
     if (started?.error !== undefined) return uncaught(started.error);
-    const code = hasCompatLayer(engine) ? markAsMain(source) : source;
+    const main = hasCompatLayer(engine) ? markAsMain(source) : source;
+    const code = hasStreams(engine) ? addModulePath(main, this.#input.manifest.program) : main;
     const namespace = settle(context.evalCode(code, this.#input.manifest.program, { type: "module" }));
     if ("exitCode" in namespace) return namespace;
     // Run the program's queued jobs first, then flush its remaining output.

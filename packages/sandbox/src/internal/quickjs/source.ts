@@ -23,3 +23,13 @@ export function isUtf8(bytes: Uint8Array): boolean {
     return false;
   }
 }
+
+/** Sets `import.meta.url`, `filename` and `dirname` in a module that may read them. Its lines keep their numbers. */
+export function addModulePath(source: string, name: string): string {
+  if (!source.includes("import.meta")) return source;
+
+  const filename = `/${name}`;
+  const dirname = filename.slice(0, filename.lastIndexOf("/")) || "/";
+  const meta = JSON.stringify({ url: `file://${encodeURI(filename)}`, filename, dirname });
+  return source.replace(/^(#![^\n]*\n)?/, (shebang) => `${shebang}globalThis.Object.assign(import.meta, ${meta});`);
+}

@@ -1,0 +1,31 @@
+import { isSafeFileName, type Package } from "@quorate/core";
+import { EXTENDED_ENGINES } from "./internal/engines.ts";
+
+const COMMENT_LINE = /^[ \t]*(\/\/.*|\/?\*(?!.*\*\/[ \t]*\S).*)/gm;
+const EXTENDED_MODULE = /(from|import|require)[\s(]*["'`](node:)?(stream|readline|string_decoder)(\/promises)?["'`]/;
+const EXTENDED_NAME =
+  /\b(create(Read|Write)Stream|fileURLToPath|pathToFileURL|process\.stdin|import\.meta\.(url|dirname|filename))\b/;
+
+/**
+ * Moves a package to its engine's extended version if it needs that: for a file name with a space, or for JavaScript
+ * that uses streams or its own path. Any other package is returned as it is, because more providers can run it.
+ */
+export function withRequiredEngine(pkg: Package): Package {
+  const { manifest, files } = pkg;
+  const { name } = manifest.engine;
+
+  const isNeeded = ![...files.keys()].every(isSafeFileName) || (name === "quickjs" && usesExtendedApi(pkg));
+  return isNeeded ? { ...pkg, manifest: { ...manifest, engine: EXTENDED_ENGINES[name] } } : pkg;
+}
+
+function usesExtendedApi({ manifest, files }: Package): boolean {
+  return [...files].some(([name, bytes]) => {
+    const isProgram = name === manifest.program;
+    if (!isProgram && !/\.[cm]?js$/.test(name)) return false;
+
+    const code = new TextDecoder().decode(bytes).replace(COMMENT_LINE, "");
+    // Required modules have these two on every version.
+    const usesOwnPath = isProgram && /\b__(dir|file)name\b/.test(code);
+    return usesOwnPath || EXTENDED_MODULE.test(code) || EXTENDED_NAME.test(code);
+  });
+}
