@@ -16,8 +16,8 @@ const locations = new Set<string>();
 for (const name of readdirSync(folder).sort()) {
   const description = new URL(`${name}/runtime.json`, folder);
   const runtime = JSON.parse(readFileSync(description, "utf8")) as Runtime;
-  const earlier = runtime.earlier?.map((release) => ({ ...release, files: describeFiles(name, release.files) }));
-  const whole: Runtime = { ...runtime, files: describeFiles(name, runtime.files), ...(earlier && { earlier }) };
+  const earlier = runtime.earlier?.map((release) => ({ ...release, files: describeFiles(runtime, release.files) }));
+  const whole: Runtime = { ...runtime, files: describeFiles(runtime, runtime.files), ...(earlier && { earlier }) };
   writeFileSync(description, `${JSON.stringify(whole, undefined, 2)}\n`);
   described.push(whole);
 }
@@ -35,16 +35,17 @@ ${[...locations].join("")}};
 `,
 );
 
-function describeFiles(name: string, files: Runtime["files"]): Runtime["files"] {
+function describeFiles({ name, extends: base = name }: Runtime, files: Runtime["files"]): Runtime["files"] {
   const entries = Object.keys(files).map((file) => {
     const built = new URL(`${name}/${file}`, folder);
-    const stored = new URL(`${name}/${file}.br`, folder);
+    const owner = existsSync(new URL(`${base}/${file}.br`, folder)) ? base : name;
+    const stored = new URL(`${owner}/${file}.br`, folder);
     if (existsSync(built)) {
       writeFileSync(stored, compress(readFileSync(built)));
       rmSync(built);
     }
     const content = brotliDecompressSync(readFileSync(stored));
-    locations.add(`  "${name}/${file}": () => new URL("../../runtimes/${name}/${file}.br", import.meta.url),\n`);
+    locations.add(`  "${name}/${file}": () => new URL("../../runtimes/${owner}/${file}.br", import.meta.url),\n`);
     const sha256 = createHash("sha256").update(content).digest("hex");
     return [file, { sha256, ...shareFile(content).shared }] as const;
   });

@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { described, locations } from "./generated/runtimes.ts";
+import { needsBackports } from "./needs-backports.ts";
 import type { LoadedRuntime, Runtime, RuntimeFile } from "./runtime.ts";
 import { unpackFile } from "./unpack-file.ts";
 
@@ -21,7 +22,10 @@ export function runtimeOf(fileName: string, files: ReadonlyMap<string, Uint8Arra
   const scripts = [...files].filter(([name]) => fitting.some((runtime) => runs(runtime, name)));
   const text = scripts.map(([, bytes]) => new TextDecoder().decode(bytes)).join("\n");
   const isNamed = (module: string): boolean => new RegExp(`\\b${module}\\b`).test(text);
-  return fitting.find(({ modules }) => modules?.some(isNamed)) ?? fitting.find(({ modules }) => modules === undefined);
+
+  const larger = fitting.filter(({ modules }) => modules?.some(isNamed));
+  const extended = larger.find((runtime) => runtime.extends !== undefined && needsBackports(text));
+  return extended ?? larger[0] ?? fitting.find(({ modules }) => modules === undefined);
 }
 
 function runs({ endings }: Runtime, fileName: string): boolean {

@@ -16,11 +16,45 @@ function warnings(script: string, data: Record<string, string> = {}, env: Record
   return found.join("\n");
 }
 
-test("warns of 32-bit integers whenever numpy is loaded", () => {
-  for (const script of ["import numpy", "import pandas as pd", 'import numpy as np; np.ones(1, dtype="int64")'])
-    assert.match(warnings(script), /^numpy's default integer has 32 bits/, script);
-  assert.match(warnings("import helper", { "helper.py": "from pandas import Series" }), /32 bits/);
-  assert.equal(warnings("import csv", { "notes.txt": "pandas" }), "");
+test("warns only about what a script or its modules use", () => {
+  for (const script of ["import numpy", "import pandas as pd", 'import numpy as np; np.arange(9, dtype="int64")'])
+    assert.equal(warnings(script), "", script);
+  assert.match(warnings("import helper", { "helper.py": "from numpy import arange\narange(9)" }), /32 bits/);
+  assert.equal(warnings("import heapq\nheapq.merge(a, b)", { "notes.txt": "pandas" }), "");
+});
+
+test("warns about dates only if the data could be misread", () => {
+  const script = 'import pandas\npandas.read_csv("a.csv", parse_dates=["day"])';
+  assert.match(warnings(script, { "a.csv": "day\n25/01/2026\n03/02/2026" }), /swap day and month/);
+  assert.equal(warnings(script, { "a.csv": "day\n01/25/2026\n03/02/2026" }), "");
+});
+
+test("tells a script that plots how to get a chart", () => {
+  for (const script of ["import matplotlib.pyplot as plt", "import pandas\ntotals.plot.bar()"])
+    assert.match(warnings(script), /CSV file.*"chart"/);
+});
+
+const header = (toml: string): string => `# /// script\r\n${toml.replace(/^/gm, "# ")}\n# ///\n`;
+
+test("compares a PEP 723 header with Python's version", () => {
+  const check = (specifier: string): string => warnings(header(`requires-python = "${specifier}"`));
+
+  for (const met of [">=3.9", "==3.11.*", "~=3.10", ">3.11, <4", "!=3.12.*", "<=3.11.2"]) assert.equal(check(met), "");
+  for (const unmet of [">=3.12", "==3.11", "~=3.10.0", ">=3,<3.11", "!=3.11.*", ">3.11.2"])
+    assert.match(check(unmet), /providers have Python 3\.11\.2/, unmet);
+  assert.match(check("new"), /can't be read/);
+});
+
+test("compares a header's dependencies with the built-in packages and the wheels", () => {
+  const wheels = { "wheels/et_xmlfile-2.0.0-py3-none-any.whl": "" };
+  const check = (list: string): string => warnings(header(`dependencies = [\n${list}, # "x"\n]`), wheels);
+
+  assert.equal(check(`"pandas[excel]<2", 'Et.XmlFile (>=2)', "tomli; python_version < '3.11'"`), "");
+  assert.match(check('"pandas>=2"'), /asks for pandas >=2, but providers have pandas 1\.5\.3/);
+  assert.match(check('"et-xmlfile<2"'), /have et-xmlfile 2\.0\.0/);
+  assert.match(check(`"scipy; sys_platform != 'win32'"`), /scipy, which providers don't have/);
+  assert.match(check("rich"), /dependencies can't be read/);
+  assert.equal(warnings(header('[tool.other]\ndependencies = ["rich"]')), "");
 });
 
 test("warns that a numpy or pandas wheel isn't used", () => {

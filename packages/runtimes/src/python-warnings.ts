@@ -1,29 +1,25 @@
-import { ownFiles, type Package } from "@quorate/core";
-import { runtimeOf, runtimes } from "./catalog.ts";
+import type { Package } from "@quorate/core";
+import { findChanges } from "./python/changes.ts";
+import { findHeaderWarnings } from "./python/header.ts";
+import { readPythonScript } from "./python/script.ts";
+import { CHANGES, NO_PLOTS } from "./python/wording.ts";
+
+const PLOT_IMPORT = /^[ \t]*(import|from) .*\b(matplotlib|seaborn|pylab)\b/m;
+const PLOT_CALL = /\.(plot(\.\w+)?|hist|boxplot)\(/;
 
 /**
  * Finds what a Python script would get wrong without an error. The package's program may be the script or its
  * interpreter.
  */
 export function findPythonWarnings(pkg: Package): string[] {
-  const { program, args, env } = pkg.manifest;
-  const runtime = runtimes.find((each) => each.program === program) ?? runtimeOf(program, pkg.files);
-  if (!runtime?.endings.includes(".py")) return [];
-  const names = ownFiles(pkg);
-  // With --runtime, the script can have any name.
-  const script = runtime.program === program ? args[runtime.args.length] : program;
-  const text = names
-    .filter((name) => name === script || name.endsWith(".py"))
-    .map((name) => new TextDecoder().decode(pkg.files.get(name)))
-    .join("\n");
-  const warnings: string[] = [];
-  // That interpreter always has numpy loaded, and one int64 in a script says nothing about its other arrays.
-  if (runtime.modules?.includes("numpy")) {
-    warnings.push(
-      "numpy's default integer has 32 bits here, and silently wraps around above 2,147,483,647. That includes " +
-        "columns of pandas that come from numpy, such as by np.where or np.arange. " +
-        'Use "int64" as the dtype wherever numbers can get that large.',
-    );
+  const script = readPythonScript(pkg);
+  if (script === undefined) return [];
+
+  const { env } = pkg.manifest;
+  const { code: text, fileNames: names } = script;
+  const warnings = [...findHeaderWarnings(script), ...findChanges(script).map((change) => CHANGES[change])];
+  if (PLOT_IMPORT.test(text) || (script.hasPandas && PLOT_CALL.test(text))) warnings.push(NO_PLOTS);
+  if (script.hasPandas) {
     for (const name of names.filter((each) => /(^|\/)(numpy|pandas)-[^/]*\.whl$/.test(each)))
       warnings.push(`${name} isn't used: scripts get the built-in numpy 1.24 and pandas 1.5. Leave it out.`);
   }

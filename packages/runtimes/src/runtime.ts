@@ -10,6 +10,8 @@ export type RuntimeFile = SharedFile & {
 export type Runtime = {
   /** Such as `python`. */
   readonly name: string;
+  /** The runtime whose folder has its licenses, and the files that they share. */
+  readonly extends?: string;
   readonly title: string;
   readonly version: string;
   /** The licenses of its contents, as an SPDX expression. */

@@ -6,14 +6,7 @@ import { findPythonWarnings } from "./python-warnings.ts";
  * Warns about ways in which a script would silently behave differently in the sandbox than on its author's computer.
  */
 export function findScriptWarnings(pkg: Package): readonly string[] {
-  const textOf = (ending: RegExp): string =>
-    ownFiles(pkg)
-      .filter((name) => ending.test(name))
-      .map((name) => new TextDecoder().decode(pkg.files.get(name)))
-      .join("\n");
   const warnings = [...findPythonWarnings(pkg), ...findEnvironmentWarnings(pkg)];
-  if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
-    warnings.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
   for (const name of /^sqlite-|\.sql$/.test(pkg.manifest.program) ? ownFiles(pkg) : []) {
     const start = /\.csv$/i.test(name) ? new TextDecoder().decode(pkg.files.get(name)?.subarray(0, 2 ** 20)) : "";
     const grouped = /^.*[;\t]/.test(start)

@@ -136,6 +136,44 @@ export const described: readonly Runtime[] = [
     ]
   },
   {
+    "name": "python-pandas-backports",
+    "extends": "python-pandas",
+    "title": "Python with numpy and pandas",
+    "version": "3.11.2",
+    "license": "Python-2.0 AND Zlib AND bzip2-1.0.6 AND BSD-3-Clause AND Apache-2.0 AND MIT",
+    "endings": [
+      ".py"
+    ],
+    "modules": [
+      "pandas"
+    ],
+    "program": "python-pandas-1.5.3.wasm",
+    "args": [
+      "/python-start-3"
+    ],
+    "env": {},
+    "limits": {
+      "memoryBytes": 536870912
+    },
+    "files": {
+      "python-pandas-1.5.3.wasm": {
+        "sha256": "111bce86984f01602af8085a5416bae85a2522fc255523c0b406dac7db059102",
+        "cid": "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e",
+        "bytes": 51214317
+      },
+      "python-start-3": {
+        "sha256": "ef5c1186d12273706a58ec16aac9f837860189ac4bf593dbf3c7ef2d961b036b",
+        "cid": "bafkreihplqiynujconyguwhmc2vmt6bxqyaytlcl6wj5x46h54wzmgydnm",
+        "bytes": 1809
+      },
+      "python-layer-2": {
+        "sha256": "9e3f842efa923a827364f40427410a927b90da8de12188b7bcf1bc66ffd8d522",
+        "cid": "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei",
+        "bytes": 398555
+      }
+    }
+  },
+  {
     "name": "ruby",
     "title": "Ruby",
     "version": "3.4.1",
@@ -192,6 +230,9 @@ export const locations: Readonly<Record<string, () => URL>> = {
   "python-pandas/python-start": () => new URL("../../runtimes/python-pandas/python-start.br", import.meta.url),
   "python-pandas/python-start-2": () => new URL("../../runtimes/python-pandas/python-start-2.br", import.meta.url),
   "python-pandas/python-layer-2": () => new URL("../../runtimes/python-pandas/python-layer-2.br", import.meta.url),
+  "python-pandas-backports/python-pandas-1.5.3.wasm": () => new URL("../../runtimes/python-pandas/python-pandas-1.5.3.wasm.br", import.meta.url),
+  "python-pandas-backports/python-start-3": () => new URL("../../runtimes/python-pandas-backports/python-start-3.br", import.meta.url),
+  "python-pandas-backports/python-layer-2": () => new URL("../../runtimes/python-pandas/python-layer-2.br", import.meta.url),
   "ruby/ruby-3.4.1.wasm": () => new URL("../../runtimes/ruby/ruby-3.4.1.wasm.br", import.meta.url),
   "sqlite/sqlite-3.40.1.wasm": () => new URL("../../runtimes/sqlite/sqlite-3.40.1.wasm.br", import.meta.url),
 };

@@ -13,6 +13,7 @@ export type KnownInterpreter = {
 
 const PYTHON = "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y";
 const PANDAS = "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e";
+const LAYER = "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei";
 /**
  * Python's startup script in each release: the file that its first argument names, then the files that this script
  * reads.
@@ -21,7 +22,11 @@ const PYTHON_STARTS: readonly Readonly<Record<string, string>>[] = [
   { "python-start": "bafkreiaqyfyszuztul3foqb54piu6pib74c5qlmyemdkaq3f72ulgsa65u" },
   {
     "python-start-2": "bafkreid4erhjlr3pho7he4nt62f65flprfe3jqt6qy3lz4agaxf4cwkrle",
-    "python-layer-2": "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei",
+    "python-layer-2": LAYER,
+  },
+  {
+    "python-start-3": "bafkreihplqiynujconyguwhmc2vmt6bxqyaytlcl6wj5x46h54wzmgydnm",
+    "python-layer-2": LAYER,
   },
 ];
 
