@@ -24,6 +24,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
       "../../programs/src/descriptions/*.ts",
       "../../programs/src/summaries.ts",
       "../../receipt-check/src/{verdict,words}.ts",
+      "../../runtimes/src/{output-warnings,python/wording}.ts",
       "../../sdk/src/certificates/wording.ts",
       "../../sdk/src/origins/wording.ts",
       "../../sdk/src/rules/wording.ts",

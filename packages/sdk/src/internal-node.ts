@@ -15,5 +15,6 @@ export { toStoreKey } from "./connect/store-secrets.ts";
 export { download } from "./internal/download.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { nameInPackage, readInput } from "./load/read-files.ts";
+export { findRunWarnings } from "./load/run-warnings.ts";
 export { describeAmbiguity } from "./load/table-ambiguities.ts";
 export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";

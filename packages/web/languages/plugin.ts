@@ -10,6 +10,8 @@ const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 const PROGRAMS = /\/programs\/src\/(index|catalog|summaries|descriptions\/.+)\.ts$/;
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
 const VERDICT = /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules)\/wording)\.ts$/;
+/** Warnings about Python scripts, and the modules that lead to them. */
+const WARNINGS = /\/runtimes\/src\/(index|(python-|output-)?warnings|python\/(explain-run|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 
@@ -27,7 +29,7 @@ const catalogs: Readonly<Record<string, ReadonlyMap<string, string>>> = Object.f
 );
 
 const isTranslated = (id: string): boolean =>
-  (id.startsWith(app) || PROGRAMS.test(id) || VERDICT.test(id)) && /\.tsx?$/.test(id);
+  (id.startsWith(app) || PROGRAMS.test(id) || VERDICT.test(id) || WARNINGS.test(id)) && /\.tsx?$/.test(id);
 
 /** The ids of a module of the app, one for each language. */
 export function inEveryLanguage(file: string): readonly string[] {

@@ -16,7 +16,6 @@ const ESBUILD_RUNTIME = "<runtime>";
 
 /** What a program should use in place of Node's built-in modules. */
 const ALTERNATIVES: readonly (readonly [names: RegExp, why: string])[] = [
-  [/^(readline|stream)\b/, "Files are read and written whole, with readFileSync and writeFileSync."],
   [/^(http|https|http2|net|dgram|dns|tls)\b/, "There is no network. Bring the data along as files."],
   [/^(child_process|cluster|worker_threads)\b/, "There are no other processes and no threads."],
 ];

@@ -6,12 +6,14 @@ import {
   fuelFor,
   isQuorateError,
   isSafeFileName,
+  isSpacedFileName,
   type Package,
   ReportCode,
   type RunLimits,
   shellWord,
 } from "@quorate/core";
 import { isFolder, toPackageName } from "@quorate/core/node";
+import { explainScriptError } from "@quorate/runtimes";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { hitLimit, measureLimits } from "@quorate/sdk";
@@ -23,7 +25,7 @@ import {
   isSameLimits,
   requireOutput,
 } from "@quorate/sdk/internal";
-import { nameInPackage } from "@quorate/sdk/internal/node";
+import { findRunWarnings, nameInPackage } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
@@ -191,6 +193,7 @@ export async function requireGood(
   ifTooHeavy = "Try a machine with more memory, or a smaller input",
   run: typeof preview = preview,
 ): Promise<GoodResult> {
+  for (const warning of await findRunWarnings(pkg, result)) context.output.warn(warning);
   if (result.kind === "ok") return result;
 
   const { limits, tasks } = pkg.manifest;
@@ -204,7 +207,7 @@ export async function requireGood(
       tasks === undefined ? await findNeededLimits(pkg, context, run) : "Raise the limit, or change the program.",
     );
   }
-  if (result.kind === "failed") throw refuse(`Fix it first.${withAdvice(result.diagnostics.trimEnd())}`);
+  if (result.kind === "failed") throw refuse(`Fix it first.${withAdvice(pkg, result.diagnostics.trimEnd())}`);
 
   // Providers have the same stack.
   throw refuse(result.isStackOverflow ? "Fix it first." : `${ifTooHeavy}.`);
@@ -228,12 +231,17 @@ export async function findNeededLimits(
 }
 
 /** Formats a failed program's stderr, preceded by any advice. Returns an empty string if stderr is empty. */
-export function withAdvice(diagnostics: string): string {
+export function withAdvice(pkg: Package, diagnostics: string): string {
   // The interpreter's own advice on modules doesn't know which one is missing.
   const shown = diagnostics.replace(/\nThe standard library is here.*/g, "");
   return diagnostics === ""
     ? ""
-    : `${explainMissingFile(diagnostics)}${explainMissingModule(diagnostics)}${explainStackOverflow(diagnostics)} It said:\n${shown}`;
+    : `${explainMissingFile(diagnostics)}${explainMissingModule(diagnostics)}${explainStackOverflow(diagnostics)}${explainVersions(pkg, diagnostics)} It said:\n${shown}`;
+}
+
+function explainVersions(pkg: Package, diagnostics: string): string {
+  const sentence = explainScriptError(pkg, diagnostics);
+  return sentence === undefined ? "" : ` ${sentence}`;
 }
 
 function explainStackOverflow(diagnostics: string): string {
@@ -249,6 +257,11 @@ function explainMissingFile(diagnostics: string): string {
   if (name === undefined || !existsSync(name)) return "";
   const inside = toPackageName(normalize(name));
   const there = nameInPackage(inside);
+  if (isSpacedFileName(inside))
+    return (
+      ` The program doesn't get "${name}". Send it with --data ${shellWord(inside.includes("/") ? `${inside}=${name}` : name)}, ` +
+      "and spell that name in the script or in an --arg, so that it keeps its spaces."
+    );
   if (there !== inside && isSafeFileName(there))
     return (
       ` A program can't get a file called "${name}". ` +
@@ -262,7 +275,8 @@ function explainMissingFile(diagnostics: string): string {
 /** Alternatives to well-known Python modules whose wheels wouldn't work. */
 const ALTERNATIVES: readonly (readonly [names: string, advice: string])[] = [
   ["requests httpx aiohttp urllib3 boto3 _ssl", "There's no network. Download the data first, and add it with --data."],
-  ["matplotlib seaborn PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
+  ["matplotlib seaborn", "Write the numbers to a CSV file. For a bar chart: quorate job preview chart --data FILE."],
+  ["PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
   [
     "scipy sklearn statsmodels torch tensorflow numba polars pyarrow",
     "It has compiled parts. Use numpy, pandas or statistics.",
@@ -326,14 +340,14 @@ export function getStartupWarning({ manifest }: Package, result: RunResult | und
   return `The program already fails here: ${why}. It will probably fail at the providers too, and you'd still pay.`;
 }
 
-function requireProgram({ manifest }: Package, result: RunResult): void {
+function requireProgram(pkg: Package, result: RunResult): void {
   if (result.kind !== "failed") return;
   const { cause, diagnostics } = result;
   // A script is valid once it parses. What it throws later may be its intended result.
   if (cause !== FailureCause.ProgramInvalid && !/^(Uncaught SyntaxError| {2}File ")/.test(diagnostics)) return;
   throw new FatalError(
     "PROGRAM_UNUSABLE",
-    `${manifest.program} can't run: ${diagnostics.trim()}. Nothing was requested or paid. ` +
-      "Fix it, or name its kind with --runtime.",
+    `${pkg.manifest.program} can't run: ${diagnostics.trim()}. Nothing was requested or paid. ` +
+      `Fix it, or name its kind with --runtime.${explainVersions(pkg, diagnostics)}`,
   );
 }

@@ -9,13 +9,14 @@ import { findLockedVersion } from "../legacy/locked-version.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { requireOriginBlocks } from "../origins/recipe.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";
-import { checkTaskTables, warnAboutTrial } from "./batch.ts";
+import { checkTaskTables } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
 import type { WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, WithTables } from "./job-request.ts";
 import { describeTables, loadWork } from "./load-work.ts";
 import { TERM_NAMES } from "./request-schema.ts";
 import { requireTrust } from "./trust.ts";
+import { createWarningHooks } from "./warning-hooks.ts";
 
 /** One call of a connection. */
 export type Call = {
@@ -59,7 +60,7 @@ export async function toJobDraft(
     label: label ?? frontEnd?.defaultLabel,
     localRun,
     draw,
-    hooks: frontEnd,
+    hooks: frontEnd ?? createWarningHooks(call.warn),
   };
   return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
 }
@@ -86,7 +87,7 @@ export async function toBatchDraft(
     tasks,
     autoLimits,
     localRun,
-    hooks: frontEnd ?? { showTrial: async (_tasks, run) => warnAboutTrial(await run(), warn) },
+    hooks: frontEnd ?? createWarningHooks(warn),
   };
   return { draft, tables: describeTables(pkg) };
 }

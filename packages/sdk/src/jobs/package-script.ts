@@ -1,5 +1,5 @@
 import { FatalError, utf8 } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
 import { encodeFiles } from "../internal/encode-files.ts";
 import type { MakePackageParameters } from "../requester/request/make-package.ts";
 import { type LimitOptions, resolveLimits } from "./limits.ts";
@@ -26,7 +26,7 @@ export function packageScript({
   const data = encodeFiles(files);
   if (data.has(PROGRAM))
     throw new FatalError("USAGE_FILE", `${PROGRAM} is the script's name. Give the file another one.`);
-  return {
+  return withRequiredEngine({
     manifest: {
       version: 1,
       engine: newestEngine("quickjs"),
@@ -36,5 +36,5 @@ export function packageScript({
       limits: resolveLimits(limits),
     },
     files: new Map([[PROGRAM, utf8(script)], ...data]),
-  };
+  });
 }

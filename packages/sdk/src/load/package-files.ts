@@ -1,5 +1,5 @@
 import { engineOf, FatalError, type Manifest, parseManifest, shellWord } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
 import { resolveLimits } from "../jobs/limits.ts";
 import { cacheFolder } from "./cache-folder.ts";
 import { readFiles } from "./read-files.ts";
@@ -48,7 +48,7 @@ export async function packageFiles(source: ProgramSource, spelling: OptionSpelli
     ...(stdin === undefined ? {} : { stdin }),
     limits: resolveLimits(source.limits, found?.interpreter),
   } satisfies Manifest);
-  const pkg = { manifest, files };
+  const pkg = withRequiredEngine({ manifest, files });
   return { ...(found?.interpretedBy(found.interpreter, pkg) ?? pkg), ...(notes.length === 0 ? {} : { notes }) };
 }
 

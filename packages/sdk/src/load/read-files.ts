@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join, normalize, relative } from "node:path";
 import {
   FatalError,
+  findSpacedNamesInUse,
   isQuorateError,
   isSafeFileName,
   MAX_FILES,
@@ -33,7 +34,8 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const paths = [source.data ?? []].flat();
   const inMemory = encodeFiles(source.files ?? {});
   const files = new Map<string, Uint8Array>();
-  const notes: string[] = [];
+  /** By their names in `files`. */
+  const requestedNames = new Map<string, string>();
   // Standard input is also a file of the package, so naming it again adds nothing.
   const isStdin = (path: string): boolean =>
     stdin !== undefined && !inMemory.has(stdin) && normalize(path) === normalize(stdin);
@@ -58,7 +60,7 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
     const long = toPackageName(normalize(path));
     const requestedName = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
     const name = nameInPackage(requestedName);
-    if (name !== requestedName) notes.push(`The program finds "${requestedName}" under the name ${name}.`);
+    if (name !== requestedName) requestedNames.set(name, requestedName);
     if (!isSafeFileName(name))
       throw new FatalError(
         "USAGE_FILE",
@@ -78,7 +80,27 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const stdinName = stdin === undefined ? undefined : add(stdin, inMemory.get(stdin));
   for (const path of data) add(path);
   for (const [name, content] of inMemory) if (name !== program && name !== stdin) add(name, content);
-  return { program: programName, stdin: stdinName, files, notes };
+  return restoreSpaces({ program: programName, stdin: stdinName, files }, requestedNames, source);
+}
+
+/** Gives data files their spaces back where the program needs them, and notes the names that stay changed. */
+function restoreSpaces(
+  { program, stdin, files }: Omit<ProgramFiles, "notes">,
+  requestedNames: ReadonlyMap<string, string>,
+  { args = [], env = {} }: ProgramSource,
+): ProgramFiles {
+  const job = { program, files, args: [...args, ...Object.values(env)] };
+  const inUse = findSpacedNamesInUse([...requestedNames.values()], job);
+
+  const named = new Map<string, Uint8Array>();
+  const notes: string[] = [];
+  for (const [name, content] of files) {
+    const requested = requestedNames.get(name) ?? name;
+    const keepsSpaces = inUse.includes(requested) && name !== program && name !== stdin;
+    named.set(keepsSpaces ? requested : name, content);
+    if (!keepsSpaces && requested !== name) notes.push(`The program finds "${requested}" under the name ${name}.`);
+  }
+  return { program, stdin, files: named, notes };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
+import { describeVersions } from "@quorate/runtimes";
 import { withLimits } from "@quorate/sdk/internal";
 import type { BatchOutput } from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
@@ -100,6 +101,8 @@ async function loadWork(
   const inputs = { ...timed, origins: await fetchData(context, options, "job map") };
   const pkg = await loadAndConfirm(context, pinned, setsArguments ? { ...inputs, arg: work.args } : inputs, false);
   for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
+  const versions = describeVersions(pkg);
+  if (versions !== undefined) output.step(`it runs on ${versions}`);
   return { work, pkg, programId };
 }
 

@@ -60,11 +60,11 @@ export async function showTrial(
     const what = `The program fails for ${describeTask(number)}. ${limit}`;
     // A user who is prompted before paying can decide about one bad row.
     if (options.yes !== true && failed.length < tried.length)
-      output.warn(`${what}If you continue, you pay for this task too.${withAdvice(diagnostics)}`);
+      output.warn(`${what}If you continue, you pay for this task too.${withAdvice(pkg, diagnostics)}`);
     else
       throw new FatalError(
         "JOB_FAILED",
-        `${what}Nothing was requested or paid.${withAdvice(diagnostics)}\nTo run all tasks anyway, add --no-preview.`,
+        `${what}Nothing was requested or paid.${withAdvice(pkg, diagnostics)}\nTo run all tasks anyway, add --no-preview.`,
       );
   }
 

@@ -1,9 +1,11 @@
 // Turns the flags of `job run`, `job request` and `job repeat` into the request that a connection takes.
 import type { Package } from "@quorate/core";
+import { describeVersions } from "@quorate/runtimes";
 import { identifyProgram } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
 import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
+import { findRunWarnings } from "@quorate/sdk/internal/node";
 import type { JobRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
@@ -39,6 +41,8 @@ export async function loadJob(context: Context, program: string, options: Reques
   if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);
+  const versions = describeVersions(pkg);
+  if (versions !== undefined) output.step(`it runs on ${versions}`);
 
   const work = { pkg, autoLimits: pkg.autoLimits, snapshot };
   if (options.preview === true || pkg.isRehearsal) return { program, options, work };
@@ -46,6 +50,7 @@ export async function loadJob(context: Context, program: string, options: Reques
   const seen = await checkStartup(pkg, signal);
   const failure = getStartupWarning(pkg, seen);
   if (failure !== undefined) output.warn(failure);
+  for (const text of seen === undefined ? [] : await findRunWarnings(pkg, seen)) output.warn(text);
 
   // `job request` has no preview, but still compares the result of a short program.
   const result = options.preview === undefined ? await getShortResult(pkg, seen, signal) : undefined;

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, extname, normalize } from "node:path";
-import { FatalError } from "@quorate/core";
+import { FatalError, isSpacedFileName } from "@quorate/core";
 import { isPattern } from "@quorate/core/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
 import { type AnnouncedDraw, hashRules } from "@quorate/sdk";
@@ -133,5 +133,7 @@ function withPlaceholders(options: ProgramOptions): ProgramOptions {
 
 function parseFile(text: string): { readonly name: string; readonly path: string } {
   const at = existsSync(text) ? -1 : text.indexOf("=");
-  return { name: nameInPackage(at < 1 ? basename(text) : text.slice(0, at)), path: text.slice(at + 1) };
+  const name = at < 1 ? basename(text) : text.slice(0, at);
+  // The loader decides whether a name keeps its spaces.
+  return { name: isSpacedFileName(name) ? name : nameInPackage(name), path: text.slice(at + 1) };
 }

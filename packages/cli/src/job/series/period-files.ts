@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { FatalError, isSafeFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
+import { FatalError, isSafeFileName, isSpacedFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
 import { download } from "@quorate/sdk/internal/node";
 import { toLocalName } from "../result/file-names.ts";
 
@@ -13,7 +13,8 @@ export const PERIOD = "{period}";
  */
 export function parseFileOption(given: string): { readonly name?: string; readonly place: string } {
   const at = given.indexOf("=");
-  if (!isUrl(given) && at > 0 && isSafeFileName(given.slice(0, at)) && !existsSync(given)) {
+  const isNamed = at > 0 && [isSafeFileName, isSpacedFileName].some((isName) => isName(given.slice(0, at)));
+  if (!isUrl(given) && isNamed && !existsSync(given)) {
     return { name: given.slice(0, at), place: given.slice(at + 1) };
   }
   const path = isUrl(given) ? decodeURI(new URL(given).pathname) : given;

@@ -1,7 +1,8 @@
 import { type Manifest, utf8, withDataNote } from "@quorate/core";
+import { withRequiredEngine } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
-import { findProgramProblem, getEngineName } from "./files.ts";
+import { findProgramProblem, getEngineName, nameFiles } from "./files.ts";
 import { getListSettings, withTableArgs } from "./fixed-list.ts";
 import { type LimitProblems, parseLimits } from "./limits.ts";
 
@@ -57,9 +58,9 @@ export function buildParts(
   if (program === undefined || engine === undefined || firstProblem !== undefined) return { problems };
   const parts: Parts = {
     manifest: { version: 1, engine, program: program.name, args, env: {}, ...(stdin !== "" && { stdin }), limits },
-    files: new Map([program, ...files.data].map(({ name, bytes }) => [name, bytes])),
+    files: nameFiles(program, files.data, args, stdin),
   };
-  return withDataNote(parts, files.note);
+  return withDataNote(withRequiredEngine(parts), files.note);
 }
 
 /** Hashes the form's content, to check that the preview ran exactly what would be sent. */

@@ -86,3 +86,12 @@ it("a stored draft is read with defaults, and one of another version is not", ()
   assert.deepEqual(read.limits, { ...emptyDraft.limits, fuelMillions: "5" });
   assert.equal(read.terms.seats, "5");
 });
+
+it("keeps the spaces in a dropped file's name for a program that opens it that way", () => {
+  const program = { name: "a.py", bytes: utf8('open("May sales.csv")') };
+  const added = addFiles({ program, data: [] }, [{ name: "May sales.csv", bytes: utf8("n") }]);
+  const parts = buildParts(emptyDraft, added.files, engines);
+
+  assert.ok(parts.problems === undefined && parts.files.has("May sales.csv"));
+  assert.deepEqual([parts.manifest.engine.version, added.notices], ["1.5.0", []]);
+});

@@ -11,6 +11,8 @@ import type { LaterSettings } from "./fixed-list.ts";
 export type DraftFile = {
   readonly name: string;
   readonly bytes: Uint8Array;
+  /** Its name before spaces became underscores. A program that spells it this way gets it under this name. */
+  readonly givenName?: string;
   /** Answers to its doubts, for a table of tasks or one of two lists. */
   readonly reading?: RequestDraft["reading"];
   /** The table that it was converted from, which never leaves the browser. */

@@ -1,4 +1,4 @@
-import { findScriptWarnings, runtimeOf } from "@quorate/runtimes";
+import { runtimeOf } from "@quorate/runtimes";
 import { hitLimit, identifyProgram } from "@quorate/sdk";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
@@ -16,6 +16,7 @@ import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
 
 const NeededLimits = lazy(() => import("./needed-limits.tsx"));
+const ScriptNotes = lazy(() => import("./script-notes.tsx"));
 const TriedTasks = lazy(() => import("./tasks/tried-tasks.tsx"));
 
 /** The free run in this browser. */
@@ -45,7 +46,6 @@ export function ResultPane({
   readonly onLimits: (limits: DraftLimits) => void;
 }): ReactNode {
   const { state, isAutomatic, start, stop } = live;
-  const cautions = useMemo(() => (parts === undefined ? [] : findScriptWarnings(parts)), [parts]);
   const isBusy = state.kind === "loading" || state.kind === "running";
 
   const renderResult = (): ReactNode => {
@@ -112,11 +112,9 @@ export function ResultPane({
                   Three of your {formatInteger(tasks.tasks.length)} inputs show what all of them take.
                 </p>
               ) : undefined}
-              {cautions.map((words) => (
-                <Note key={words} tone="warn">
-                  <p>{words}</p>
-                </Note>
-              ))}
+              <Suspense>
+                <ScriptNotes parts={parts} run={state.kind === "done" ? state.run : undefined} />
+              </Suspense>
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
               {renderResult()}
               {state.kind === "done" && tasks === undefined && needsMore(state.run) ? (

@@ -11,8 +11,14 @@ import { type Reading, readSheet } from "./sheet.ts";
  */
 export async function converted(file: DraftFile, reading: Reading = {}): Promise<DraftFile> {
   const { columns, rows, doubts } = await readSheet(file, reading, true);
-  const [name = "table.csv"] = safeFileNames([file.name.replace(/\.\w+$/, ".csv")]);
-  return { name, bytes: utf8(writeTable([columns, ...rows])), from: { file, reading, isInDoubt: doubts.length > 0 } };
+  const givenName = (file.givenName ?? file.name).replace(/\.\w+$/, ".csv");
+  const [name = "table.csv"] = safeFileNames([givenName]);
+  return {
+    name,
+    ...(givenName !== name && { givenName }),
+    bytes: utf8(writeTable([columns, ...rows])),
+    from: { file, reading, isInDoubt: doubts.length > 0 },
+  };
 }
 
 /**

@@ -1,0 +1,27 @@
+import { requireSuccess } from "../jobs/local-run.ts";
+import type { PrepareHooks } from "../jobs/prepare/types.ts";
+import { explainRunError, findRunWarnings } from "../load/run-warnings.ts";
+import { warnAboutTrial } from "./batch.ts";
+
+/** Reports on the local run before payment, for a call that has no front end to do so. */
+export function createWarningHooks(warn: (message: string) => void): PrepareHooks {
+  return {
+    async showPreview(pkg, fit) {
+      const { result } = await fit();
+      for (const warning of await findRunWarnings(pkg, result)) warn(warning);
+      if (result.kind !== "failed") return;
+
+      const versions = await explainRunError(pkg, result.diagnostics);
+      if (versions !== undefined) requireSuccess({ ...result, diagnostics: `${versions}\n${result.diagnostics}` });
+    },
+
+    async showTrial(_tasks, run) {
+      const trial = await run();
+      warnAboutTrial(trial, warn);
+      for (const warning of await findRunWarnings(trial.pkg, trial.result)) warn(warning);
+
+      const versions = await explainRunError(trial.pkg, trial.tried.map(({ said }) => said).join("\n"));
+      if (versions !== undefined) warn(versions);
+    },
+  };
+}

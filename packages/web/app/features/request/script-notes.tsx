@@ -1,0 +1,40 @@
+import { programHashOf } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
+import { describeVersions, explainScriptError, findOutputWarnings, findScriptWarnings } from "@quorate/runtimes";
+import { type ReactNode, useMemo } from "react";
+import { Note } from "../../ui/index.ts";
+import type { TriedRun } from "../../workers/run.ts";
+import type { Parts } from "./draft.ts";
+
+/** A script's versions, and how it may behave differently than on its author's computer. */
+export default function ScriptNotes({
+  parts,
+  run,
+}: {
+  readonly parts: Parts;
+  readonly run: TriedRun | undefined;
+}): ReactNode {
+  const versions = useMemo(() => describeVersions(parts), [parts]);
+  const warnings = useMemo(() => [...findScriptWarnings(parts), ...findRunWarnings(parts, run)], [parts, run]);
+  return (
+    <>
+      {versions === undefined ? undefined : <p className="soft small">{versions}</p>}
+      {warnings.map((words) => (
+        <Note key={words} tone="warn">
+          <p>{words}</p>
+        </Note>
+      ))}
+    </>
+  );
+}
+
+function findRunWarnings(parts: Parts, run: TriedRun | undefined): readonly string[] {
+  if (run?.kind === "failed") return [explainScriptError(parts, run.diagnostics) ?? []].flat();
+  if (run?.kind !== "ok") return [];
+  if (!run.wasLogOmitted) return findOutputWarnings(parts, run.output);
+  // Ready programs log a summary on purpose.
+  if (programOfHash(programHashOf(parts)) !== undefined) return [];
+  return [
+    "Lines from console.log are left out of the result, because the program also prints, returns a result or writes a file. To keep them, use print. For logs that are only for you, use console.error.",
+  ];
+}
