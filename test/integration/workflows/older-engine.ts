@@ -1,8 +1,8 @@
-// Preloaded into a process, this makes it a build that lacks the newest version of the JavaScript engine.
+// Preloaded into a process, this makes it a build that lacks the default version of the JavaScript engine.
 import assert from "node:assert/strict";
 import { registerHooks } from "node:module";
 
-const NEWEST = /^.*name: "quickjs".*$/m;
+const NEWEST = /^ *Object\.freeze\(\{ name: "quickjs".*$/m;
 
 registerHooks({
   load(url, context, nextLoad) {

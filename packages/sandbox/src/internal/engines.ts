@@ -98,9 +98,10 @@ export function hasStreams({ version }: Engine): boolean {
   return version === EXTENDED_ENGINES.quickjs.version;
 }
 
-/** The version that seeds random numbers. A script that only mentions streams ran without them, and keeps its result. */
+/** The version that seeds random numbers. Moving a package to an extended version doesn't change them. */
 export function getSeedVersion(engine: Engine): string {
-  return hasStreams(engine) ? "0.32.0+9" : engine.version;
+  if (hasStreams(engine)) return "0.32.0+9";
+  return engine.version === "1.5.0" ? "1.4.0" : engine.version;
 }
 
 /** Whether an engine gives numpy a SIMD kernel for matrix products, which take less fuel with it. */

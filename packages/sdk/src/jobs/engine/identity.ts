@@ -1,7 +1,7 @@
 // How a later call recognizes a run. An engine's version never counts, so that an update doesn't pay for a run again.
 // Neither does the note about the data, so that confirming a table's mapping doesn't.
 
-import { type Engine, encodePackage, type Package, utf8, withDataNote } from "@quorate/core";
+import { type Engine, encodePackage, isSpacedFileName, type Package, utf8, withDataNote } from "@quorate/core";
 import { sha256 } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
@@ -15,6 +15,8 @@ import type { RunState } from "./state.ts";
 
 /** These stand for every version, because saved fingerprints include them. Never change them. */
 const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
+/** The same for a package with spaces in a file name, which those versions can't encode. */
+const HASHED_WITH_SPACES: typeof HASHED_VERSIONS = { "wasi-p1": "1.5.0", quickjs: "0.32.0+10" };
 
 /** Stands for every no-result fee in a run's key. Never change it. */
 const HASHED_CALLOUT_BPS = 1_000;
@@ -62,9 +64,10 @@ export function identifyJob(
 
   const pkg = withDataNote(noted, undefined);
   const { name, version } = pkg.manifest.engine;
-  const packageHash = sha256(encodePackage(withEngine(pkg, { name, version: HASHED_VERSIONS[name] })));
+  const hashed = [...pkg.files.keys()].some(isSpacedFileName) ? HASHED_WITH_SPACES : HASHED_VERSIONS;
+  const packageHash = sha256(encodePackage(withEngine(pkg, { name, version: hashed[name] })));
   const fingerprints: [string, ...string[]] = [hash(terms, packageHash)];
-  if (version !== HASHED_VERSIONS[name]) fingerprints.push(hash(terms, sha256(encodePackage(pkg))));
+  if (version !== hashed[name]) fingerprints.push(hash(terms, sha256(encodePackage(pkg))));
 
   // The no-result fee follows gas too. Releases kept it in their keys.
   const unpriced = hash({ ...withoutPrice(terms), calloutBps: HASHED_CALLOUT_BPS }, packageHash);
