@@ -94,6 +94,13 @@ describe("connect", () => {
     assert.equal((await quorate.client.requester.listJobs()).length, 1);
   });
 
+  it("pays for a job that streams a file with a space in its name, and certifies it", async (t) => {
+    const quorate = await open(t);
+    const files = { "main.js": 'require("fs").createReadStream("a b.txt").pipe(process.stdout)', "a b.txt": "42" };
+    const { jobId, text } = await quorate.runJob({ ...job, files });
+    assert.deepEqual([text, new TextDecoder().decode((await quorate.certify(jobId)).result)], ["42", "42"]);
+  });
+
   it("pays through an ethers JsonRpcSigner, whose provider stands in for a missing endpoint", async (t) => {
     const provider = new JsonRpcProvider(market.chain.rpcUrl, undefined, { batchMaxCount: 1 });
     t.after(() => provider.destroy());
