@@ -1,6 +1,7 @@
 import { type ByteReader, ByteWriter, ModuleRejected } from "./bytes.ts";
 import { FloatFlow } from "./float-flow.ts";
 import { limit, moduleLimits } from "./limits.ts";
+import { findLoopSums, type Instruction } from "./loop-sums.ts";
 import { ArithmeticResults, type CanonicalNan, getCanonicalVectorNan } from "./nan.ts";
 import { F32, F64, I32, I64, referenceType, V128, valueType } from "./types.ts";
 
@@ -47,7 +48,11 @@ const MAX_ANALYZED_BYTES = 2 ** 17;
  */
 const MAX_BRANCHING_FUNCTION = { bytes: 2 ** 15, locals: 256 } as const;
 const BLOCK = 0x02;
+const LOOP = 0x03;
 const END = 0x0b;
+const BR_IF = 0x0d;
+/** Opcodes up to `return` are control flow. */
+const LAST_CONTROL = 0x0f;
 const VECTOR = 0xfd;
 
 /** What the instructions of a module refer to. */
@@ -75,6 +80,10 @@ export class FunctionRewriter {
   #flow: FloatFlow | undefined;
   /** The NaN canonicalizations in the body, by the producing instruction's end offset. */
   #guards: { readonly result: number; readonly start: number; readonly end: number }[] = [];
+  /** The instructions since the head of a loop, until there's other control flow. */
+  #loop: Instruction[] | undefined;
+  /** For each result whose guard has moved behind its loop, where that guard starts. */
+  readonly #moved = new Map<number, number>();
   #temporaries: number[] = [];
   #localCount = 0;
   #mayBranch = false;
@@ -106,6 +115,7 @@ export class FunctionRewriter {
     }
     this.#flow = floats.length > 0 ? new FloatFlow(floats) : undefined;
     this.#guards = [];
+    this.#moved.clear();
     const groupsEnd = reader.pos;
     this.#localCount = locals;
     this.#mayBranch = isFollowed && bytes <= MAX_BRANCHING_FUNCTION.bytes && locals <= MAX_BRANCHING_FUNCTION.locals;
@@ -129,7 +139,9 @@ export class FunctionRewriter {
     limit(locals + this.#temporaries.length, moduleLimits.locals, "locals with those that metering adds");
     // Count all guards, so that every build of an engine rejects the same functions.
     const size = limit(header.length + body.length, moduleLimits.bodyBytes, "bytes of a function");
-    const needless = this.#guards.filter(({ result }) => !this.#flow?.isSeen(result));
+    const needless = this.#guards.filter(
+      ({ result, start }) => !this.#flow?.isSeen(result) || start < (this.#moved.get(result) ?? 0),
+    );
     out.u32(needless.reduce((rest, { start, end }) => rest - (end - start), size));
     out.raw(header.view());
     let from = 0;
@@ -341,6 +353,30 @@ export class FunctionRewriter {
     this.#op(0x20, temporary);
   }
 
+  /** Records the body of a loop without branches, and moves the guards of its sums behind it. */
+  #followLoop(reader: ByteReader, op: number, operand: number): void {
+    const loop = this.#loop;
+    if (op > LAST_CONTROL) {
+      loop?.push({ op, end: reader.pos, operand });
+      return;
+    }
+
+    this.#loop = op === LOOP ? [] : undefined;
+    const repeatsLoop = op === BR_IF && operand === 0;
+    if (loop === undefined || !repeatsLoop) return;
+
+    for (const { local, result, canonical } of findLoopSums(loop)) {
+      this.#writeTo(reader.bytes, reader.pos);
+      const start = this.#body.length;
+      this.#op(0x20, local);
+      this.#canonicalize(canonical);
+      this.#op(0x21, local);
+
+      this.#guards.push({ result, start, end: this.#body.length });
+      this.#moved.set(result, start);
+    }
+  }
+
   #memoryMaximum(): number {
     const { memoryMax } = this.#module;
     if (memoryMax === undefined) throw new ModuleRejected("no memory");
@@ -357,14 +393,14 @@ export class FunctionRewriter {
     while (depth > 0) {
       const start = reader.pos;
       const op = reader.byte();
-      let local = -1;
+      let operand = -1;
       if (this.#module.isEarlier || (op !== BLOCK && op !== END)) this.#pending += 1;
       switch (op) {
         case BLOCK:
           blockType(reader);
           depth += 1;
           break;
-        case 0x03: // loop
+        case LOOP:
           blockType(reader);
           depth += 1;
           branches += 1;
@@ -392,9 +428,9 @@ export class FunctionRewriter {
           this.#spillBefore(source, start);
           break;
         case 0x0c: // br
-        case 0x0d: {
-          // br_if
-          const leaves = reader.u32() >= depth - 1;
+        case BR_IF: {
+          operand = reader.u32();
+          const leaves = operand >= depth - 1;
           branches += 1;
           this.#flush(source, start);
           if (leaves) this.#spillBefore(source, start);
@@ -429,8 +465,8 @@ export class FunctionRewriter {
         case 0x20: // local.get
         case 0x21: // local.set
         case 0x22: // local.tee
-          local = reader.u32();
-          if (local >= this.#localCount) throw new ModuleRejected("unknown local");
+          operand = reader.u32();
+          if (operand >= this.#localCount) throw new ModuleRejected("unknown local");
           break;
         case 0x23: // global.get
         case 0x24: // global.set
@@ -478,7 +514,8 @@ export class FunctionRewriter {
           this.#rewriteMiscellaneous(reader, start);
           break;
         case VECTOR:
-          this.#rewriteVector(reader);
+          operand = reader.u32();
+          this.#rewriteVector(reader, operand);
           break;
         default:
           if (op >= 0x28 && op <= 0x3e) {
@@ -488,7 +525,8 @@ export class FunctionRewriter {
           }
       }
       this.#results.follow(op, reader.pos);
-      if (op !== VECTOR) this.#flow?.follow(op, reader.pos, local);
+      if (op !== VECTOR) this.#flow?.follow(op, reader.pos, operand);
+      if (this.#mayBranch && this.#flow !== undefined) this.#followLoop(reader, op, operand);
       // Earlier engines reject a function that is too long once every result is canonicalized.
       if (this.#module.isEarlier) this.#writeTo(source, reader.pos);
     }
@@ -555,8 +593,7 @@ export class FunctionRewriter {
     }
   }
 
-  #rewriteVector(reader: ByteReader): void {
-    const op = reader.u32();
+  #rewriteVector(reader: ByteReader, op: number): void {
     if (op > 0xff) throw new ModuleRejected("relaxed vector instructions are not accepted");
     if (VECTOR_HOLES.has(op)) throw new ModuleRejected(`instruction 0xfd ${op} is not accepted`);
     if (op <= 11 || op === 0x5c || op === 0x5d) {

@@ -56,25 +56,54 @@ const bodies = fc.constantFrom<Shape>("f32x4", "f64x2").chain((shape) =>
 function meter(statements: string, last: string, policy: Partial<InstrumentPolicy>): Uint8Array<ArrayBuffer> {
   const source = wasm(`(module (memory (export "memory") 1) (data (i32.const 0) "\\01\\02\\c0\\ff\\00\\00\\f8\\ff")
     (func $inner (param $given v128) (result v128) (local $a v128) (local $round i32) (local $b v128) (local $c v128) (local $scalar f64)
-      (loop ${statements} (br_if 0 (local.tee $round (i32.eqz (local.get $round)))))
+      (block $exit (loop ${statements} (br_if 0 (local.tee $round (i32.eqz (local.get $round))))))
       ${last})
     (func (export "run") (v128.store (i32.const 16) (call $inner (v128.const f32x4 1 2 3 -nan:0x45)))))`);
   return instrumentModule(source, { maxMemoryPages: 1, ...policy }).bytes as Uint8Array<ArrayBuffer>;
 }
 
+function assertSameVectors(statements: readonly string[], last: string): void {
+  const [followed, everywhere] = [{ inLocals: true }, { isEarlier: true }].map((policy) => {
+    const module = new WebAssembly.Module(meter(statements.join(" "), last, policy));
+    const { run, memory } = new WebAssembly.Instance(module).exports;
+    (run as () => void)();
+    return new Uint32Array((memory as WebAssembly.Memory).buffer, 16, 20);
+  });
+  assert.deepEqual(followed, everywhere);
+}
+
 test("a program sees the same vectors as with canonical NaNs after every instruction", () => {
   fc.assert(
-    fc.property(bodies, ([statements, last]) => {
-      const [followed, everywhere] = [{ inLocals: true }, { isEarlier: true }].map((policy) => {
-        const module = new WebAssembly.Module(meter(statements.join(" "), last, policy));
-        const { run, memory } = new WebAssembly.Instance(module).exports;
-        (run as () => void)();
-        return new Uint32Array((memory as WebAssembly.Memory).buffer, 16, 4);
-      });
-      assert.deepEqual(followed, everywhere);
-    }),
+    fc.property(bodies, ([statements, last]) => assertSameVectors(statements, last)),
     { seed: 23, numRuns: 400 },
   );
+});
+
+test("a loop's sums are the same, however the loop reads, replaces or leaves them", () => {
+  const forms = fc.constantFrom<(name: string, value: string) => string>(
+    (name) => `(local.set ${name} (f64x2.add (local.get ${name}) (v128.load (i32.const 0))))`,
+    (name, value) => `(local.set ${name} (f64x2.mul (v128.load (i32.const 0)) ${value}))`,
+    (name, value) => `(local.set ${name} (f32x4.add (local.get ${name}) ${value}))`,
+    (name, value) => `(local.set $c (local.tee ${name} (f64x2.sqrt ${value})))`,
+    (name, value) => `(local.set ${name} ${value})`,
+    (name) => `(v128.store (i32.const 32) (local.get ${name}))`,
+    () => "(br_if $exit (local.get $round))",
+  );
+  const statement = fc.tuple(forms, local, vector("f64x2", 1)).map(([form, ...parts]) => form(...parts));
+  const showAll = `(v128.store (i32.const 48) (local.get $a)) (v128.store (i32.const 64) (local.get $b))
+    (v128.store (i32.const 80) (local.get $c)) (local.get $given)`;
+
+  fc.assert(
+    fc.property(fc.array(statement, { minLength: 1, maxLength: 4 }), (body) => assertSameVectors(body, showAll)),
+    { seed: 29, numRuns: 300 },
+  );
+});
+
+test("a running sum gets its canonical NaN after the loop", () => {
+  const sum = "(local.set $a (f64x2.add (local.get $a) (local.get $given)))";
+  const code = Buffer.from(meter(sum, "(local.get $a)", { inLocals: true }));
+
+  assert.ok(code.indexOf("fd0c000000000000f87f", 0, "hex") > code.lastIndexOf("0d00", undefined, "hex"));
 });
 
 test("in a sum of products, only the sum gets a canonical NaN, and only if its bits can be seen", () => {
