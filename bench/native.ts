@@ -48,8 +48,9 @@ try {
 const entries = Object.entries(comparisons);
 const mismatches = [...Object.values(comparisons), ...ready].filter(({ matches }) => !matches).length;
 const ratios = Object.fromEntries(entries.map(([name, { ratio }]) => [name, ratio]));
+const floorRatios = Object.fromEntries(entries.map(([name, { floorRatio }]) => [name, floorRatio]));
 
 console.table(comparisons);
 console.table(ready);
-if (json) console.log(JSON.stringify({ native: { mismatches, ratios, ready } }));
+if (json) console.log(JSON.stringify({ native: { mismatches, ratios, floorRatios, ready } }));
 if (mismatches > 0 || (isSmoke && entries.length + ready.length === 0)) process.exitCode = 1;

@@ -2,9 +2,11 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { loadPackage } from "../../packages/cli/src/package/load-package.ts";
 import type { PackageOptions } from "../../packages/cli/src/package/package-options.ts";
+import { encodeInput } from "../../packages/sandbox/src/internal/frames.ts";
 import { bundledSandbox } from "../../scripts/lib/programs.ts";
 import { isSmoke, pickSize } from "./options.ts";
 
@@ -21,6 +23,8 @@ export type Program = {
   /** What `job run` would get. */
   readonly file: string;
   readonly options?: PackageOptions;
+  /** Whether to measure its module without metering too. */
+  readonly hasFloor?: boolean;
 };
 
 export type Comparison = {
@@ -28,6 +32,10 @@ export type Comparison = {
   readonly sandboxS: number;
   readonly ratio: number;
   readonly matches: boolean;
+  /** The same module in plain Node: unmetered, optimized, and without start-up. */
+  readonly floorS?: number;
+  /** The sandbox's time over the floor. */
+  readonly floorRatio?: number;
 };
 
 /** Lists the programs, and compiles those in C into the folder. */
@@ -44,11 +52,12 @@ export function listPrograms(folder: string): readonly Program[] {
   return [
     compile("c", "heat.c", folder, []),
     compile("simd", "product.c", folder, ["-msimd128"]),
-    script("python", PYTHON, "walk.py"),
-    { name: "sql", argv: ["sqlite3", "-csv", "-header", ":memory:", `.read "${sql}"`], file: sql },
+    { ...script("python", PYTHON, "walk.py"), hasFloor: true },
+    { name: "sql", argv: ["sqlite3", "-csv", "-header", ":memory:", `.read "${sql}"`], file: sql, hasFloor: true },
     script("pandas", PYTHON, "sales.py"),
     script("matmul", PYTHON, "matmul.py"),
     script("javascript", process.execPath, "walk.mjs"),
+    script("table", process.execPath, "sales.mjs"),
     sha256,
   ];
 }
@@ -59,15 +68,19 @@ function compile(name: string, source: string, folder: string, wasmFlags: readon
 
   execFileSync("clang", [...common, "-o", native]);
   execFileSync("clang", ["--target=wasm32-wasi", ...wasmFlags, ...common, "-nodefaultlibs", "-lc", "-o", file]);
-  return { name, argv: [native], file };
+  return { name, argv: [native], file, hasFloor: true };
 }
 
-/** Runs a program once each way. Both times include starting the process. */
-export async function compare({ argv, file, options }: Program, folder: string): Promise<Comparison> {
+/** Runs a program once each way. The native and the sandbox's time include starting the process. */
+export async function compare({ argv, file, options, hasFloor }: Program, folder: string): Promise<Comparison> {
   const [command = "", ...args] = argv;
   const env = { ...process.env, ...ONE_THREAD };
   const native = await measure(() => execFileSync(command, args, { env, encoding: "utf8" }));
-  const { seconds, value: result } = await runInSandbox(file, options ?? {}, folder);
+
+  // Limits don't change the speed, and the slowest programs need more than the default ones.
+  const pkg = await loadPackage(file, { wallTime: "10m", ...options }, folder);
+  const { seconds, value: result } = await runInSandbox(pkg, folder);
+  const floor = hasFloor ? measureFloor(pkg) : undefined;
 
   // SQLite's shell ends CSV lines with CRLF.
   const normalize = (text: string): string => text.replaceAll("\r\n", "\n");
@@ -76,18 +89,23 @@ export async function compare({ argv, file, options }: Program, folder: string):
     nativeS: native.seconds,
     sandboxS: seconds,
     ratio: Number((seconds / native.seconds).toFixed(1)),
-    matches: normalize(output) === normalize(native.value),
+    matches: normalize(output) === normalize(native.value) && (floor === undefined || floor.value === output),
+    ...(floor && { floorS: floor.seconds, floorRatio: Number((seconds / floor.seconds).toFixed(2)) }),
   };
 }
 
+function measureFloor(pkg: Package): Measured<string> {
+  const args = ["--no-liftoff", join(import.meta.dirname, "floor-process.ts")];
+  const input = Buffer.concat(encodeInput(pkg));
+  return JSON.parse(execFileSync(process.execPath, args, { input, encoding: "utf8" })) as Measured<string>;
+}
+
 /** Runs a program as a provider does, who has its interpreter cached. */
-async function runInSandbox(file: string, options: PackageOptions, folder: string): Promise<Measured<RunResult>> {
+async function runInSandbox(pkg: Package, folder: string): Promise<Measured<RunResult>> {
   const { runIsolated } = await bundledSandbox();
   // Bubblewrap starts the same process, but hides its CPU time.
   const settings = { isolation: "process", keep: join(folder, "cache") } as const;
 
-  // Limits don't change the speed, and the slowest programs need more than the default ones.
-  const pkg = await loadPackage(file, { wallTime: "10m", ...options }, folder);
   const withoutFuel = { ...pkg, manifest: { ...pkg.manifest, limits: { ...pkg.manifest.limits, fuel: 1 } } };
   await runIsolated(withoutFuel, settings);
 
