@@ -7,7 +7,7 @@ import { readDirectory } from "../directory/store.ts";
 import { sendToDirectory } from "../directory/transact.ts";
 import type { Context } from "../framework/context.ts";
 import { confirm, requireYes } from "../job/request/panel.ts";
-import { verifyBytecode } from "../network/verify.ts";
+import { describeUnconfirmed, verifyBytecode } from "../network/verify.ts";
 import { type Base, castVote, readBase, requireVoter, type Tally } from "./ballot.ts";
 import {
   countMajority,
@@ -85,7 +85,11 @@ async function approve(context: Context, base: Base, typed: string, options: Vot
   const changed = listChangedSettings(base.network, proposal.network);
   if (options.ceremony !== undefined || changed.some((name) => KEY_SETTINGS.includes(name)))
     await requireCeremony(context, base, proposal, options.ceremony);
-  if (changed.length > 0) await verifyBytecode(context, { ...context.network().network, ...proposal.network });
+  if (changed.length > 0) {
+    const network = { ...context.network().network, ...proposal.network };
+    const doubt = describeUnconfirmed(network, await verifyBytecode(context, network));
+    if (doubt !== undefined) context.output.warn(doubt);
+  }
 
   await confirm(context, "Check any new address with its owner. Vote for this?", "Nothing was sent.", options);
   return await castVote(context, base, proposal.roster);
