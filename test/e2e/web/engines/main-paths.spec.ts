@@ -1,5 +1,3 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { toLinkPart } from "@quorate/core";
 import { findLink, press, see } from "../support/engines/actions.ts";
 import { startFirefox } from "../support/engines/firefox.ts";
@@ -24,7 +22,7 @@ for (const [engine, start] of Object.entries(ENGINES)) {
     await press(tab, "Everything");
     const certificate = await findLink(tab, "#/certificate/");
     await tab.goto(certificate);
-    await rerun(tab, engine);
+    await rerun(tab);
 
     await tab.goto(new URL("#/questions", market.url).href);
     await press(tab, "Ask about ");
@@ -36,13 +34,10 @@ for (const [engine, start] of Object.entries(ENGINES)) {
   });
 }
 
-async function rerun(tab: Tab, name: string): Promise<void> {
+async function rerun(tab: Tab): Promise<void> {
   await see(tab, /Accepted by \d of \d providers/);
   await press(tab, "Run it again here");
   await see(tab, "Same result here.");
-
-  const folder = process.env.QUORATE_SCREENSHOTS;
-  if (folder) writeFileSync(join(folder, `rerun-${name}.png`), await tab.screenshot());
 }
 
 /** Blocking cookies makes Firefox deny every kind of storage. */
@@ -52,5 +47,5 @@ async function checkWithoutCookies(certificate: string): Promise<void> {
 
   await tab.goto(certificate);
   await see(tab, "This browser doesn't let the app store anything.");
-  await rerun(tab, "Firefox-without-cookies");
+  await rerun(tab);
 }

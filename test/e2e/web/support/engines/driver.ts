@@ -14,8 +14,6 @@ export type Driver = {
   goto(url: string): Promise<unknown>;
   /** Evaluates an expression that promises a string. */
   evaluate(expression: string): Promise<string>;
-  /** A PNG of the viewport. */
-  screenshot(): Promise<Buffer>;
 };
 
 /** Starts a browser that sends everything but loopback traffic to the proxy, and ends with `resources`. */

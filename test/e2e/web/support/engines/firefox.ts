@@ -34,10 +34,6 @@ export async function startFirefox(
       if (exceptionDetails !== undefined) throw new Error(exceptionDetails.text);
       return result.value;
     },
-    async screenshot() {
-      const { data } = await send<{ data: string }>("browsingContext.captureScreenshot", { context });
-      return Buffer.from(data, "base64");
-    },
   };
 }
 

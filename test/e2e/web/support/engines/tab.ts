@@ -41,6 +41,5 @@ async function startChromium(resources: AsyncDisposableStack, proxyPort: number)
   return {
     goto: (url) => page.goto(url),
     evaluate: (expression) => page.evaluate(expression),
-    screenshot: () => page.screenshot(),
   };
 }

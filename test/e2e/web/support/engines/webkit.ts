@@ -17,7 +17,6 @@ export async function startWebKit(resources: AsyncDisposableStack, proxyPort: nu
   return {
     goto: (url) => send(`${session}/url`, { url }),
     evaluate: (expression) => send(`${session}/execute/sync`, { script: `return ${expression};`, args: [] }),
-    screenshot: async () => Buffer.from(await send<string>(`${session}/screenshot`), "base64"),
   };
 }
 
