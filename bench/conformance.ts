@@ -38,11 +38,11 @@ const LOW_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];
 /** A `small` environment has fewer resources than a provider, so a run there may end without an answer. */
 type Place = { readonly times: number; readonly small?: true; readonly run: () => Promise<readonly string[]> };
 const places: Readonly<Record<string, Place>> = {
+  "web app in WebKit": { times: 1, small: true, run: () => runInPage(ENGINES.WebKit, packages) },
+  "web app in Firefox": { times: 1, small: true, run: () => runInPage(ENGINES.Firefox, packages) },
+  "web app in Chromium": { times: REPEATS, small: true, run: () => runInPage(ENGINES.Chromium, packages) },
   "child process": { times: REPEATS, run: child("process") },
   bubblewrap: { times: REPEATS, run: child("bubblewrap") },
-  "web app in Chromium": { times: REPEATS, small: true, run: () => runInPage(ENGINES.Chromium, packages) },
-  "web app in Firefox": { times: 1, small: true, run: () => runInPage(ENGINES.Firefox, packages) },
-  "web app in WebKit": { times: 1, small: true, run: () => runInPage(ENGINES.WebKit, packages) },
   ...Object.fromEntries(COMPILERS.map((flag) => [`V8 with ${flag}`, { times: 1, run: child("process", flag) }])),
   "little stack": { times: 1, small: true, run: child("process", "--stack-size=500") },
   "little memory": { times: 1, small: true, run: child("process", ...LOW_MEMORY) },
