@@ -1,4 +1,2 @@
-import { languages } from "@quorate/runtimes";
-
-/** The values of `--runtime`, for the help. */
-export const runtimeNames: string = [...languages.map(({ name }) => name), "js or wasi"].join(", ");
+/** The values of `--runtime`, for the help. They're spelled out, or every job command would load the runtimes' code. */
+export const runtimeNames: string = "lua, python, ruby, sqlite, js or wasi";

@@ -1,0 +1,8 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { languages } from "@quorate/runtimes";
+import { runtimeNames } from "./runtime-names.ts";
+
+test("the help names every language", () => {
+  assert.equal(runtimeNames, [...languages.map(({ name }) => name), "js or wasi"].join(", "));
+});
