@@ -48,9 +48,12 @@ export async function startProgram(
   const stop = (): void => {
     if (child.exitCode === null && child.signalCode === null) process.kill(-(child.pid as number));
   };
-  process.once("exit", stop);
+
+  // Its own process group doesn't get the terminal's signals.
+  const endings = ["exit", "SIGINT", "SIGTERM"];
+  for (const ending of endings) process.once(ending, stop);
   resources.defer(async () => {
-    process.off("exit", stop);
+    for (const ending of endings) process.off(ending, stop);
     stop();
     await ended;
   });
