@@ -24,8 +24,8 @@ export function useUnlockedResult(client: JobClient, jobId: Hex, isBlocked: bool
 
       const { getJobResult } = await import("../workflow.ts");
       const result = await getJobResult(client, jobId, { signal, redelivery: false });
-      return result.outcome === "ok" ? { ...result, jobId } : null;
+      return { ...result, jobId };
     },
   });
-  return data ?? undefined;
+  return data;
 }
