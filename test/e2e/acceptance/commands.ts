@@ -31,7 +31,7 @@ function listRequesterCommands(command: Command, path: readonly string[] = []): 
 }
 
 function getSuite(command: string): Suite {
-  const pages = [readTutorial("first-job"), readTutorial("first-query"), readExample("job"), readExample("question")];
+  const pages = [readTutorial("first-job"), readTutorial("query-steps"), readExample("job"), readExample("question")];
   const isShown = new RegExp(`quorate ${command}(?![\\w-])`).test(pages.join(""));
   return isShown || TUTORIAL_EXTRAS.includes(command) ? "tutorials" : "acceptance";
 }

@@ -169,7 +169,7 @@ function prepare(
 
 /** Runs an example of the guide as the lender, and returns what it prints. */
 async function runExample(name: string, url: string, wallet: "viem" | "ethers", ...args: string[]): Promise<string> {
-  const guide = readFileSync(new URL("../../../docs/integrate/sdk.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../../docs/integrate/sdk-steps.md", import.meta.url), "utf8");
   const block = guide.split(`<!-- example: ${name} -->\n`)[1]?.match(/^```js\n([\s\S]*?)\n```$/m)?.[1];
   assert.ok(block, `the guide has an example ${name}`);
   // In a checkout, the libraries of the package `quorate` are separate packages.

@@ -34,7 +34,7 @@ async function followQueryGuides({ run }: Terminal): Promise<void> {
   assert.match(await run(`! quorate query cancel ${id} ${home} 2>&1`), /^CHECK_ALREADY_PAID/m);
   assert.match(await run(`quorate query erase ${id} ${home} --yes`), /is erased/);
 
-  const tutorial = readTutorial("first-query");
+  const tutorial = readTutorial("query-steps");
   const [enroll] = /^quorate subject enroll .*\n/m.exec(tutorial) ?? assert.fail(tutorial);
   const more = 'quorate query status\nquorate subject audit\nquorate subject key "$(visitor provider)"';
   assert.match(await run(tutorial + more), VERIFIED_ANSWER);
