@@ -106,6 +106,6 @@ function uniqueNames(names: readonly string[]): readonly string[] {
 }
 
 function unreadable(name: string | undefined, error: Error): FatalError {
-  const why = error instanceof TableProblem ? error.message : "its letters aren't in the encoding that was said";
+  const why = error instanceof TableProblem ? error.message : "its text isn't valid in the specified encoding";
   return new FatalError("TABLE_UNREADABLE", `${name ?? "The table"} can't be read: ${why}.`);
 }
