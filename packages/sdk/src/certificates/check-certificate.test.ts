@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { FailureCause, type Manifest, shareFile, utf8 } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
+import { runPackage } from "@quorate/sandbox";
 import { assertCode } from "@quorate/testkit";
 import {
   type Address,
@@ -139,6 +140,28 @@ test("a rerun's trap or compile error counts against the providers, except in a 
     assert.match(steps.at(-1)?.words ?? "", /^This browser couldn't confirm/);
   }
   assert.equal((await rerun(FailureCause.NonZeroExit)).verdict, "refused");
+});
+
+test("in a browser, one task's trap doesn't excuse another task's wrong result", async (t) => {
+  const source = 'if (process.argv.at(-1) === "fail") throw 1; print("claim")';
+  const prepared = script({ "main.js": source }, { tasks: [{ args: ["fail"] }, { args: [] }] });
+  const claimed = await runPackage(prepared.package);
+  assert.ok(claimed.kind === "ok");
+
+  // The archive's entries have to keep their lengths.
+  const trapped = new TextDecoder().decode(claimed.output).replace('"NonZeroExit"', '"Trap"       ');
+  const rerun = async (second: string): Promise<string | undefined> => {
+    const output = utf8(trapped.replace("claim", second));
+    const certificate = parseCertificate(market.certificate(claimed.output, { prepared }));
+    const { steps } = await check(certificate, {}, { again: async () => ({ ...claimed, output }) });
+    return steps.at(-1)?.state;
+  };
+
+  Reflect.set(globalThis, "WorkerGlobalScope", {});
+  t.after(() => Reflect.deleteProperty(globalThis, "WorkerGlobalScope"));
+
+  assert.equal(await rerun("claim"), "unknown");
+  assert.equal(await rerun("other"), "refused");
 });
 
 test("a rejection doesn't quote unknown keys from the certificate", async () => {

@@ -13,7 +13,7 @@ import { type Address, createPublicClient, fallback, type Hex, http, type Public
 import { parseNotBefore } from "../draws/not-before.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
-import { mayBeBrowserFault } from "../internal/browser-fault.ts";
+import { differsBeyondTraps, mayBeBrowserFault } from "../internal/browser-fault.ts";
 import { limitSignal } from "../internal/limit-signal.ts";
 import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
@@ -410,7 +410,9 @@ async function rerun(
 
   const isSame = run.kind === "ok" && equalBytes(run.output, certificate.result);
   if (isSame) return { id, state: "passed", words: words.same };
-  if (mayBeBrowserFault(run)) return { id, state: "unknown", words: browserFault };
+
+  const isExcused = mayBeBrowserFault(run) && !differsBeyondTraps(run, certificate.result);
+  if (isExcused) return { id, state: "unknown", words: browserFault };
   return { id, state: "refused", words: words.different };
 }
 
