@@ -128,6 +128,15 @@ describe("loadProgram", () => {
     await assert.rejects(load({ files: { "../up": "" } }), { code: "USAGE_FILE" });
   });
 
+  it("doesn't look on disk for a name in files that reads like name=path", async () => {
+    const path = write("private.bin", "");
+    truncateSync(path, 2 ** 28);
+
+    const stdin = `in=${path}`;
+    const { files } = await load({ program: "a.js", stdin, files: { "a.js": "", [stdin]: "1" }, localFiles: false });
+    assert.equal(files.size, 2);
+  });
+
   it("gives the total of files that are only too large together", async () => {
     const data = [90_000_000, 50_000_000].map((bytes) => {
       const path = write(`${bytes}.bin`, "");

@@ -48,7 +48,12 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
         "Put them in an archive, or run the program for each with " +
         `${spelling === SOURCE_SPELLING ? "runBatch" : "quorate job map"}.`,
     );
-  const given = [program, ...(stdin === undefined ? [] : [stdin]), ...data].map(parseNamedFile);
+
+  // A key of `files` is only a name, even if it looks like `name=path`.
+  const main = [program, ...(stdin === undefined ? [] : [stdin])].map((text) =>
+    inMemory.has(text) ? { name: basename(text), path: text } : parseNamedFile(text),
+  );
+  const given = [...main, ...data.map(parseNamedFile)];
   const onDisk = given.map(({ path }) => path).filter((path) => !inMemory.has(path) || data.includes(path));
   requirePackageSize(onDisk, inMemory);
 
