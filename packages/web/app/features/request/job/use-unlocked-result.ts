@@ -24,7 +24,7 @@ export function useUnlockedResult(client: JobClient, jobId: Hex, isBlocked: bool
 
       const { getJobResult } = await import("../workflow.ts");
       const result = await getJobResult(client, jobId, { signal, redelivery: false });
-      return { ...result, jobId };
+      return { ...result, jobId, confirmed: result.confirmed === true };
     },
   });
   return data;
