@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Requester } from "@quorate/sdk";
 import { fileKeyStore } from "@quorate/sdk/node";
+import type { Requester } from "@quorate/sdk/steps";
 import { type FaultProxy, startFaultProxy } from "@quorate/testkit";
 import { createFaucet } from "../../packages/devnet/src/faucet.ts";
 import type { LocalAgentConfig, LocalMarket, Provider } from "../../packages/devnet/src/market.ts";

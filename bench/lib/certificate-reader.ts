@@ -1,7 +1,8 @@
 // One reader with four checkers: the SDK, the CLI, the web app and the web component.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Certificate, certificateLinkPart, checkCertificate, encodeCertificate } from "@quorate/sdk";
+import { type Certificate, checkCertificate, encodeCertificate } from "@quorate/sdk";
+import { certificateLinkPart } from "@quorate/sdk/certificates";
 import type { Browser, Page } from "playwright-core";
 import { generatePrivateKey } from "viem/accounts";
 import { openResultPage } from "../../packages/sdk/src/testing/result-page.ts";

@@ -2,9 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Requester } from "@quorate/sdk";
 import type { JobOptions } from "@quorate/sdk/jobs";
 import { fileKeyStore } from "@quorate/sdk/node";
+import type { Requester } from "@quorate/sdk/steps";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";

@@ -2,8 +2,9 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { type Hex, isQuorateError, JobStatus, nameOf, type Package, QuorateError, Verdict } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
-import { getJob, makePackage, type ReceivedOffer } from "@quorate/sdk";
+import { getJob } from "@quorate/sdk/actions";
 import type { JobOptions } from "@quorate/sdk/jobs";
+import { makePackage, type ReceivedOffer } from "@quorate/sdk/steps";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { type Phase, phases } from "../chaos/fault-kinds.ts";
 import type { Site } from "../chaos/site.ts";

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { getFunds } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { createFaucet } from "../../packages/devnet/src/faucet.ts";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";

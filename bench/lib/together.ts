@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Hex } from "@quorate/core";
-import { makePackage, type ReceivedOffer } from "@quorate/sdk";
+import { makePackage, type ReceivedOffer } from "@quorate/sdk/steps";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { computeExpected, sumPackage } from "./job.ts";
 import { isSmoke, pickSize } from "./options.ts";

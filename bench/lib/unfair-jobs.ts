@@ -15,13 +15,8 @@ import {
   typedDomain,
   utf8,
 } from "@quorate/core";
-import {
-  buildRequest,
-  type Certificate,
-  type CertificateShows,
-  type MarketClient,
-  type PreparedPackage,
-} from "@quorate/sdk";
+import type { Certificate, CertificateShows, MarketClient } from "@quorate/sdk";
+import { buildRequest, type PreparedPackage } from "@quorate/sdk/steps";
 import { encodeFunctionData, type Hex, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { showPackage } from "../../packages/sdk/src/certificates/show-package.ts";

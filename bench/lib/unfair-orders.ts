@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
 import { type Address, FatalError, type Hex, Role } from "@quorate/core";
-import { getStanding } from "@quorate/sdk";
+import { getStanding } from "@quorate/sdk/actions";
 import { getOrderLogs, type KeeperCall, keepOrder, type OrderTerms, type PlacedOrder } from "@quorate/sdk/orders";
 import { until } from "@quorate/testkit";
 import { decodeFunctionData, getAbiItem, toFunctionSelector } from "viem";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ChainProfile } from "@quorate/chain";
 import { type Hex, QuorateError } from "@quorate/core";
-import { makePackage } from "@quorate/sdk";
+import { makePackage } from "@quorate/sdk/steps";
 import { type LimitedNode, until } from "@quorate/testkit";
 import { computeExpected, sumPackage } from "../../lib/job.ts";
 import type { Site } from "../site.ts";

@@ -15,7 +15,7 @@ import {
   testTokenArtifact,
 } from "@quorate/abi/artifacts";
 import { type Address, FatalError } from "@quorate/core";
-import { deployDrawRegistry } from "@quorate/sdk";
+import { deployDrawRegistry } from "@quorate/sdk/draws";
 import { createPublicClient, createWalletClient, http, type PublicClient } from "viem";
 import developmentVerifiersModule from "./ignition/modules/development-verifiers.ts";
 import jobMarketModule from "./ignition/modules/job-market.ts";

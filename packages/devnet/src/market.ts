@@ -4,7 +4,7 @@ import { policySchema } from "@quorate/agent";
 import { type Address, FatalError } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
-import { authorizeAgent, depositWithPermit } from "@quorate/sdk";
+import { authorizeAgent, depositWithPermit } from "@quorate/sdk/actions";
 import { depositOrderFunds } from "@quorate/sdk/orders";
 import type { KeyAccount } from "@quorate/service";
 import { encodeProfile, signProfile } from "@quorate/wire";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { silentLogger, systemClock } from "@quorate/core";
-import { parseTrustPolicy, type Requester, type RequesterKeyStore } from "@quorate/sdk";
 import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
+import { parseTrustPolicy, type Requester, type RequesterKeyStore } from "@quorate/sdk/steps";
 import { loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";

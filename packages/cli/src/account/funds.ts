@@ -9,7 +9,7 @@ import {
   getFunds,
   getStanding,
   withdraw,
-} from "@quorate/sdk";
+} from "@quorate/sdk/actions";
 import { isAddressEqual } from "viem";
 import { depositOnce, planDeposit, requireNonZero } from "../chain/deposit.ts";
 import { payOnce, reportResumed } from "../chain/pay-once.ts";

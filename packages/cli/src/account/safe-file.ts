@@ -1,7 +1,8 @@
 // A Safe's owners sign elsewhere, so its commands write a file for Safe's Transaction Builder instead of sending.
 import { existsSync } from "node:fs";
 import { type Address, FatalError } from "@quorate/core";
-import { createSafeBatch, type EncodedCall, isContractAccount, toContractError } from "@quorate/sdk";
+import { isContractAccount, toContractError } from "@quorate/sdk";
+import { createSafeBatch, type EncodedCall } from "@quorate/sdk/actions";
 import type { Context } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";

@@ -8,7 +8,7 @@ import {
   readAmount,
   writeNumber,
 } from "@quorate/core";
-import { getToken } from "@quorate/sdk";
+import { getToken } from "@quorate/sdk/actions";
 import { formatUnits, getAddress, isAddressEqual } from "viem";
 import type { Context } from "../framework/context.ts";
 import { parseAddress } from "../input/units.ts";

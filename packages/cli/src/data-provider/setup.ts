@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readGasPrice } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
-import { getAuthorization } from "@quorate/sdk";
+import { getAuthorization } from "@quorate/sdk/actions";
 import { isLeaving, setLeaving } from "@quorate/service";
 import type { Command } from "commander";
 import { type Address, isAddressEqual } from "viem";

@@ -1,3 +1,4 @@
+import type { MarketClient } from "@quorate/sdk";
 import {
   authorizeAgent,
   encodeAuthorizeAgent,
@@ -6,12 +7,11 @@ import {
   encodeSetPublisher,
   getAgentReserve,
   getAuthorization,
-  type MarketClient,
   readDataset,
   registerDataset,
   setAgentReserve,
   setPublisher,
-} from "@quorate/sdk";
+} from "@quorate/sdk/actions";
 import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import { showSending } from "../chain/show-waits.ts";

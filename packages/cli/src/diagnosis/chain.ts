@@ -1,6 +1,6 @@
 // Checks of the endpoints, the clock, the contracts and this member's account.
 import { formatGasMoney, nodeTransport } from "@quorate/chain";
-import { getFunds } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import { endpointName } from "@quorate/service";
 import { createPublicClient } from "viem";
 import { listKeyNames } from "../account/key-files.ts";

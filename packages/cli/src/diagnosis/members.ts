@@ -2,10 +2,11 @@
 
 import { readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
-import { getAccount, getAuthorization, listProviders } from "@quorate/sdk";
+import { getAccount, getAuthorization } from "@quorate/sdk/actions";
 import { connectRelays, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
 import { listMembers, listUrls } from "@quorate/sdk/internal/directory";
 import { download } from "@quorate/sdk/internal/node";
+import { listProviders } from "@quorate/sdk/steps";
 import { type DomainInfo, domainInfoSchema } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { chooseToken, listNetworkTokens } from "../chain/token.ts";

@@ -1,7 +1,7 @@
 // Sends a member's transactions to the directory contract.
 import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { isQuorateError, pause, RetryableError } from "@quorate/core";
-import type { EncodedCall } from "@quorate/sdk";
+import type { EncodedCall } from "@quorate/sdk/actions";
 import { directoryCalls, readServer, sendCall } from "@quorate/sdk/internal/directory";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,9 +1,9 @@
 import type { Hex } from "@quorate/core";
-import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk";
 import { openJobClient, readHistory } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
+import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk/steps";
 import { readExternalAccount } from "../account/external-accounts.ts";
 import { connect, withMarket } from "../chain/connect.ts";
 import type { Token } from "../chain/token.ts";

@@ -1,7 +1,8 @@
 // Casts one founder's vote.
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, type Hex, isQuorateError } from "@quorate/core";
-import { type EncodedCall, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import type { EncodedCall } from "@quorate/sdk/actions";
 import {
   directoryCalls,
   getDocumentId,

@@ -2,7 +2,7 @@
 import { testTokenArtifact } from "@quorate/abi/artifacts";
 import { TEST_CHAINS } from "@quorate/chain";
 import { type Address, type Hex, pause } from "@quorate/core";
-import { getFunds } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import { mintTestTokens } from "@quorate/sdk/internal";
 import { matchesBuild, testTokenBuild } from "@quorate/sdk/internal/directory";
 import { encodeDeployData } from "viem";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type Address, encodePackage, type Hex, type Package, utf8 } from "@quorate/core";
 import { tryLock } from "@quorate/core/node";
 import { findProgram, TYPED_SEED } from "@quorate/programs";
-import { identifyProgram } from "@quorate/sdk";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import type { JobOptions, Unlock } from "@quorate/sdk/jobs";
 import * as z from "zod";
 import { toJson } from "../output/output.ts";

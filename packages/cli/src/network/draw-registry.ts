@@ -1,5 +1,5 @@
 import type { Address } from "@quorate/core";
-import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk";
+import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk/draws";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FailureCause, fuelFor } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { measureLimits } from "@quorate/sdk";
+import { measureLimits } from "@quorate/sdk/steps";
 import { buildPackage } from "@quorate/testkit";
 import { adviseOnLimits } from "./limit-advice.ts";
 

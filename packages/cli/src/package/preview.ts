@@ -16,7 +16,6 @@ import { isFolder, toPackageName } from "@quorate/core/node";
 import { explainScriptError } from "@quorate/runtimes";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
-import { hitLimit, measureLimits } from "@quorate/sdk";
 import {
   type FitPackage,
   type FittedRun,
@@ -28,6 +27,7 @@ import {
 import { findRunWarnings, nameInPackage } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
+import { hitLimit, measureLimits } from "@quorate/sdk/steps";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
 import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";

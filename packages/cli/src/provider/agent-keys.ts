@@ -1,6 +1,7 @@
 // What a provider keeps from the agent keys that it has replaced.
 import type { Address } from "@quorate/core";
-import { getAgentReserve, getAuthorization, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { getAgentReserve, getAuthorization } from "@quorate/sdk/actions";
 import { profileSchema } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";

@@ -8,7 +8,7 @@ import {
   type ListAgentsReturnType,
   listAgents,
   revokeAgent,
-} from "@quorate/sdk";
+} from "@quorate/sdk/actions";
 import { Command } from "commander";
 import { isSafe } from "../account/external-accounts.ts";
 import { keyFile, listKeyNames, readKeyAddress } from "../account/key-files.ts";

@@ -2,7 +2,7 @@ import type { Policy } from "@quorate/agent";
 import { isTestnet, readGasPrice } from "@quorate/chain";
 import { type Address, FatalError, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
-import { getAccount } from "@quorate/sdk";
+import { getAccount } from "@quorate/sdk/actions";
 import { isLeaving, loadPolicyFile, setLeaving } from "@quorate/service";
 import { formatUnits } from "viem";
 import { isSafe } from "../account/external-accounts.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { formatGasMoney, readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
-import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk";
+import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk/actions";
 import { endpointName, loadPolicyFile, RUNWAY_WARNING_DAYS, type WaitingCall } from "@quorate/service";
 import { readKeyAddress } from "../account/key-files.ts";
 import { withRpcTimeout } from "../chain/rpc-timeout.ts";

@@ -2,7 +2,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError, type Hex } from "@quorate/core";
-import { deriveRequesterSecrets } from "@quorate/sdk";
 import type { LifecycleClient } from "@quorate/sdk/internal/checks";
 import {
   type AccountFolder,
@@ -13,6 +12,7 @@ import {
   toStoreKey,
 } from "@quorate/sdk/internal/node";
 import { type FileQueryStoreOptions, fileQueryStore, fileRunStore } from "@quorate/sdk/node";
+import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { isAddressEqual } from "viem";
 import { type Context, getPassphrase } from "../framework/context.ts";
 import { matchId } from "../input/ids.ts";

@@ -1,5 +1,6 @@
 import { chainOf, formatGasMoney, readGasPrice } from "@quorate/chain";
 import { type Address, FatalError, RetryableError } from "@quorate/core";
+import type { MarketClient } from "@quorate/sdk";
 import {
   type AuthorizeAgentParameters,
   authorizeAgent,
@@ -9,9 +10,8 @@ import {
   type GetAuthorizationReturnType,
   getAuthorization,
   getFunds,
-  type MarketClient,
   sendGasMoney,
-} from "@quorate/sdk";
+} from "@quorate/sdk/actions";
 import { formatEther, getAddress, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import { planDeposit } from "../chain/deposit.ts";

@@ -1,6 +1,7 @@
 // Moves a server's tokens and gas back to its owner. Every step reads the chain first, so it's safe to repeat.
 import { formatGasMoney } from "@quorate/chain";
 import type { Address } from "@quorate/core";
+import type { MarketClient } from "@quorate/sdk";
 import {
   claimQuarantine,
   emptyAccount,
@@ -10,9 +11,8 @@ import {
   getFunds,
   getQuarantine,
   getStanding,
-  type MarketClient,
   withdraw,
-} from "@quorate/sdk";
+} from "@quorate/sdk/actions";
 import { getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/orders";
 import { getAddress, isAddressEqual, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";

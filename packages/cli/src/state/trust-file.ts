@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Address, FatalError } from "@quorate/core";
-import { parseTrustPolicy, type TrustPolicy } from "@quorate/sdk";
+import { parseTrustPolicy, type TrustPolicy } from "@quorate/sdk/steps";
 import { withErrorCode } from "../framework/exit-codes.ts";
 import { parseFile } from "../input/json-file.ts";
 import { safeWriteFile } from "./atomic-write.ts";

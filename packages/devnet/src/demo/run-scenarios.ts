@@ -1,5 +1,5 @@
 import { FatalError, type Hex, isQuorateError, nameOf, pause, Verdict } from "@quorate/core";
-import { getQuarantine, getStanding } from "@quorate/sdk";
+import { getQuarantine, getStanding } from "@quorate/sdk/actions";
 import { listenToRequester, type RequesterEventQueue } from "../event-queue.ts";
 import type { LocalMarket, Provider } from "../market.ts";
 import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "../observer.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { Address, Hex } from "@quorate/core";
 import { attributeOf, encodeValue, type IdentityDocument, type PublicKey } from "@quorate/proofs";
-import { depositWithPermit } from "@quorate/sdk";
+import { depositWithPermit } from "@quorate/sdk/actions";
 import { keyAccountFrom } from "@quorate/service";
 import type { PublicClient } from "viem";
 import { generatePrivateKey } from "viem/accounts";

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Address, Hex } from "@quorate/core";
 import { definitionHash, generateSubjectSecret } from "@quorate/proofs";
-import { authorizeAgent, depositWithPermit, registerDataset } from "@quorate/sdk";
+import { authorizeAgent, depositWithPermit, registerDataset } from "@quorate/sdk/actions";
 import type { KeyAccount } from "@quorate/service";
 import type { DemoPerson } from "@quorate/web";
 import { bytesToHex, keccak256, type PublicClient } from "viem";

@@ -11,7 +11,7 @@ import {
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { type Clock, type Hex, type Logger, Pulse, pauseUnlessAborted, unixSeconds, untilAborted } from "@quorate/core";
 import { isNonMalleable } from "@quorate/proofs";
-import { encodePublishRoot } from "@quorate/sdk";
+import { encodePublishRoot } from "@quorate/sdk/actions";
 import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service";
 import type {
   DomainInfo,

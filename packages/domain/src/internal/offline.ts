@@ -11,7 +11,7 @@ import {
   unixSeconds,
 } from "@quorate/core";
 import { definitionHash, type IdentityDocument, parseDatasetDefinition } from "@quorate/proofs";
-import { encodePublishRoot } from "@quorate/sdk";
+import { encodePublishRoot } from "@quorate/sdk/actions";
 import { type KeyAccount, type OpenWork, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
 import { type AdminCommand, callAdmin } from "./admin.ts";
 import { type DomainEarnings, listOpenWork, sumEarnings } from "./chain/accounts.ts";

@@ -1,6 +1,7 @@
 import { readGasPrice } from "@quorate/chain";
 import { hasPrivateSignatures, requirePrivateSignatures } from "@quorate/core";
-import { getAccount, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { getAccount } from "@quorate/sdk/actions";
 import {
   type Address,
   concatHex,

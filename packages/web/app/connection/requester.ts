@@ -1,6 +1,7 @@
-import type { MarketClient, Requester, TrustPolicy } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
 import { openJobClient } from "@quorate/sdk/internal";
 import type { JobClient } from "@quorate/sdk/jobs";
+import type { Requester, TrustPolicy } from "@quorate/sdk/steps";
 import { useMemo } from "react";
 import { jobStore, runStore } from "../data/stores.ts";
 import { open } from "../workers/open.ts";

@@ -1,5 +1,6 @@
 import { requirePrivateSignatures } from "@quorate/core";
-import { deriveRequesterSecrets, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { useSyncExternalStore } from "react";
 import { useSession } from "./session-provider.tsx";
 

@@ -1,4 +1,4 @@
-import { getAccount, getToken } from "@quorate/sdk";
+import { getAccount, getToken } from "@quorate/sdk/actions";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, erc20Abi, isAddressEqual } from "viem";

@@ -1,4 +1,4 @@
-import { buildHistory, parseTrustPolicy, type TrustedHistory, type TrustPolicy } from "@quorate/sdk";
+import { buildHistory, parseTrustPolicy, type TrustedHistory, type TrustPolicy } from "@quorate/sdk/steps";
 import { useMemo } from "react";
 import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import { exclusively } from "../data/db.ts";

@@ -1,6 +1,6 @@
-import { decodeJobRecord } from "@quorate/sdk";
 import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/internal";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
+import { decodeJobRecord } from "@quorate/sdk/steps";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
 import { decodePayingKey, readPayingKeyRecords, writePayingKeyRecord } from "./paying-keys.ts";
 import { decodeRecoveryRecord, readRecoveryRecords, writeRecoveryRecord } from "./recovery-keys.ts";

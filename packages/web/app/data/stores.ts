@@ -1,5 +1,5 @@
-import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk";
 import { browserRunStore, type RunStore } from "@quorate/sdk/jobs";
+import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk/steps";
 import { notify, openDatabase, putDurably } from "./db.ts";
 
 /**

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FatalError, Outcome, readAmount } from "@quorate/core";
-import { parseTrustPolicy } from "@quorate/sdk";
+import { parseTrustPolicy } from "@quorate/sdk/steps";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { filterJobs, readFilter, writeFilter } from "../features/jobs/job-list.ts";
 import { parseNetworkDraft, toNetworkDraft } from "../features/settings/network-draft.ts";

@@ -1,12 +1,7 @@
 import { ReportCode, Verdict, visibleText } from "@quorate/core";
-import {
-  type Certificate,
-  type CertificateProvider,
-  type CheckedCertificate,
-  checkCertificate,
-  type PackageRunner,
-  parseCertificate,
-} from "@quorate/sdk";
+import { type Certificate, type CheckedCertificate, checkCertificate, parseCertificate } from "@quorate/sdk";
+import type { CertificateProvider } from "@quorate/sdk/certificates";
+import type { PackageRunner } from "@quorate/sdk/steps";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react";
 import { type Address, isAddressEqual, sha256 } from "viem";

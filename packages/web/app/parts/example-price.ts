@@ -1,8 +1,8 @@
 import { type Manifest, utf8 } from "@quorate/core";
 import { argumentsOf, findProgram } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
-import { listProviders, type TrustPolicy } from "@quorate/sdk";
 import { estimateCost, JOB_DEFAULTS, resolveLimits, suggestMaxPrice, suggestSettlementFee } from "@quorate/sdk/jobs";
+import { listProviders, type TrustPolicy } from "@quorate/sdk/steps";
 import type { Session } from "../connection/index.ts";
 import { story } from "./story.ts";
 import { filterSelected, getSupply, listCandidates, listPrices, listSelected, selectProviders } from "./supply.ts";

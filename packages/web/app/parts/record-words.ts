@@ -1,4 +1,4 @@
-import type { GetStandingReturnType } from "@quorate/sdk";
+import type { GetStandingReturnType } from "@quorate/sdk/actions";
 import { count, formatInteger } from "../lib/format.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { type ResultSummary, summarizeResult } from "@quorate/programs";
-import type { IdentifiedProgram } from "@quorate/sdk";
+import type { IdentifiedProgram } from "@quorate/sdk/certificates";
 import { CsvSplitter, splitJsonArray, splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables";
 import { DECIMAL_MARK, formatDecimal } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";

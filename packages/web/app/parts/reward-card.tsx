@@ -1,7 +1,8 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { FatalError, type Package } from "@quorate/core";
 import type { Reward } from "@quorate/programs";
-import { getToken, previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
+import { previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
+import { getToken } from "@quorate/sdk/actions";
 import { awaitVisible } from "@quorate/sdk/internal";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";

@@ -1,6 +1,6 @@
 import { type JobFacts, Outcome, type PlaceRole, roleOfPlace, Verdict } from "@quorate/core";
-import { buildJobView, type SeatState } from "@quorate/sdk";
 import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
+import { buildJobView, type SeatState } from "@quorate/sdk/steps";
 import { type Address, isAddressEqual } from "viem";
 import type { MarketJob, MarketModel } from "../market/index.ts";
 

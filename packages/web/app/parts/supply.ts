@@ -1,5 +1,11 @@
 import { encryptedBytes, type Manifest, requirementsOf } from "@quorate/core";
-import { compareTerms, type KnownProvider, type PlannedJob, type TermsChange, type TrustPolicy } from "@quorate/sdk";
+import {
+  compareTerms,
+  type KnownProvider,
+  type PlannedJob,
+  type TermsChange,
+  type TrustPolicy,
+} from "@quorate/sdk/steps";
 import { type Address, isAddressEqual } from "viem";
 import type { ChosenProvider } from "../connection/index.ts";
 

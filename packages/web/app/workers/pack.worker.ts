@@ -1,4 +1,4 @@
-import { makePackage, type PreparedPackage } from "@quorate/sdk";
+import { makePackage, type PreparedPackage } from "@quorate/sdk/steps";
 import { serveTask } from "./ask-worker.ts";
 import { interpreted } from "./interpreted.ts";
 import type { PackParameters } from "./pack.ts";

@@ -1,6 +1,6 @@
 import { type Package, ReportCode } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import type { PackageRunner } from "@quorate/sdk";
+import type { PackageRunner } from "@quorate/sdk/steps";
 import { askWorker } from "./ask-worker.ts";
 
 /** How a run in the browser ended: as a provider would see it, or here alone. */

@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { previewPackage } from "@quorate/sdk";
+import { previewPackage } from "@quorate/sdk/steps";
 import { serveTask } from "./ask-worker.ts";
 import { interpreted } from "./interpreted.ts";
 

@@ -1,6 +1,7 @@
 import type { Address } from "@quorate/core";
-import { listProviders, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
 import { verifyRecord } from "@quorate/sdk/internal";
+import { listProviders } from "@quorate/sdk/steps";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import { listKnownAccounts, type RecordSettings } from "./known-accounts.ts";
 import { ProvenNewcomers } from "./proven-newcomers.ts";

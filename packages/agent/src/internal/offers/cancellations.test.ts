@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { generateEncryptionKeyPair, hashRequirements, jobIdOf, type Request, requirementsOf } from "@quorate/core";
-import { deriveJobKeys, publicSecret } from "@quorate/sdk";
+import { deriveJobKeys, publicSecret } from "@quorate/sdk/steps";
 import { buildManifest, buildRequest, recordingLogger, testAddress, testDomain, until } from "@quorate/testkit";
 import { draftCancellation, type Envelope } from "@quorate/wire";
 import { createTestAgent, subscribeTo } from "../../testing/agent.ts";

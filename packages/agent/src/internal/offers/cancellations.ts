@@ -1,5 +1,5 @@
 import type { Hex, MarketDomain } from "@quorate/core";
-import { deriveJobKeys, publicSecret } from "@quorate/sdk";
+import { deriveJobKeys, publicSecret } from "@quorate/sdk/steps";
 import { type Cancellation, type Envelope, readCancellation } from "@quorate/wire";
 import type { AgentState } from "../journal/state.ts";
 

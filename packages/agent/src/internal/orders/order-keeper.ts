@@ -10,7 +10,7 @@ import {
   termsOf,
   untilAborted,
 } from "@quorate/core";
-import { getToken } from "@quorate/sdk";
+import { getToken } from "@quorate/sdk/actions";
 import type { RunProposal } from "@quorate/sdk/jobs";
 import { readInstalledFile } from "@quorate/sdk/node";
 import {

@@ -15,7 +15,7 @@ import {
   encodeRevealJob,
   encodeRevealSet,
   encodeSettleJob,
-} from "@quorate/sdk";
+} from "@quorate/sdk/actions";
 import type { Outbox } from "@quorate/service";
 import type { JobState } from "../journal/state.ts";
 import type { Effect, MarketCall } from "../planning/effect.ts";

@@ -1,6 +1,6 @@
 import type { ChainProfile } from "@quorate/chain";
 import { type Address, getBackoffMs, type Logger, type MarketDomain, pause } from "@quorate/core";
-import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk";
+import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk/actions";
 import type { Outbox } from "@quorate/service";
 import type { Policy } from "../config/policy.ts";
 import type { AgentState } from "../journal/state.ts";

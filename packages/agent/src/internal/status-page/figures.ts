@@ -1,6 +1,7 @@
 import { formatGasMoney, withTimeout } from "@quorate/chain";
 import type { Address, Clock } from "@quorate/core";
-import { getAccount, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { getAccount } from "@quorate/sdk/actions";
 import { convertGasCost } from "@quorate/service";
 import { isAddressEqual } from "viem";
 import type { ReadConfig } from "../config/read-config.ts";

@@ -1,5 +1,5 @@
-import type { TermsAnswer } from "@quorate/sdk";
 import { estimateCost, type JobOptions } from "@quorate/sdk/jobs";
+import type { TermsAnswer } from "@quorate/sdk/steps";
 import type { Token } from "../../chain/token.ts";
 import { formatDuration } from "../../input/units.ts";
 

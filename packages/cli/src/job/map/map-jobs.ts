@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core";
-import type { MapTask, TermsComparison } from "@quorate/sdk";
+import type { MapTask } from "@quorate/sdk";
 import { isSameLimits, MAX_LABEL, type RunPlan, withLimits } from "@quorate/sdk/internal";
 import type { FrontEnd, WithFrontEnd } from "@quorate/sdk/internal/node";
 import {
@@ -14,6 +14,7 @@ import {
   estimateCost,
 } from "@quorate/sdk/jobs";
 import type { BatchRequest } from "@quorate/sdk/node";
+import type { TermsComparison } from "@quorate/sdk/steps";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { showWaits } from "../../chain/show-waits.ts";
 import type { Token } from "../../chain/token.ts";

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { type DrawProgress, parseDrawName, toFixedDraw } from "@quorate/sdk";
+import { type DrawProgress, parseDrawName, toFixedDraw } from "@quorate/sdk/draws";
 import type { JobRequest } from "@quorate/sdk/node";
 import { showSending } from "../../chain/show-waits.ts";
 import type { Context } from "../../framework/context.ts";

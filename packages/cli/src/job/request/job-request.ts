@@ -1,8 +1,8 @@
 // Turns the flags of `job run`, `job request` and `job repeat` into the request that a connection takes.
 import type { Package } from "@quorate/core";
 import { describeVersions } from "@quorate/runtimes";
-import { identifyProgram } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
 import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
 import { findRunWarnings } from "@quorate/sdk/internal/node";

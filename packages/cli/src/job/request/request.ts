@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { FatalError, type Package } from "@quorate/core";
-import { getFunds } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import { MAX_LABEL } from "@quorate/sdk/internal";
 import type { WithFrontEnd } from "@quorate/sdk/internal/node";
 import { getDefaultWindows, JOB_DEFAULTS, JOB_LIMITS, type JobOptions } from "@quorate/sdk/jobs";

@@ -3,7 +3,7 @@ import { basename, extname, normalize } from "node:path";
 import { FatalError, isSpacedFileName } from "@quorate/core";
 import { isPattern } from "@quorate/core/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
-import { type AnnouncedDraw, hashRules } from "@quorate/sdk";
+import { type AnnouncedDraw, hashRules } from "@quorate/sdk/certificates";
 import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
 import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";

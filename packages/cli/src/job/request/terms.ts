@@ -1,4 +1,6 @@
 import { encryptedBytes, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
+import { findTermsProblem, limitSignal } from "@quorate/sdk/internal";
+import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import {
   compareTerms,
   filterTrusted,
@@ -8,9 +10,7 @@ import {
   type TermsAnswer,
   type TermsChange,
   type TermsComparison,
-} from "@quorate/sdk";
-import { findTermsProblem, limitSignal } from "@quorate/sdk/internal";
-import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
+} from "@quorate/sdk/steps";
 import { formatUnits } from "viem";
 import { readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

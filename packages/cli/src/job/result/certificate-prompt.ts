@@ -1,6 +1,8 @@
 import { type Hex, isQuorateError } from "@quorate/core";
-import { type CertificateShows, identifyProgram, type Requester } from "@quorate/sdk";
+import type { CertificateShows } from "@quorate/sdk";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import { hasOrigins } from "@quorate/sdk/internal";
+import type { Requester } from "@quorate/sdk/steps";
 import { askTerminal } from "../../account/passphrase.ts";
 import type { Context } from "../../framework/context.ts";
 

@@ -1,6 +1,6 @@
 import { type Package, readProgramResult, readTaskResults } from "@quorate/core";
 import { summarizeResult } from "@quorate/programs";
-import { identifyProgram } from "@quorate/sdk";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import type { Context } from "../../framework/context.ts";
 import { formatTable, oneLine } from "../../output/output.ts";
 

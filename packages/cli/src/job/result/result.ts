@@ -1,14 +1,10 @@
 import { basename } from "node:path";
 import { FatalError, type Hex, parseManifest, readJson, readProgramResult, shellWord, utf8 } from "@quorate/core";
-import {
-  type Certificate,
-  type CertificateShows,
-  encodeCertificate,
-  parseCertificateTitle,
-  type Requester,
-} from "@quorate/sdk";
+import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
+import { parseCertificateTitle } from "@quorate/sdk/certificates";
 import { hasOrigins } from "@quorate/sdk/internal";
 import type { RunOutput } from "@quorate/sdk/jobs";
+import type { Requester } from "@quorate/sdk/steps";
 import type { Context } from "../../framework/context.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { isLocal, type Network } from "../../state/config.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
-import { parseTrustPolicy } from "@quorate/sdk";
+import { parseTrustPolicy } from "@quorate/sdk/steps";
 import { testAddress, testHash } from "@quorate/testkit";
 import { createOutput } from "../../output/output.ts";
 import { readTrust, writeTrust } from "../../state/trust-file.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Outcome } from "@quorate/core";
-import type { Requester } from "@quorate/sdk";
+import type { Requester } from "@quorate/sdk/steps";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../../framework/context.ts";
 import { watch } from "./follow.ts";

@@ -1,8 +1,9 @@
 import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { FatalError, type Hex, pauseUnlessAborted, RetryableError } from "@quorate/core";
-import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
+import { getJob, promoteSpares, settleJob } from "@quorate/sdk/actions";
 import { judgeJob, needsSecondPanel } from "@quorate/sdk/internal";
 import { getVerdictName, type Run } from "@quorate/sdk/jobs";
+import type { JobView, Requester } from "@quorate/sdk/steps";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";

@@ -1,7 +1,6 @@
 // Displays a run's events: a few live lines in a terminal, a line per stage in a log, and every step with --verbose.
 
 import type { Address, Hex } from "@quorate/core";
-import type { JobView, ReceivedOffer, SeatState, Selection } from "@quorate/sdk";
 import {
   type AttemptOutcome,
   getJobCost,
@@ -10,6 +9,7 @@ import {
   type RunEvent,
   type RunProposal,
 } from "@quorate/sdk/jobs";
+import type { JobView, ReceivedOffer, SeatState, Selection } from "@quorate/sdk/steps";
 import { showConfirming } from "../../chain/show-waits.ts";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

@@ -1,6 +1,7 @@
 import { nodeTransport } from "@quorate/chain";
 import type { Address, Hex } from "@quorate/core";
-import { type GetJobReturnType, getJob, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { type GetJobReturnType, getJob } from "@quorate/sdk/actions";
 import { getJobOutcome, readJobCosts } from "@quorate/sdk/jobs";
 import type { JobSummary } from "@quorate/sdk/node";
 import { createPublicClient, isAddressEqual } from "viem";

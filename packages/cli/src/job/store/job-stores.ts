@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { type Address, FatalError, type Hex } from "@quorate/core";
-import { deriveRequesterSecrets } from "@quorate/sdk";
 import { type AccountFolder, getJobProtection, toStoreKey } from "@quorate/sdk/internal/node";
 import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
+import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { findKey } from "../../account/key-files.ts";
 import { type Context, getPassphrase } from "../../framework/context.ts";
 import { getPrivateSigner } from "../../signer/private-signer.ts";

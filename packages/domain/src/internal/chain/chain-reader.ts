@@ -2,7 +2,7 @@ import { queryMarketAbi } from "@quorate/abi";
 import { type RawLog, readDataFeePerGas, revertData, withTimeout } from "@quorate/chain";
 import type { Address, Hex, MarketDomain } from "@quorate/core";
 import { recoverSigner } from "@quorate/core";
-import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk";
+import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/actions";
 import { encodeState } from "@quorate/service";
 import {
   encodeFunctionData,

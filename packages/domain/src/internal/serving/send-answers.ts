@@ -1,6 +1,6 @@
 import { inTransaction } from "@quorate/chain/sqlite";
 import type { Address } from "@quorate/core";
-import { encodeAnswer, encodeAnswerBatch, encodeExpire } from "@quorate/sdk";
+import { encodeAnswer, encodeAnswerBatch, encodeExpire } from "@quorate/sdk/actions";
 import type { OutboxItem } from "@quorate/service";
 import { decideNextAction, getFailureCause } from "../chain/after-transaction.ts";
 import type { StoredProof, StoredQuestion } from "../storage/questions.ts";

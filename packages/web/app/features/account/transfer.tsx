@@ -1,5 +1,6 @@
 import { TEST_CHAINS } from "@quorate/chain";
-import { type MarketClient, withdraw } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { withdraw } from "@quorate/sdk/actions";
 import { type ReactNode, useState } from "react";
 import type { Address, Hex } from "viem";
 import { fundFromFaucet } from "../../connection/burner.ts";

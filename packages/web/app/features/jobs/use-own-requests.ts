@@ -1,4 +1,4 @@
-import type { JobRecord } from "@quorate/sdk";
+import type { JobRecord } from "@quorate/sdk/steps";
 import { useSession } from "../../connection/index.ts";
 import { useMarket } from "../../market/index.ts";
 import { useOwnJobs } from "../../parts/own-jobs.ts";

@@ -1,4 +1,4 @@
-import { readQueryRecord } from "@quorate/sdk";
+import { readQueryRecord } from "@quorate/sdk/actions";
 import { skipToken, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Address } from "viem";

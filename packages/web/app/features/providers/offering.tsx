@@ -1,5 +1,5 @@
 import { languages } from "@quorate/runtimes";
-import { listProviders } from "@quorate/sdk";
+import { listProviders } from "@quorate/sdk/steps";
 import type { Profile } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";

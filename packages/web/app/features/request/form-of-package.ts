@@ -1,6 +1,6 @@
 import { type Package, programFileOf } from "@quorate/core";
 import { programOfHash, settingsOf } from "@quorate/programs";
-import { identifyProgram } from "@quorate/sdk";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import { emptyDraft } from "./draft.ts";
 import type { Draft } from "./draft-store.ts";
 import { isSource } from "./files.ts";

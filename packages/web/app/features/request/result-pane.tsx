@@ -1,5 +1,6 @@
 import { runtimeOf } from "@quorate/runtimes";
-import { hitLimit, identifyProgram } from "@quorate/sdk";
+import { identifyProgram } from "@quorate/sdk/certificates";
+import { hitLimit } from "@quorate/sdk/steps";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo } from "react";

@@ -1,5 +1,5 @@
 import { decodeMarketLog } from "@quorate/chain";
-import { getJob } from "@quorate/sdk";
+import { getJob } from "@quorate/sdk/actions";
 import { decodeOrderLog, getOrderState } from "@quorate/sdk/orders";
 import { type Hex, isAddressEqual, type TransactionReceipt, TransactionReceiptNotFoundError } from "viem";
 import type { Session } from "../../connection/index.ts";

@@ -1,4 +1,4 @@
-import { identifyProgram } from "@quorate/sdk";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import { type ReactNode, useMemo } from "react";
 import { count, formatBytes, formatDuration } from "../../../lib/format.ts";
 import { classifyResult, summarize } from "../../../parts/result.ts";

@@ -1,4 +1,4 @@
-import type { JobRecord } from "@quorate/sdk";
+import type { JobRecord } from "@quorate/sdk/steps";
 import { jobStore } from "../../../data/stores.ts";
 
 /**

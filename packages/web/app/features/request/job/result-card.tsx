@@ -1,5 +1,7 @@
 import { safeFileNames } from "@quorate/core";
-import type { CertificateShows, IdentifiedProgram, JobRecord, JobView } from "@quorate/sdk";
+import type { CertificateShows } from "@quorate/sdk";
+import type { IdentifiedProgram } from "@quorate/sdk/certificates";
+import type { JobRecord, JobView } from "@quorate/sdk/steps";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName, useSession } from "../../../connection/index.ts";

@@ -1,11 +1,5 @@
-import {
-  type Certificate,
-  type CertificateShows,
-  certificateLinkPart,
-  encodeCertificate,
-  MAX_CERTIFICATE_TITLE,
-  parseCertificateTitle,
-} from "@quorate/sdk";
+import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
+import { certificateLinkPart, MAX_CERTIFICATE_TITLE, parseCertificateTitle } from "@quorate/sdk/certificates";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";

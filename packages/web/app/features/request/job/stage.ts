@@ -1,5 +1,5 @@
-import type { JobRecord } from "@quorate/sdk";
 import { getJobStage, type JobStage } from "@quorate/sdk/jobs";
+import type { JobRecord } from "@quorate/sdk/steps";
 import type { MarketJob } from "../../../market/index.ts";
 
 /** What a job's page shows. */

@@ -1,4 +1,5 @@
-import { buildJobView, getJob, type JobRecord, type JobView } from "@quorate/sdk";
+import { getJob } from "@quorate/sdk/actions";
+import { buildJobView, type JobRecord, type JobView } from "@quorate/sdk/steps";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import { useSession } from "../../../connection/index.ts";

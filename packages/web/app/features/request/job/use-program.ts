@@ -1,4 +1,5 @@
-import { type IdentifiedProgram, identifyProgram, type JobRecord } from "@quorate/sdk";
+import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/certificates";
+import type { JobRecord } from "@quorate/sdk/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useRequester } from "../../../connection/index.ts";
 

@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
-import type { ChainWait, JobView } from "@quorate/sdk";
 import type { Run, RunAttempt, RunEvent, RunOptions, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
+import type { ChainWait, JobView } from "@quorate/sdk/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";

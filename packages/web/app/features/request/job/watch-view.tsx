@@ -1,6 +1,6 @@
 import { isSettled, JobStatus } from "@quorate/core";
-import type { JobView } from "@quorate/sdk";
 import { getJobCost, getJobOutcome } from "@quorate/sdk/jobs";
+import type { JobView } from "@quorate/sdk/steps";
 import type { ReactNode } from "react";
 import { Amount } from "../../../connection/index.ts";
 import { useOrderOfJob } from "../../../parts/order-of-job.ts";

@@ -1,5 +1,6 @@
 import { readGasPrice } from "@quorate/chain";
-import { getFunds, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import { estimateCost, type JobClient } from "@quorate/sdk/jobs";
 import {
   changeRun,

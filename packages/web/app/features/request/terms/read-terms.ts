@@ -1,5 +1,4 @@
 import type { Address, WindowLimits } from "@quorate/core";
-import type { KnownProvider } from "@quorate/sdk";
 import {
   getDefaultWindows,
   getQuorumBounds,
@@ -11,6 +10,7 @@ import {
   suggestNoResultFee,
   suggestSettlementFee,
 } from "@quorate/sdk/jobs";
+import type { KnownProvider } from "@quorate/sdk/steps";
 import { amountText, type Unit } from "../../../lib/format.ts";
 import type { DraftTerms } from "../draft.ts";
 import { createFieldReader, type FieldReader } from "./field-reader.ts";

@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
-import type { JobRecord, Selection } from "@quorate/sdk";
 import { getSelectionCost } from "@quorate/sdk/jobs";
+import type { JobRecord, Selection } from "@quorate/sdk/steps";
 import type { ReactNode } from "react";
 import {
   AddressName,

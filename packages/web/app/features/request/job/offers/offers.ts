@@ -1,4 +1,5 @@
 import { type Request, roleOfPlace } from "@quorate/core";
+import { keepNewestOffers } from "@quorate/sdk/internal";
 import {
   getProviderHistory,
   type JudgedOffer,
@@ -9,8 +10,7 @@ import {
   selectOffers,
   type TrustedHistory,
   type TrustPolicy,
-} from "@quorate/sdk";
-import { keepNewestOffers } from "@quorate/sdk/internal";
+} from "@quorate/sdk/steps";
 import type { Hex } from "viem";
 
 /** An offer that could be read. */

@@ -1,5 +1,6 @@
 import { JobStatus } from "@quorate/core";
-import { type JobView, settleJob } from "@quorate/sdk";
+import { settleJob } from "@quorate/sdk/actions";
+import type { JobView } from "@quorate/sdk/steps";
 import type { ReactNode } from "react";
 import { useSession } from "../../../../connection/index.ts";
 import { useTask } from "../../../../lib/use-task.ts";
