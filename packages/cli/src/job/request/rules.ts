@@ -31,7 +31,8 @@ export async function showRules(context: Context, program: string, options: Rule
 
   const draw = options.announce === undefined ? undefined : getDraw(context, options.announce);
   const { hash, dataFiles, runnableData } = hashRules(pkg, { draw });
-  const missing = Object.keys(inputs.files ?? {}).find((name) => !dataFiles.includes(name));
+  const isData = (name: string): boolean => dataFiles.includes(name) || dataFiles.includes(nameInPackage(name));
+  const missing = Object.keys(inputs.files ?? {}).find((name) => !isData(name));
   if (missing !== undefined) {
     throw new FatalError(
       "USAGE_FILE",
