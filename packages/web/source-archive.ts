@@ -1,8 +1,10 @@
 // The GPL lets every visitor have the app's source. Each build carries its own, so a changed app offers its changes.
-import { globSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { zipSync } from "fflate";
-import { normalizePath, type Plugin } from "vite";
+// Installing from git runs this on Node 20, which has no glob of its own.
+import { globSync } from "tinyglobby";
+import type { Plugin } from "vite";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -22,8 +24,8 @@ const SOURCES = [
 export const sourceArchive: Plugin = {
   name: "source-archive",
   generateBundle() {
-    const paths = globSync(SOURCES, { cwd: root, exclude: ["**/*.test.ts", "**/node_modules"] });
-    const files = paths.sort().map((path) => [`quorate/${normalizePath(path)}`, readFileSync(join(root, path))]);
+    const paths = globSync(SOURCES, { cwd: root, ignore: ["**/*.test.ts", "**/node_modules"] });
+    const files = paths.sort().map((path) => [`quorate/${path}`, readFileSync(join(root, path))]);
 
     // A fixed date makes the build reproducible.
     const source = zipSync(Object.fromEntries(files), { mtime: new Date(2000, 0, 1) });
