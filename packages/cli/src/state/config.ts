@@ -110,7 +110,7 @@ export function chooseNetwork(config: Config, option: string | undefined): { nam
       "CONFIG_NO_NETWORK",
       names.length === 0
         ? "No network is configured. Join a market with quorate join LINK. " +
-            "For a local one, run quorate devnet start. It prints the line to paste."
+            "For a local one, run quorate devnet start. It prints how to use it."
         : `Several networks are configured (${names.join(", ")}) and none is chosen. ` +
             "Name one with --network, or: quorate network use NAME.",
     );
