@@ -50,5 +50,6 @@ test("an error names the versions if newer ones might not give it", () => {
   const pkg = toPackage("import pandas");
   assert.match(explainScriptError(pkg, "AttributeError: no 'map'") ?? "", /Python 3.11.2, pandas 1.5.3, numpy 1.24.1/);
   assert.equal(explainScriptError(pkg, "ZeroDivisionError: division by zero"), undefined);
+  assert.equal(explainScriptError(pkg, "ModuleNotFoundError: No module named 'matplotlib'"), undefined);
   assert.equal(describeVersions(toPackage("print(1)")), "Python 3.11.2");
 });

@@ -6,6 +6,8 @@ import { describeVersionError } from "./wording.ts";
 /** How newer syntax, names, arguments and column labels fail. */
 const VERSION_ERROR =
   /^(\w+\.)*((Syntax|Attribute|Type|Import|ModuleNotFound|Name|Value|Key|Option)Error|OutOfBounds)/m;
+/** No version would help with these, and their error has its own advice. */
+const MISSING_PLOTS = /No module named '(matplotlib|seaborn|pylab)|matplotlib is required/;
 
 /** Names a Python script's versions, such as `Python 3.11.2, pandas 1.5.3, numpy 1.24.1`. Undefined for other programs. */
 export function describeVersions(pkg: Package): string | undefined {
@@ -18,6 +20,8 @@ export function describeVersions(pkg: Package): string | undefined {
 
 /** A sentence that names the versions, if a script's error is of a kind that newer ones might not give. */
 export function explainScriptError(pkg: Package, diagnostics: string): string | undefined {
+  if (MISSING_PLOTS.test(diagnostics)) return undefined;
+
   const versions = describeVersions(pkg);
   return versions !== undefined && VERSION_ERROR.test(diagnostics) ? describeVersionError(versions) : undefined;
 }
