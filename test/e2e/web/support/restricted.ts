@@ -5,6 +5,8 @@ export async function restrictBrowser(context: BrowserContext): Promise<void> {
   await context.addInitScript(denyStorage);
   await context.addInitScript(removeNewerApis);
 
+  // A rewritten script has no address, so Chromium treats its worker as a public site that calls the local chain.
+  await context.grantPermissions(["local-network-access"]);
   await context.route(/\.worker-[^/]+\.js$/, async (route) => {
     const response = await route.fetch();
     await route.fulfill({ contentType: "text/javascript", body: `(${removeNewerApis})();${await response.text()}` });
