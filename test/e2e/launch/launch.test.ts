@@ -77,8 +77,9 @@ async function outliveFirstServer({
   assert.match(report, /Test keys: answers can be forged/);
   assert.match(await newcomer.run("! quorate launch base --rpc $RPC 2>&1"), /Give this one its own, with --home/);
 
-  await getParty("Borealis").run("quorate account withdraw 10.3");
-  assert.match(await newcomer.run("quorate network check 2>&1"), /\(Borealis\): It has 0\.\d+ TEST free/);
+  // What it has earned depends on how often it was the spare.
+  await getParty("Borealis").run("quorate account withdraw all; quorate account deposit 0.05");
+  assert.match(await newcomer.run("quorate network check 2>&1"), /\(Borealis\): It has 0\.05 TEST free/);
 }
 
 async function rotateKey({ getParty }: Launched): Promise<void> {
