@@ -20,11 +20,14 @@ const SOURCES = [
   "scripts/**/*.{ts,mjs}",
 ];
 
+/** The last one is generated while installing from git. */
+const LEFT_OUT = ["**/*.test.ts", "**/node_modules", "scripts/lib/build-clone.mjs"];
+
 /** Adds `source.zip` to the built site. */
 export const sourceArchive: Plugin = {
   name: "source-archive",
   generateBundle() {
-    const paths = globSync(SOURCES, { cwd: root, ignore: ["**/*.test.ts", "**/node_modules"] });
+    const paths = globSync(SOURCES, { cwd: root, ignore: LEFT_OUT });
     const files = paths.sort().map((path) => [`quorate/${path}`, readFileSync(join(root, path))]);
 
     // A fixed date makes the build reproducible.
