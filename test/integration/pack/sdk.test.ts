@@ -177,7 +177,7 @@ for (const { file, libraries, maxMegabytes } of [
       const defined: string[] = [];
       const customElements = { get: () => undefined, define: (name: string) => defined.push(name) };
       for (const script of ["receipt-check/quorate-receipt.js", "sdk/quorate-result.js"]) {
-        const page = { customElements, HTMLElement: class {}, TextEncoder, TextDecoder, URL, crypto };
+        const page = { customElements, HTMLElement: class {}, TextEncoder, TextDecoder, URL, AbortSignal, crypto };
         runInNewContext(readFileSync(join(installed, "packages", script), "utf8"), page);
       }
       assert.deepEqual(defined, ["quorate-receipt", "quorate-result"]);
