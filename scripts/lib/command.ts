@@ -1,6 +1,6 @@
 // Builds the installable CLI: self-contained bundles, laid out like the checkout. Large optional parts are listed in a
 // package.json beside them, and packages/cli/bin/parts.mjs downloads them on demand.
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import type { Plugin } from "rolldown";
@@ -37,6 +37,16 @@ const sqlite: Plugin = {
   load: {
     filter: { id: /^\0sqlite$/ },
     handler: () => 'export const { DatabaseSync = class {}, backup } = process.getBuiltinModule("node:sqlite") ?? {};',
+  },
+};
+
+/** The libraries bring this file too, so the command line reads their copy. */
+const SECP256K1 = "secp256k1.wasm";
+const sharedSecp256k1: Plugin = {
+  name: "one copy of secp256k1",
+  transform: {
+    filter: { id: /tiny-secp256k1.*wasm_loader/ },
+    handler: (code) => code.replace(SECP256K1, `../../node_modules/tiny-secp256k1/lib/${SECP256K1}`),
   },
 };
 
@@ -82,7 +92,7 @@ export async function buildCommand(target: string): Promise<void> {
     });
   const require = createRequire(join(root, "packages", "proofs", "package.json"));
   const modules = [
-    ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli") })),
+    ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli"), plugins: [sqlite, sharedSecp256k1] })),
     // Split into chunks, so that a process loads only one engine.
     ...(await bundle({ ...shared, entries: SANDBOX_CHILDREN, folder: sandbox })),
     ...(await bundleStandalone("packages/sandbox/src/testing/check-node.ts", sandbox)),
@@ -92,6 +102,7 @@ export async function buildCommand(target: string): Promise<void> {
     ...(await bundleStandalone("packages/service/src/host/health-child.ts", join(dist("service"), "host"))),
     require.resolve(THREADS),
   ];
+  rmSync(join(dist("cli"), SECP256K1));
   cpSync(require.resolve(THREADS), join(prover, `${THREADS}.cjs`));
   for (const file of RECORDED_RESULTS) cpSync(join(root, "test", "vectors", file), join(sandbox, file));
   unpackArtifacts(join(target, "packages", "proofs", "artifacts"));
@@ -125,16 +136,22 @@ function pointAtSite(text: string): string {
   });
 }
 
-/** Names and licenses of the third-party packages that the modules belong to. */
+/** Names and licenses of the third-party packages that the modules belong to. Equal texts stand once. */
 function collectLicenses(modules: readonly string[]): string {
   const folders = modules.flatMap((path) => /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(path)?.[0] ?? []);
   const parts = [...new Set(folders)].sort().map((folder) => {
     const { name, version, license = "" } = readManifest(folder);
     const texts = readdirSync(folder).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
-    return [
-      `## ${name} ${version} (${license})`,
-      ...texts.sort().map((file) => readFileSync(join(folder, file), "utf8").trim()),
-    ];
+    const text = texts
+      .sort()
+      .map((file) => readFileSync(join(folder, file), "utf8").trim())
+      .join("\n\n");
+    return { label: `${name} ${version} (${license})`, text };
   });
-  return `# Licences of what is in this bundle\n\n${parts.flat().join("\n\n")}\n`;
+
+  const sections = [...new Set(parts.map(({ text }) => text))].map((text) => {
+    const labels = parts.filter((part) => part.text === text).map(({ label }) => label);
+    return `## ${labels.join(", ")}\n\n${text}`;
+  });
+  return `# Licences of what is in this bundle\n\n${sections.join("\n\n")}\n`;
 }

@@ -120,7 +120,11 @@ describe("the installed command line", () => {
   });
 
   it("verifies signatures with its bundled WebAssembly", () => {
-    assert.ok(existsSync(join(installed, "packages", "cli", "dist", "secp256k1.wasm")));
+    const dist = join(installed, "packages", "cli", "dist");
+    const chunks = readdirSync(dist).filter((file) => file.endsWith(".js"));
+    const code = chunks.map((file) => readFileSync(join(dist, file), "utf8")).join();
+    const [wasm] = /(?<=")[\w./-]*secp256k1\.wasm(?=")/.exec(code) ?? assert.fail("no chunk loads secp256k1.wasm");
+    assert.ok(existsSync(join(dist, wasm)), wasm);
   });
 
   it("is also available under its name from the first release", () => {
