@@ -20,8 +20,16 @@ const SOURCES = [
   "scripts/**/*.{ts,mjs}",
 ];
 
-/** The last one is generated while installing from git. */
-const LEFT_OUT = ["**/*.test.ts", "**/node_modules", "scripts/lib/build-clone.mjs"];
+const LEFT_OUT = [
+  "**/node_modules",
+  // Tests.
+  "**/{*.test.ts,fixtures}",
+  "scripts/{test,verify}",
+  // What the scripts generate, also while installing from git.
+  "packages/{programs,sandbox}/src/generated",
+  "packages/abi/src/*artifacts.ts",
+  "scripts/lib/build-clone.mjs",
+];
 
 /** Adds `source.zip` to the built site. */
 export const sourceArchive: Plugin = {
