@@ -2,8 +2,9 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { listSources } from "../packages/web/source-archive.ts";
 import { isMain, readOptions, reportFindings } from "./lib/check.ts";
-import { digestOf } from "./lib/files.ts";
+import { digestOf, hashFiles } from "./lib/files.ts";
 import { root } from "./lib/workspace.ts";
 
 const USAGE = `usage: node scripts/web.ts [options]
@@ -19,15 +20,12 @@ const web = join(root, "packages/web");
 
 /** Builds the app unless the existing build is current. `say` receives progress messages. */
 export async function ensureBuilt(say: (line: string) => void): Promise<void> {
-  const wanted = digestOf([
-    "packages/{abi,chain,core,programs,proofs,receipt-check,sandbox,sdk,tables,web,wire}/{src,app,public}",
-    "packages/web/languages",
-    "packages/runtimes/src",
-    "packages/web/{index.html,vite.config.ts,documentation.ts,source-archive.ts,package.json}",
-    "package-lock.json",
-  ]);
+  // The site carries its own source, which is every input except the generated modules.
+  const generated = digestOf(["packages/abi/src", "packages/{programs,sandbox}/src/generated"]);
+  const wanted = hashFiles(listSources()) + generated;
   const stamp = join(web, "site/.built-from");
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
+
   say("Building the web app…");
   const { build } = await import("vite");
   await build({ configFile: join(web, "vite.config.ts"), logLevel: "error" });

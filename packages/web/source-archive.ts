@@ -13,17 +13,19 @@ const SOURCES = [
   "{LICENSE,README.md,package.json,package-lock.json,hardhat.config.ts,tsconfig*.json}",
   "{circuits,scripts,packages/*}/{LICENSE*,README.md,package.json,tsconfig.json,*.ts}",
   "packages/{abi,chain,core,programs,proofs,receipt-check,runtimes,sandbox,sdk,tables,web,wire}/{src,scripts}/**/*.ts",
-  "packages/programs/programs/*.js",
+  "packages/programs/programs/{SHA256SUMS,**/*.js}",
+  "packages/sandbox/scripts/*.cpp",
+  "packages/runtimes/{scripts/*.sh,runtimes/*/{runtime.json,build/**}}",
   "packages/web/{index.html,{app,languages,public}/**/*.*}",
-  "circuits/{circuits.json,src/**/*.circom}",
-  "contracts/**/*.sol",
-  "scripts/**/*.{ts,mjs}",
+  "circuits/{circuits.json,batch.sol,src/**/*.circom}",
+  "contracts/**/*.{sol,py}",
+  "scripts/**/{*.ts,*.mjs,package.json}",
 ];
 
 const LEFT_OUT = [
   "**/node_modules",
   // Tests.
-  "**/{*.test.ts,fixtures}",
+  "**/{*.test.ts,fixtures,testing}",
   "scripts/{test,verify}",
   // What the scripts generate, also while installing from git.
   "packages/{programs,sandbox}/src/generated",
@@ -31,12 +33,16 @@ const LEFT_OUT = [
   "scripts/lib/build-clone.mjs",
 ];
 
+/** The archive's files, relative to the repository's root. */
+export function listSources(): readonly string[] {
+  return globSync(SOURCES, { cwd: root, ignore: LEFT_OUT }).sort();
+}
+
 /** Adds `source.zip` to the built site. */
 export const sourceArchive: Plugin = {
   name: "source-archive",
   generateBundle() {
-    const paths = globSync(SOURCES, { cwd: root, ignore: LEFT_OUT });
-    const files = paths.sort().map((path) => [`quorate/${path}`, readFileSync(join(root, path))]);
+    const files = listSources().map((path) => [`quorate/${path}`, readFileSync(join(root, path))]);
 
     // A fixed date makes the build reproducible.
     const source = zipSync(Object.fromEntries(files), { mtime: new Date(2000, 0, 1) });

@@ -33,11 +33,16 @@ export function isTestFile(file: string): boolean {
 
 /** Hashes the names and contents of files, folders and glob patterns, relative to the root by default. */
 export function digestOf(patterns: readonly string[], at: string = root): string {
-  const hash = createHash("sha256");
   const files = globSync(
     patterns.flatMap((pattern) => [pattern, `${pattern}/**/*`]),
     { cwd: at },
   );
+  return hashFiles(files, at);
+}
+
+/** Like `digestOf`, for plain paths. */
+export function hashFiles(files: readonly string[], at: string = root): string {
+  const hash = createHash("sha256");
   for (const file of [...new Set(files)].sort()) {
     const path = join(at, file);
     if (statSync(path).isFile()) hash.update(`${file}\0`).update(readFileSync(path)).update("\0");

@@ -121,6 +121,8 @@ test("the footer links to the app's source", async ({ visit, market }) => {
     "packages/web/LICENSE",
     "packages/web/app/main.tsx",
     "circuits/src/query.circom",
+    "packages/programs/programs/parts/table.js",
+    "packages/runtimes/runtimes/python/build/main.c",
     "scripts/web.ts",
   ])
     expect(names).toContain(`quorate/${path}`);
