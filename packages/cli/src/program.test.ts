@@ -202,6 +202,7 @@ const misuse: readonly [readonly string[], RegExp][] = [
   [[], /quorate needs a command/],
   [["job"], /quorate job needs a command. See: quorate job --help/],
   [["jbo"], /unknown command 'jbo' \(Did you mean job\?\)/],
+  [["preview"], /unknown command 'preview' \(Did you mean job preview\?\)/],
   [["job", "wach", "0x1"], /unknown command 'wach' \(Did you mean watch\?\)/],
   [["job", "watch"], /missing required argument 'job'. See: quorate job watch --help/],
   [["job", "request", "x.js"], /required option '--price <amount>' not specified/],

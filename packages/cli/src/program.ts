@@ -217,17 +217,29 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
     }
 
     const path = error instanceof UsageError ? error.path : "quorate";
-    const what =
-      error.code === "commander.help"
-        ? `${path} needs a command.`
-        : `${error.message
-            .replace(/^error: /, "")
-            .replaceAll(/\s*\n\s*/g, " ")
-            .replace(/\.$/, "")}.`;
+    const what = await describeMisuse(error, path);
     const misuse = new FatalError("USAGE_COMMAND_LINE", `${what}${getUsageAdvice(error, argv)} See: ${path} --help`);
     failure(misuse);
     return getExitCode(misuse);
   }
+}
+
+async function describeMisuse({ code, message }: CommanderError, path: string): Promise<string> {
+  if (code === "commander.help") return `${path} needs a command.`;
+
+  // Commander suggests only from the same level, such as "provider" for "preview".
+  const [, name] = /^error: unknown command '([^']+)'/.exec(message) ?? [];
+  const nested = name !== undefined && path === "quorate" ? await findNestedCommands(name) : [];
+  if (nested.length > 0) return `unknown command '${name}' (Did you mean ${nested.join(" or ")}?).`;
+
+  const line = message.replace(/^error: /, "").replaceAll(/\s*\n\s*/g, " ");
+  return line.endsWith(".") ? line : `${line}.`;
+}
+
+async function findNestedCommands(name: string): Promise<readonly string[]> {
+  const { commands } = await createProgram(() => {});
+  const owners = commands.filter((group) => group.commands.some((command) => command.name() === name));
+  return owners.map((group) => `${group.name()} ${name}`);
 }
 
 function getUsageAdvice({ code }: CommanderError, argv: readonly string[]): string {
