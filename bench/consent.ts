@@ -1,7 +1,6 @@
 // `npm run bench -- consent`: the time from an applicant's sign-in to the lender's answer, at a large data provider.
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { domainStatus } from "@quorate/domain";
 import { connect } from "@quorate/sdk/node";
 import { testWallet } from "@quorate/sdk/testing";
@@ -54,10 +53,7 @@ async function measureCheck({ reference, papers }: Job): Promise<Record<string, 
   const review = getSeconds();
 
   await browser.submit({ action: "agree" });
-  while (browser.response.headers.has("refresh")) {
-    await setTimeout(Number(browser.response.headers.get("refresh")) * 1_000);
-    await browser.open();
-  }
+  await browser.followRefreshes();
   assert.equal(browser.title, "Your consent was sent");
   const consent = getSeconds();
 

@@ -15,6 +15,8 @@ export type Terminal = {
   run(script: string, exitCode?: number): Promise<string>;
   /** Starts `quorate` in the background. */
   start(args: readonly string[]): Running;
+  /** Starts a script in the background. */
+  startScript(script: string): Running;
   read(file: string): string;
   write(file: string, text: string): void;
 };
@@ -39,6 +41,10 @@ export function openTerminal(user: User, subfolder?: string): Terminal {
     start(args) {
       appendFileSync(env.HISTORY, `${args.join(" ")}\n`);
       return user.start(args, { cwd, env });
+    },
+    startScript(script) {
+      const SCRIPT = `${RECORD_COMMANDS}\n${script}`;
+      return user.open('bash -e -c "$SCRIPT"', { cwd, env: { ...env, SCRIPT } });
     },
     read: (file) => readFileSync(join(cwd, file), "utf8"),
     write: (file, text) => writeFileSync(join(cwd, file), text),

@@ -15,7 +15,12 @@ export function readExample(name: "job" | "question"): string {
     .join("");
 }
 
-const TUTORIALS = { "first-job": "start/first-job", "query-steps": "use/query-steps", orders: "integrate/orders" };
+const TUTORIALS = {
+  "first-job": "start/first-job",
+  "first-query": "start/first-query",
+  "query-steps": "use/query-steps",
+  orders: "integrate/orders",
+};
 
 export type Tutorial = keyof typeof TUTORIALS;
 

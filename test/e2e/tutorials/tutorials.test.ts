@@ -1,6 +1,8 @@
 // The commands of the README and the tutorials, read from those pages, with the installed package.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseReceipt } from "@quorate/receipt-check";
+import { FormBrowser } from "../../../packages/domain/src/testing/form-browser.ts";
 import { assertCommandsRan } from "../acceptance/commands.ts";
 import { installAndStartMarket } from "../acceptance/install.ts";
 import { openTerminal, type Terminal } from "../acceptance/terminal.ts";
@@ -46,14 +48,37 @@ async function followQueryGuides({ run }: Terminal): Promise<void> {
   assert.match(await run(`! quorate subject recover ${home} <<< ${pending} 2>&1`), /^CANNOT_ANSWER/m);
 }
 
+async function followFirstQuery({ run, startScript, read }: Terminal): Promise<void> {
+  // The step-by-step guide uses the same name.
+  await run("rm -f receipt.json");
+  const lender = startScript(readTutorial("first-query"));
+  const [link] = await lender.waitFor(/http:\S+\/consent\/[\w-]{22}/);
+
+  const browser = new FormBrowser();
+  await browser.open(link);
+  await browser.submit({ action: "login" });
+  const [, employee = ""] = /value="([^"]+)">Alex Above</.exec(browser.html) ?? assert.fail(browser.html);
+  await browser.submit({ employee });
+  assert.match(browser.html, /Harbor Loans/);
+  await browser.submit({ action: "agree" });
+  await browser.followRefreshes();
+  assert.equal(browser.title, "Your consent was sent");
+
+  const { code, stdout, log } = await lender.finished;
+  assert.equal(code, 0, log);
+  assert.deepEqual(stdout.match(/^(True|False)(?=: .*\nThe proof is verified)/gm), ["True", "False"], log);
+  assert.doesNotThrow(() => parseReceipt(JSON.parse(read("receipt.json"))));
+}
+
 test("a newcomer on the oldest supported Node", { concurrency: true }, async (t) => {
   const user = await installAndStartMarket(t, { hasEmptyCache: true });
   const terminal = openTerminal(user);
 
   await Promise.all([
     t.test("runs the jobs of the tutorial and the README", () => followJobGuides(terminal)),
-    t.test("runs the queries of the README and the tutorial", () => followQueryGuides(terminal)),
+    t.test("runs the queries of the README and the step-by-step guide", () => followQueryGuides(terminal)),
   ]);
+  await t.test("consents in a browser, as in the query tutorial", () => followFirstQuery(terminal));
 
   await assertCommandsRan(user, "tutorials");
 });

@@ -1,3 +1,5 @@
+import { setTimeout } from "node:timers/promises";
+
 /** A browser for pages without scripts: it keeps cookies by path, follows redirects and submits forms. */
 export class FormBrowser {
   url = "";
@@ -34,6 +36,14 @@ export class FormBrowser {
 
     const location = this.response.headers.get("location");
     if (location !== null) await this.open(new URL(location, url).href);
+  }
+
+  /** Reloads the page for as long as it asks for that. */
+  async followRefreshes(): Promise<void> {
+    while (this.response.headers.has("refresh")) {
+      await setTimeout(Number(this.response.headers.get("refresh")) * 1_000);
+      await this.open();
+    }
   }
 
   /** Submits fields, with the page's hidden token. */
