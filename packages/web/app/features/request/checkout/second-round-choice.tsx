@@ -30,7 +30,7 @@ export function TwoFirstChoice({ stored: { draft, change }, terms: { fields } }:
   return (
     <section className="stack-tight">
       <Checkbox isSelected={fields.seats === "2" && draft.secondPanel !== false} onChange={choose}>
-        Two providers first, a third only if they disagree
+        Two providers first, up to three more if they disagree
       </Checkbox>
       <p className="soft small">
         A <Term of="second-panel">second round</Term> is a new job with other providers that you trust or chose. They
