@@ -184,6 +184,18 @@ describe("runJob", () => {
     await assert.rejects(client.requester.fetchResult(first?.jobId ?? "0x"), { code: "RESULT_WRONG" });
   });
 
+  it("names the first panel's cost when the daily budget stops a second, and continues later", async (t) => {
+    const behaviors = ["fail", "fail", "fail", RIGHT, RIGHT];
+    const { client, parameters, getSpent, getPanels } = await setUp(t, behaviors, { dailyJobBudget: 4n * PRICE });
+
+    const { code, message } = await runJob(client, parameters).catch((error) => error);
+    assert.equal(code, "DAILY_BUDGET_SPENT");
+    assert.match(message, new RegExp(`Earlier jobs of this run cost ${await getSpent()} base units`));
+
+    const { text } = await runJob({ ...client, dailyJobBudget: 8n * PRICE }, parameters);
+    assert.deepEqual([text, (await getPanels()).length], [RIGHT, 2]);
+  });
+
   it("doesn't believe a quorum that says that a working program failed", async (t) => {
     const { client, parameters } = await setUp(t, ["fail", "fail", "fail", RIGHT, RIGHT]);
     const { text, run } = await runJob(client, parameters);

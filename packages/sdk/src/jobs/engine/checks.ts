@@ -7,6 +7,7 @@ import type { JobOptions } from "../../requester/request/job-options.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import type { RunOptions } from "../types.ts";
 import type { Session } from "./session.ts";
+import { getSpent } from "./state.ts";
 
 /** The part of a session that says who pays, and in what. */
 type Payer = Pick<Session, "context" | "options" | "call"> & { readonly state: Pick<Session["state"], "parts"> };
@@ -14,6 +15,12 @@ type Payer = Pick<Session, "context" | "options" | "call"> & { readonly state: P
 /** Writes an amount for a message. */
 export function formatAmount(amount: bigint, { diagnose }: Pick<RunOptions, "diagnose">): string {
   return diagnose?.format?.(amount) ?? `${amount} base units`;
+}
+
+/** Says where the money is when a job is refused. `spent` is what the earlier jobs of its run have cost. */
+export function describeUnpaid(spent: bigint, call: Pick<RunOptions, "diagnose">): string {
+  if (spent === 0n) return "You haven't paid for it.";
+  return `You haven't paid for it. Earlier jobs of this run cost ${formatAmount(spent, call)}.`;
 }
 
 /** The error for a total that doesn't cover the first panels. */
@@ -52,7 +59,7 @@ export async function getAvailableFunds({ context, state, options }: Payer): Pro
  * @throws RetryableError `FUNDS_MISSING`
  */
 export async function requireFunds(session: Payer, options: JobOptions, jobId: Hex | undefined): Promise<void> {
-  const { call } = session;
+  const { call, state } = session;
   const needed = getMaxJobCost(options);
   const available = await getAvailableFunds(session);
   if (available >= needed) return;
@@ -60,7 +67,7 @@ export async function requireFunds(session: Payer, options: JobOptions, jobId: H
   throw new RetryableError(
     "FUNDS_MISSING",
     `The job can need ${formatAmount(needed, call)}, and you have ${formatAmount(available, call)}, ` +
-      "so no provider will answer. You haven't paid for it. Add funds and try again, or ask for less.",
+      `so no provider will answer. ${describeUnpaid(getSpent(state), call)} Add funds and try again, or ask for less.`,
     { details: { ...(jobId && { jobId }), needed: String(needed), available: String(available) } },
   );
 }

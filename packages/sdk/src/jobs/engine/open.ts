@@ -13,7 +13,15 @@ import { confirmSecondPanel } from "./give-up.ts";
 import type { Step } from "./plan.ts";
 import { dropRequest, publishPart, readPartStatus } from "./request.ts";
 import type { Session } from "./session.ts";
-import { type Attempt, type AttemptEnd, getCommitted, getCurrent, getDishonest, type RunState } from "./state.ts";
+import {
+  type Attempt,
+  type AttemptEnd,
+  getCommitted,
+  getCurrent,
+  getDishonest,
+  getSpent,
+  type RunState,
+} from "./state.ts";
 
 type RequestStep = Extract<Step, { type: "request" }>;
 
@@ -142,5 +150,5 @@ async function approvePanel(
   if ((await call.confirm?.(proposal)) === false)
     throw new FatalError("RUN_DECLINED", "The job wasn't opened, and you haven't paid.", { details: { jobId } });
 
-  await reserveDailyBudget(client, { jobId, escrow }, call);
+  await reserveDailyBudget(client, { jobId, escrow, spent: getSpent(state) }, call);
 }

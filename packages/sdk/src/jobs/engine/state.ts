@@ -114,7 +114,7 @@ export function hasFailed(attempt: Attempt, dishonest: readonly Address[]): bool
 }
 
 /** What the settled jobs have cost. */
-export function getSpent({ parts, split }: RunState): bigint {
+export function getSpent({ parts, split }: Pick<RunState, "parts" | "split">): bigint {
   return parts.flat().reduce((sum, { end }) => sum + (end?.cost ?? 0n), split?.lostEarlier ?? 0n);
 }
 

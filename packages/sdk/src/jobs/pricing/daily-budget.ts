@@ -2,7 +2,7 @@ import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/c
 import type { Hex } from "viem";
 import * as z from "zod";
 import type { JobClient } from "../client.ts";
-import { formatAmount } from "../engine/checks.ts";
+import { describeUnpaid, formatAmount } from "../engine/checks.ts";
 import type { RunStore } from "../storage/run-store.ts";
 import type { RunOptions } from "../types.ts";
 
@@ -21,6 +21,13 @@ type Reservation = z.output<typeof reservationSchema>;
 type Budgeted = Pick<JobClient, "runStore" | "clock" | "dailyJobBudget">;
 type Call = Pick<RunOptions, "signal" | "diagnose">;
 
+type Payment = {
+  readonly jobId?: Hex;
+  readonly escrow: bigint;
+  /** What the earlier jobs of its run have cost. */
+  readonly spent?: bigint;
+};
+
 /**
  * Counts a job's escrow against the daily budget, durably and before it's paid. It stays counted even if the payment
  * seems to fail, since a lost reply looks the same. Without a `jobId`, it only checks that the amount would fit.
@@ -29,7 +36,7 @@ type Call = Pick<RunOptions, "signal" | "diagnose">;
  */
 export async function reserveDailyBudget(
   { runStore, clock = systemClock, dailyJobBudget: budget }: Budgeted,
-  { jobId, escrow }: { readonly jobId?: Hex; readonly escrow: bigint },
+  { jobId, escrow, spent = 0n }: Payment,
   call: Call,
 ): Promise<void> {
   if (budget === undefined) return;
@@ -44,7 +51,7 @@ export async function reserveDailyBudget(
     const earlier = reservations.get(key)?.escrow ?? 0n;
     const needed = escrow > earlier ? escrow : earlier;
     reservations.delete(key);
-    requireRoom([...reservations.values()], needed, budget, call);
+    requireRoom([...reservations.values()], { needed, budget, spent }, call);
 
     if (jobId !== undefined) await runStore.put(key, JSON.stringify({ version: 1, escrow: `${needed}`, at: now }));
   } finally {
@@ -76,10 +83,15 @@ function parseReservation(key: string, text: string | undefined): Reservation {
   }
 }
 
-function requireRoom(others: readonly Reservation[], needed: bigint, budget: bigint, call: Call): void {
+function requireRoom(
+  others: readonly Reservation[],
+  { needed, budget, spent }: Readonly<Record<"needed" | "budget" | "spent", bigint>>,
+  call: Call,
+): void {
   const problem = `The job needs ${formatAmount(needed, call)}, and the daily budget of ${formatAmount(budget, call)}`;
+  const unpaid = describeUnpaid(spent, call);
   if (needed > budget)
-    throw new FatalError("BUDGET_TOO_LOW", `${problem} is less than that. You haven't paid for it. Raise the budget.`);
+    throw new FatalError("BUDGET_TOO_LOW", `${problem} is less than that. ${unpaid} Raise the budget.`);
 
   let total = needed;
   for (const { escrow, at } of others.toSorted((one, other) => other.at - one.at)) {
@@ -88,7 +100,7 @@ function requireRoom(others: readonly Reservation[], needed: bigint, budget: big
 
     throw new RetryableError(
       "DAILY_BUDGET_SPENT",
-      `${problem} has too little left. You haven't paid for it. Try again after ${new Date(at + DAY_MS).toISOString()}.`,
+      `${problem} has too little left. ${unpaid} Repeat the same call after ${new Date(at + DAY_MS).toISOString()}.`,
     );
   }
 }
