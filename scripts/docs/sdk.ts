@@ -34,7 +34,7 @@ function summarize({ symbol, exported }: Export): string {
 
 /** The index lists these under their subpath only. */
 function isDeprecatedCopy(each: Export): boolean {
-  return summarize(each).startsWith("Deprecated. Import it from `sdk/");
+  return summarize(each).startsWith("Deprecated. Import it from `quorate/sdk/");
 }
 
 /** The index of the SDK's exports. */
