@@ -44,7 +44,7 @@ test("--json says when a provider commits and reveals", () => {
   assert.deepEqual(lines, [`seat ${provider}: committed`, `seat ${provider}: revealed`]);
 });
 
-test("a log gets one line per stage, with the providers' names", (t) => {
+test("a log gets one line per stage or setback, with the providers' names", (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-progress-"));
   t.after(() => rmSync(home, { recursive: true }));
   const allow = ["Aurora", "Borealis"].map((organization, index) => ({
@@ -70,8 +70,8 @@ test("a log gets one line per stage, with the providers' names", (t) => {
   const views = [
     ["committing", "waiting", "waiting"],
     ["committing", "committed", "waiting"],
-    ["revealing", "committed", "committed"],
-    ["revealing", "opened", "committed"],
+    ["revealing", "committed", "declined"],
+    ["revealing", "opened", "declined"],
   ];
   for (const [timestamp, [statusName, ...states]] of views.entries()) {
     const panel = allow.map(({ provider }, place) => ({ place, provider, role: "seat", state: states[place] }));
@@ -83,6 +83,7 @@ test("a log gets one line per stage, with the providers' names", (t) => {
     `requested job ${jobId}`,
     "started. The contract holds 3",
     "job 0xabababab: running at Aurora and Borealis, at most 30 s left",
+    "Borealis declined the job",
     "job 0xabababab: comparing the results, at most 50 s left",
   ]);
 });

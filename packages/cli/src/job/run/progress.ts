@@ -9,7 +9,7 @@ import {
   type RunEvent,
   type RunProposal,
 } from "@quorate/sdk/jobs";
-import type { JobView, ReceivedOffer, SeatState, Selection } from "@quorate/sdk/steps";
+import type { JobView, ReceivedOffer, SeatState, SeatView, Selection } from "@quorate/sdk/steps";
 import { showConfirming } from "../../chain/show-waits.ts";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
@@ -197,15 +197,31 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
       );
     }
     wasGone = openingIsGone;
-    for (const { place, provider, role, state } of panel) {
-      if (states.get(place) !== state && state !== "waiting" && state !== "standby")
-        detail(context, `${role} ${provider}: ${describeSeatState(state)}`);
-      states.set(place, state);
+
+    for (const seat of panel) {
+      if (states.get(seat.place) !== seat.state) showSeat(context, seat);
+      states.set(seat.place, seat.state);
     }
+
     if (view.money.refunded !== undefined) showSettlement(view);
     else if (isQuiet(context)) showWait(view);
     else output.progress(`${describeStatus(view)}${describeTimeLeft(view)}`);
   };
+}
+
+/** What a log shows without `--verbose`, because it explains a delay. */
+const SETBACKS: Readonly<Partial<Record<SeatState, string>>> = {
+  declined: "declined the job",
+  late: "missed its deadline",
+  replaced: "was replaced by a spare",
+};
+
+function showSeat(context: Context, { provider, role, state }: SeatView): void {
+  if (state === "waiting" || state === "standby") return;
+  detail(context, `${role} ${provider}: ${describeSeatState(state)}`);
+
+  const setback = SETBACKS[state];
+  if (setback !== undefined && isQuiet(context)) showStage(context, `${nameProviders(context, [provider])} ${setback}`);
 }
 
 /** The SDK calls a revealed vote `opened`, which would read as if the job had just been opened. */
