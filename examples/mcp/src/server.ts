@@ -58,11 +58,12 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
   }
 
   async function previewJob(job: z.infer<typeof jobInput>): Promise<object> {
-    const { text, likelyCost, maxTotal, warnings, tables } = await quorate.estimateJob(toRequest(job));
+    const { text, likelyCost, maxTotal, providers, warnings, tables } = await quorate.estimateJob(toRequest(job));
     return {
       text,
       likelyCost: likelyCost === undefined ? "unknown" : quorate.formatAmount(likelyCost),
       maxTotal: quorate.formatAmount(maxTotal),
+      declines: providers.reasons,
       warnings,
       tables: tables.map(({ description, mapping }) => ({ description, mapping })),
     };
@@ -70,8 +71,20 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
 
   async function runJob({ id, drawName, ...job }: z.infer<typeof runInput>): Promise<object> {
     const draw = drawName === undefined ? undefined : { name: drawName };
-    const { jobId, bytes, verified, cost, warnings } = await quorate.runJob({ ...toRequest(job), id, draw });
-    return { jobId, ...decodeResult(bytes), verified, cost: quorate.formatAmount(cost), warnings };
+    const output = await quorate.runJob({ ...toRequest(job), id, draw });
+
+    const { jobId, bytes, cost, verified, confirmed, recomputed, dishonest, warnings, tables } = output;
+    return {
+      jobId,
+      ...decodeResult(bytes),
+      cost: quorate.formatAmount(cost),
+      verified,
+      confirmed,
+      recomputed,
+      dishonest,
+      warnings,
+      tables: tables.map(({ description }) => description),
+    };
   }
 
   async function certifyJob({ jobId, shows }: z.infer<typeof certifyInput>): Promise<object> {
@@ -110,7 +123,9 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
   server.registerTool(
     "run_job",
     {
-      description: "Pays independent providers to run a job. They can read its files.",
+      description:
+        "Pays independent providers to run a job. They can read its files. " +
+        "Report any warnings, dishonest providers, and a result that isn't verified or confirmed.",
       inputSchema: runInput,
       annotations: { idempotentHint: true },
     },

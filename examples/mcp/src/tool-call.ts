@@ -4,6 +4,9 @@ import { isQuorateError, RetryableError } from "quorate/sdk";
 
 const RUNNING = { status: "running", next: "Repeat this call with the same arguments. It won't pay again." };
 
+/** An outcome that nobody picks up is dropped, since a price or an error goes stale. The SDK keeps paid results. */
+const KEEP_MS = 300_000;
+
 /** Wraps a tool's work, so that a call returns within `waitMs`. The work goes on, and the same call picks it up. */
 export function toToolCall<Input>(
   waitMs: number,
@@ -11,11 +14,18 @@ export function toToolCall<Input>(
 ): (input: Input) => Promise<CallToolResult> {
   const pending = new Map<string, Promise<CallToolResult>>();
 
+  function start(key: string, input: Input): Promise<CallToolResult> {
+    const outcome = work(input).then((output) => toResult({ status: "done", ...output }), toFailure);
+    pending.set(key, outcome);
+
+    const forget = (): boolean => pending.get(key) === outcome && pending.delete(key);
+    void outcome.then(() => setTimeout(forget, KEEP_MS).unref());
+    return outcome;
+  }
+
   return async (input) => {
     const key = JSON.stringify(input);
-    const outcome =
-      pending.get(key) ?? work(input).then((output) => toResult({ status: "done", ...output }), toFailure);
-    pending.set(key, outcome);
+    const outcome = pending.get(key) ?? start(key, input);
 
     const result = await Promise.race([outcome, sleep(waitMs, undefined, { ref: false })]);
     if (result === undefined) return toResult(RUNNING);

@@ -5,7 +5,7 @@ import { type Connection, RetryableError } from "quorate/sdk";
 import { createServer } from "../src/server.ts";
 
 const JOB = { id: "answer", program: "main.js", files: { "main.js": "print(6 * 7)" } };
-const OUTPUT = { jobId: "0x01", bytes: Buffer.from("42\n"), verified: true, cost: 3n, warnings: [] };
+const OUTPUT = { jobId: "0x01", bytes: Buffer.from("42\n"), verified: true, cost: 3n, warnings: [], tables: [] };
 
 /** Connects a client to a server whose jobs the test controls. */
 async function start(t: TestContext, work: () => Promise<object>) {
@@ -53,5 +53,28 @@ test("an error says whether to retry, and a retry runs again", async (t) => {
 
   const { isError, code, retryable } = await run(JOB);
   assert.deepEqual([isError, code, retryable], [true, "TOO_FEW_OFFERS", true]);
+  assert.equal((await run(JOB)).status, "done");
+});
+
+test("a result comes with its caveats", async (t) => {
+  const caveats = { confirmed: false, dishonest: ["0x02"], tables: [{ description: "Left out: notes" }] };
+  const { run } = await start(t, async () => ({ ...OUTPUT, ...caveats }));
+
+  const { confirmed, dishonest, tables } = await run(JOB);
+  assert.deepEqual([confirmed, dishonest, tables], [false, ["0x02"], ["Left out: notes"]]);
+});
+
+test("an error that nobody picked up isn't reported an hour later", async (t) => {
+  let fail = (_error: Error) => {};
+  const { runJob, run } = await start(t, async () => OUTPUT);
+  runJob.mock.mockImplementationOnce(() => new Promise((_, reject) => (fail = reject)));
+  assert.equal((await run(JOB)).status, "running");
+
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  fail(new RetryableError("TOO_FEW_OFFERS", "Try later."));
+  await new Promise(setImmediate);
+  t.mock.timers.tick(3_600_000);
+  t.mock.timers.reset();
+
   assert.equal((await run(JOB)).status, "done");
 });
