@@ -60,9 +60,9 @@ export type Network = {
   readonly fromBlock: number;
   /** Base URLs of the relays. */
   readonly relays: readonly string[];
-  /** URL of the web app, which the link of a check opens. If omitted, the first relay that serves it. */
+  /** The web app for checks at data providers without a consent page. If omitted, the first relay that serves it. */
   readonly app?: string | undefined;
-  /** Providers that started the market. A new user trusts them until they choose their own. */
+  /** Providers that started the market. Without a trust list, the SDK trusts them, and the CLI asks first. */
   readonly foundingProviders?: readonly FoundingProvider[] | undefined;
   /** Accounts that the founders admitted. It comes from the market's directory, and is never saved. */
   readonly members?: readonly Address[] | undefined;

@@ -202,6 +202,6 @@ function switchNetwork(context: Context, network: string | undefined): Context {
 function withChain(command: Command): Command {
   return withChainOptions(command).option(
     "--founding-provider <name=address...>",
-    'providers that newcomers trust by default, or "none"',
+    'providers that newcomers are asked to trust, and the SDK trusts by default, or "none"',
   );
 }

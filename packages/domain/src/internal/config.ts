@@ -162,7 +162,7 @@ export type DomainConfig = {
     /** Askers who are refused in either mode. */
     readonly deny: readonly Address[];
   };
-  /** Different questions that one asker gets about a person's attribute in 90 days. No limit if omitted. */
+  /** Different questions per asker about a person's attribute in 90 days. No limit if omitted. Setup sets 3. */
   readonly thresholdsPerAsker?: number | undefined;
   /** Quotas and rate limits. A source is a client's IP address. */
   readonly limits: DomainLimits;

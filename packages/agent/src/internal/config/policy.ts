@@ -57,9 +57,9 @@ export type Policy = Omit<ProviderTerms, "tokens"> & {
   };
   /** Whether the agent submits other providers' commitments and reveals to the chain. */
   readonly carrying: {
-    /** `rotate` takes turns submitting everyone's. `never` submits only its own. */
+    /** `rotate` takes turns submitting everyone's. `never` submits others' only to protect its seat or pay. */
     readonly mode: "rotate" | "never";
-    /** How long it waits for the provider whose turn comes before its own. */
+    /** How long it waits for the provider whose turn comes before its own. Less if a job's windows are short. */
     readonly patienceSeconds: number;
   };
   /** How long it keeps a result after settlement, to upload it again on request. */

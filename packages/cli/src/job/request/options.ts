@@ -78,7 +78,7 @@ export function withRequestOptions(
     )
     .option(
       "--reveal-window <duration>",
-      "time for providers to reveal their results (default: by the chain, 11m to 15m, and 1h in a batch)",
+      "time for providers to reveal their results (default: by the chain, 31m to 35m, and 1h in a batch)",
     )
     .option(
       "--offer-window <duration>",

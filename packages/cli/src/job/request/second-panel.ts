@@ -16,7 +16,7 @@ export function withSecondPanelOptions(command: Command): Command {
   return command
     .option(
       "--second-panel",
-      "retry with other providers if there's no correct result (default: on, but off with --yes)",
+      "retry with other providers if there's no correct result (default: on, except with --callback or --yes alone)",
     )
     .option("--no-second-panel", "pay for one panel only")
     .addOption(
