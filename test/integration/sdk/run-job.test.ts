@@ -186,13 +186,15 @@ describe("runJob", () => {
 
   it("names the first panel's cost when the daily budget stops a second, and continues later", async (t) => {
     const behaviors = ["fail", "fail", "fail", RIGHT, RIGHT];
-    const { client, parameters, getSpent, getPanels } = await setUp(t, behaviors, { dailyJobBudget: 4n * PRICE });
+    // Either panel's offers and settlement fee fit, but not both.
+    const dailyJobBudget = 10_000n + PRICE / 20n;
+    const { client, parameters, getSpent, getPanels } = await setUp(t, behaviors, { dailyJobBudget });
 
     const { code, message } = await runJob(client, parameters).catch((error) => error);
     assert.equal(code, "DAILY_BUDGET_SPENT");
     assert.match(message, new RegExp(`Earlier jobs of this run cost ${await getSpent()} base units`));
 
-    const { text } = await runJob({ ...client, dailyJobBudget: 8n * PRICE }, parameters);
+    const { text } = await runJob({ ...client, dailyJobBudget: 2n * dailyJobBudget }, parameters);
     assert.deepEqual([text, (await getPanels()).length], [RIGHT, 2]);
   });
 
