@@ -121,6 +121,7 @@ test("the footer links to the app's source", async ({ visit, market }) => {
     "packages/web/LICENSE",
     "packages/web/app/main.tsx",
     "circuits/src/query.circom",
+    "packages/programs/programs/draw-1.0.js",
     "packages/programs/programs/parts/table.js",
     "packages/runtimes/runtimes/python/build/main.c",
     "scripts/web.ts",
