@@ -10,7 +10,10 @@ const OUTPUT = { jobId: "0x01", bytes: Buffer.from("42\n"), verified: true, cost
 /** Connects a client to a server whose jobs the test controls. */
 async function start(t: TestContext, work: () => Promise<object>) {
   const runJob = t.mock.fn((_request: object) => work());
-  const server = createServer({ runJob, formatAmount: String } as unknown as Connection, { maxPrice: "1", waitMs: 1 });
+  const server = createServer({ runJob, estimateJob: work, formatAmount: String } as unknown as Connection, {
+    maxPrice: "1",
+    waitMs: 1,
+  });
   t.mock.method(console, "error", () => undefined);
 
   const client = new Client({ name: "test", version: "1.0.0" });
@@ -18,8 +21,8 @@ async function start(t: TestContext, work: () => Promise<object>) {
   await Promise.all([server.connect(far), client.connect(near)]);
   t.after(() => client.close());
 
-  async function run(input: Record<string, unknown>): Promise<Record<string, unknown>> {
-    const { isError, structuredContent } = await client.callTool({ name: "run_job", arguments: input });
+  async function run(input: Record<string, unknown>, name = "run_job"): Promise<Record<string, unknown>> {
+    const { isError, structuredContent } = await client.callTool({ name, arguments: input });
     return { isError, ...(structuredContent as object) };
   }
   return { runJob, run };
@@ -77,4 +80,12 @@ test("an error that nobody picked up isn't reported an hour later", async (t) =>
   t.mock.timers.reset();
 
   assert.equal((await run(JOB)).status, "done");
+});
+
+test("a preview says why providers would decline", async (t) => {
+  const reasons = ["The price is too low."];
+  const { run } = await start(t, async () => ({ maxTotal: 8n, providers: { reasons }, tables: [] }));
+
+  const { likelyCost, declines } = await run({ program: JOB.program, files: JOB.files }, "preview_job");
+  assert.deepEqual([likelyCost, declines], ["unknown", reasons]);
 });
