@@ -89,6 +89,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          # Tests run earlier releases from the history.
+          fetch-depth: 0
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The tier uses it to install SeaweedFS, Caddy and Compose from conda-forge.
