@@ -533,3 +533,44 @@ it("input that no option can fix is rejected with its cause", async () => {
   for (const [program, file, message, options] of cases)
     await assert.rejects(prepare(program, file, options), { code: "TABLE_UNREADABLE", message }, file);
 });
+
+it("years, months and order numbers aren't proposed as amounts, but amounts for a period are", async () => {
+  const isAmount = async (column: string): Promise<boolean> => {
+    const [heading, ...cells] = column.split(",");
+    const rows = ["North", "South", "North"].map((group, n) => `${group},${cells[n]}|`);
+    return sentBy(await prepare("totals", `District,${heading}|${rows.join("")}`)).startsWith("group,amount|");
+  };
+
+  for (const column of [
+    "Year built,1898,1954,2001",
+    "Year built,0,1754,1801",
+    "YearBuilt,1898,1954,2001",
+    "Baujahr,1898,1954,2001",
+    "Year,800,1066,476",
+    "Year-month,202401,202402,202405",
+    "Year/Month,2401,2402,2405",
+    "Fiscal year,202324,202425,202425",
+    "School year,9,12,10",
+    "Month,1,7,12",
+    "Billing month,202401,202402,202405",
+    "Order No:,17,4711,380",
+    "Order no. (SAP),17,4711,380",
+    "No. Facture,10041,10057,10102",
+    "Order #,10041,10057,10102",
+  ])
+    assert.equal(await isAmount(column), false, column);
+
+  for (const column of [
+    "Sales this year,1898,1954,2001",
+    "Cost per year,1200,1500,2400",
+    "Year to date,1200,1500,2400",
+    "Year total,1200,1500,2400",
+    "Full year sales,520,18400,7300",
+    "Sales this month,1,7,12",
+    "Rent/month,1800,1950,2000",
+    "Months,1,7,12",
+    "No. of orders,101,105,103",
+    "No shows,3,12,7",
+  ])
+    assert.equal(await isAmount(column), true, column);
+});

@@ -1,8 +1,10 @@
+import { wasLabel } from "../../legacy/released-labels.ts";
 import type { Cells } from "../../read-table.ts";
 import { classifyCell, isValue, type Shape, splitWords } from "../cells/cell-shapes.ts";
+import { holdsLabels } from "./labels.ts";
 
 /** A column of the file. */
-export type Column = {
+export type Column = Pick<Cells, "release"> & {
   readonly name: string;
   /** As written in the file, so it may not be unique. */
   readonly heading: string;
@@ -14,19 +16,14 @@ export type Column = {
 
 /** Cells to sample per column. */
 const SAMPLE = 500;
-/** Headings of numeric columns that aren't meant to be summed. */
-const LABEL = /(?:^|[^\p{L}])(?:id|nr|zip|plz|phone|telefon|age|alter|row|index)(?:$|[^\p{L}])|nummer$|number$|^#$/iu;
-const YEAR_HEADING = /(?:^|[^\p{L}])(?:year|jahr)(?:$|[^\p{L}])/iu;
 const ID = /(?:^|[^\p{L}])(?:id|nr|no)\.?$|nummer$|^#$/iu;
-/** The place before `Id` in `tokenId`. */
-const BEFORE_ID = /(?<=\p{Ll})(?=I[dD]$)/u;
 const YEAR = /^(?:19|20)\d\d$/;
 const MONTH_OR_QUARTER = /^(?:19|20)\d\d[-/ ]?(?:0[1-9]|1[0-2]|Q[1-4])$/i;
 /** A number with words around it, or a duration: `100 kg`, `ca. 20`, `7:30`. Not a date or a phone number. */
 const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
 
 /** Samples each column of a table. */
-export function describeColumns({ columns, rows, source }: Cells): readonly Column[] {
+export function describeColumns({ columns, rows, source, release }: Cells): readonly Column[] {
   return columns.map((name, n) => {
     const cells: string[] = [];
     for (const row of rows) {
@@ -41,15 +38,14 @@ export function describeColumns({ columns, rows, source }: Cells): readonly Colu
     const most = [...new Set(shapes)].find(
       (shape) => isValue(shape) && shapes.filter((other) => other === shape).length >= shapes.length / 2,
     );
-    return { name, heading: source.names[n] ?? "", cells, shape: cells.length === 0 ? "empty" : (most ?? "name") };
+    const shape = cells.length === 0 ? "empty" : (most ?? "name");
+    return { name, heading: source.names[n] ?? "", cells, shape, release };
   });
 }
 
-/** Whether the heading says that a column's numbers aren't meant to be summed. */
-export function isLabel({ heading, cells }: Column): boolean {
-  // "Sales this year" has amounts, and "School year" has grades.
-  const hasYears = YEAR_HEADING.test(heading) && cells.every((cell) => YEAR.test(cell) || cell.length <= 2);
-  return hasYears || ID.test(heading) || LABEL.test(heading.replace(BEFORE_ID, " "));
+/** Whether a column's numbers aren't meant to be summed. */
+export function isLabel({ heading, cells, release }: Column): boolean {
+  return release === undefined ? holdsLabels(heading, cells) : wasLabel(release, heading, cells);
 }
 
 /** Whether a column only counts the rows from 0 or 1, as a rank or an index does. */

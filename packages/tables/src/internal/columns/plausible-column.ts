@@ -44,7 +44,8 @@ export function findNumbers(name: string, free: readonly Column[], isOnlyInput: 
 export function mayIdentifyRows(column: Column, name: string, free: readonly Column[]): boolean {
   if (mentions(column, name) || !hasIntegers(column)) return false;
 
-  if (column.cells.length > 1 && column.cells.every((cell) => TIMESTAMP.test(cell))) return true;
+  const hasTimestamps = column.cells.length > 1 && column.cells.every((cell) => TIMESTAMP.test(cell));
+  if (hasTimestamps && column.release !== "0.3.0") return true;
 
   const later = free.slice(free.indexOf(column) + 1);
   return hasRowNumbers(column, MIN_COUNTED_ROWS) || later.some(hasQuantities);

@@ -44,7 +44,8 @@ export function findRankingGrid(table: Cells, chosen: ColumnChoice): FoundRankin
   if (grid === undefined) return undefined;
 
   const names = grid.map(({ name }) => name);
-  const missing = columns.find(({ name }) => !names.includes(name) && fillsGaps(table, names, name));
+  const others = table.release === "0.3.0" ? [] : columns.filter(({ name }) => !names.includes(name));
+  const missing = others.find(({ name }) => fillsGaps(table, names, name));
   const ranking: Ranking = {
     layout: "ranks",
     columns: table.columns.filter((name) => names.includes(name) || name === missing?.name),
@@ -176,8 +177,9 @@ function findFormGrid(all: readonly Candidate[]): readonly Candidate[] | undefin
 /** Finds columns whose headings are only the candidates' names. */
 function findPlainGrid(all: readonly Candidate[]): readonly Candidate[] | undefined {
   // Whatever its heading, a column of ranks is no ID: ranks repeat, or are words, and stay small.
-  const isId = (column: Column): boolean =>
-    isLabel(column) && !(hasRanks([column], all.length) && (hasRepeats(column) || hasWordedRanks([column])));
+  const isRanked = (column: Column): boolean =>
+    hasRanks([column], all.length) && (hasRepeats(column) || hasWordedRanks([column]));
+  const isId = (column: Column): boolean => isLabel(column) && (column.release === "0.3.0" || !isRanked(column));
   const named = all.filter((column) => !isId(column) && !NOT_A_CANDIDATE.test(column.heading));
   // Most voters may have passed over a candidate.
   const isRank = (cell: string): boolean => (parseRankCell(cell) ?? Number.NaN) <= named.length;
