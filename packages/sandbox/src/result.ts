@@ -30,6 +30,8 @@ export type RunResult =
       readonly usage: Usage;
       /** The end of standard error, for the requester's own diagnosis; not part of the result. */
       readonly diagnostics: string;
+      /** The package's files that the program opened, if any. Never part of a vote. */
+      readonly openedFiles?: readonly string[];
       /** Set if the program went on after its memory limit refused an allocation. More memory may change its result. */
       readonly wasRefusedMemory?: true;
       /** Set if JavaScript logged lines with `console.log` that aren't in `output`, because it has another result. */
@@ -40,6 +42,8 @@ export type RunResult =
       readonly cause: FailureCause;
       /** The program's exit code, or 0 if it didn't exit. */
       readonly exitCode: number;
+      /** The package's files that the program opened, if any. Never part of a vote. */
+      readonly openedFiles?: readonly string[];
       readonly usage: Usage;
       readonly diagnostics: string;
     }

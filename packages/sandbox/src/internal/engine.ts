@@ -11,6 +11,8 @@ export type EngineInput = {
   readonly metered?: MeteredProgram | undefined;
   /** Receives the instrumented program before it starts. */
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
+  /** Called whenever the program opens one of `files`. The program can't notice it. */
+  readonly onOpen?: ((name: string) => void) | undefined;
   /** Lets a long program start over with optimized code. */
   readonly optimizer?: Optimizer | undefined;
 };
@@ -47,6 +49,7 @@ export type EngineResult =
       readonly output: Uint8Array;
       readonly usage: EngineUsage;
       readonly diagnostics: string;
+      readonly openedFiles?: readonly string[];
       readonly wasRefusedMemory?: true;
       readonly wasLogOmitted?: true;
     }
@@ -54,6 +57,7 @@ export type EngineResult =
       readonly kind: "failed";
       readonly cause: keyof typeof FailureCause;
       readonly exitCode: number;
+      readonly openedFiles?: readonly string[];
       readonly usage: EngineUsage;
       readonly diagnostics: string;
     }

@@ -161,6 +161,7 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
     memoryBytes: count(used.memoryBytes),
     outputBytes: count(used.outputBytes),
   };
+  const opened = Array.isArray(fields.openedFiles) ? { openedFiles: fields.openedFiles.map(text) } : {};
   switch (fields.kind) {
     case "ok": {
       if (body.length > outputLimit || body.length !== usage.outputBytes) throw new Error("the output is too long");
@@ -168,6 +169,7 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
       const result = { kind: "ok", output, usage, diagnostics: text(fields.diagnostics) } as const;
       return {
         ...result,
+        ...opened,
         ...(fields.wasRefusedMemory === true && { wasRefusedMemory: true }),
         ...(fields.wasLogOmitted === true && { wasLogOmitted: true }),
       };
@@ -177,7 +179,7 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
       const exitCode = count(fields.exitCode);
       if (exitCode > 0xffff_ffff || (cause === "NonZeroExit") !== exitCode > 0)
         throw new Error("the exit code is wrong");
-      return { kind: "failed", cause, exitCode, usage, diagnostics: text(fields.diagnostics) };
+      return { kind: "failed", cause, exitCode, usage, diagnostics: text(fields.diagnostics), ...opened };
     }
     case "report": {
       const code = member(fields.code, REPORT_CODES);

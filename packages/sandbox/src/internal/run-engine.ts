@@ -33,6 +33,10 @@ export async function runEngine(input: EngineInput): Promise<EngineResult> {
       usage: NO_USAGE,
     };
   }
+
   const run = await loadEngine(engine.name);
-  return input.manifest.tasks === undefined ? run(input) : runTasks(input, run);
+  const opened = new Set<string>();
+  const watched: EngineInput = { ...input, onOpen: (name) => opened.add(name) };
+  const result = await (input.manifest.tasks === undefined ? run(watched) : runTasks(watched, run));
+  return result.kind === "report" || opened.size === 0 ? result : { ...result, openedFiles: [...opened] };
 }

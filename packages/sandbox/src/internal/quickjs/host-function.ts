@@ -67,6 +67,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   readonly #isEarlier: boolean;
   readonly #isBare: boolean;
   readonly #written: WrittenFiles;
+  readonly #onOpen: EngineInput["onOpen"];
   #pieces: Iterator<string> | undefined;
   /** Once set, the program's calls have no effect. */
   hasEnded = false;
@@ -80,11 +81,12 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     readonly program?: string;
   };
 
-  constructor(interpreter: Interpreter, { manifest, files }: EngineInput, streams: Streams) {
+  constructor(interpreter: Interpreter, { manifest, files, onOpen }: EngineInput, streams: Streams) {
     this.#interpreter = interpreter;
     this.#ffi = interpreter.quickjs.getFFI();
     this.#streams = streams;
     this.#files = files;
+    this.#onOpen = onOpen;
     this.#engine = manifest.engine;
     this.#isEarlier = isEarlier(manifest.engine);
     this.#isBare = isBare(manifest.engine);
@@ -192,6 +194,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   loadModule(context: number, name: string): number {
     this.#interpreter.charge(FuelCost.module);
     const bytes = this.#files.get(name);
+    if (bytes !== undefined) this.#onOpen?.(name);
     const source = bytes === undefined ? undefined : readSource(bytes);
     if (source !== undefined) return this.#newText(this.#withModulePath(source, name));
 
@@ -235,6 +238,9 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     const bytes =
       file < this.#contents.length ? this.#contents[file] : this.#written.bytes(file - this.#contents.length);
     if (bytes === undefined) throw new HostFailed(`there is no file ${file}`);
+
+    const name = this.facts.files[file];
+    if (name !== undefined) this.#onOpen?.(name);
     return bytes;
   }
 

@@ -6,6 +6,8 @@ export type File = {
   readonly kind: "file";
   readonly inode: bigint;
   readonly content: FileContent;
+  /** Its name in the package, if it came from there. */
+  readonly packageName: string | undefined;
   /** Whether the program created or changed it. */
   isWritten: boolean;
   /** Reference count: its name plus its open descriptors. */
@@ -73,7 +75,7 @@ export function buildTree(
       const next = directory.entries.get(part);
       directory = next?.kind === "directory" ? next : add(directory, part);
     }
-    directory.entries.set(last, makeFile(inode++, files.get(name)));
+    directory.entries.set(last, makeFile(inode++, files.get(name), name));
   }
   for (const directory of directories) directory.listing = list(directory);
   for (const name of hidden) if (!root.entries.has(name)) add(root, name).isHidden = true;
@@ -81,8 +83,8 @@ export function buildTree(
 }
 
 /** Creates a file with one link. */
-export function makeFile(inode: bigint, bytes: Uint8Array = new Uint8Array(0)): File {
-  return { kind: "file", inode, content: new FileContent(bytes), isWritten: false, uses: 1, counted: 0 };
+export function makeFile(inode: bigint, bytes: Uint8Array = new Uint8Array(0), packageName?: string): File {
+  return { kind: "file", inode, content: new FileContent(bytes), packageName, isWritten: false, uses: 1, counted: 0 };
 }
 
 /** Creates an empty directory. */

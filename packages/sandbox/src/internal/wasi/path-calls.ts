@@ -1,3 +1,4 @@
+import type { EngineInput } from "../engine.ts";
 import { Errno, OpenFlag } from "./abi.ts";
 import { fail } from "./call-failed.ts";
 import { type Descriptor, type DescriptorTable, fileDescriptor } from "./descriptors.ts";
@@ -26,15 +27,24 @@ export class PathCalls {
   readonly #tree: FileTree;
   readonly #files: FileCalls;
   readonly #features: Features;
+  readonly #onOpen: EngineInput["onOpen"];
   /** Descriptors for device files that are opened for writing. */
   readonly #devices = new Map<Node, Descriptor>();
 
-  constructor(guest: Guest, descriptors: DescriptorTable, tree: FileTree, files: FileCalls, features: Features) {
+  constructor(
+    guest: Guest,
+    descriptors: DescriptorTable,
+    tree: FileTree,
+    files: FileCalls,
+    features: Features,
+    onOpen: EngineInput["onOpen"],
+  ) {
     this.#guest = guest;
     this.#descriptors = descriptors;
     this.#tree = tree;
     this.#files = files;
     this.#features = features;
+    this.#onOpen = onOpen;
   }
 
   addDevice(name: string, write: (bytes: Uint8Array) => void): void {
@@ -123,6 +133,7 @@ export class PathCalls {
     else if (node.kind === "directory") this.#descriptors.set(free, { kind: "directory", node });
     else {
       if (wants(OpenFlag.Truncate) && !this.#devices.has(node)) this.#tree.resize(node, 0);
+      if (node.packageName !== undefined) this.#onOpen?.(node.packageName);
       node.uses += 1;
       this.#descriptors.set(free, fileDescriptor(node, writes, appends));
     }
