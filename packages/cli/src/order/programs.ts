@@ -85,7 +85,8 @@ async function loadOrderProgram(
 ): Promise<{ readonly program: OrderProgram; readonly blocks: readonly Block[] }> {
   const { runtime, data, arg, env, wallTime, memory, fuel, output = String(MAX_ORDER_RESULT_BYTES) } = options;
   const chosen = omitUndefined({ runtime, data, arg, env, wallTime, memory, fuel, output });
-  const pkg = await loadPackage(path, chosen, context.home);
+  // Each order brings its own input, so no preview shows what the program opens.
+  const pkg = await loadPackage(path, chosen, context.home, false, { preview: false });
   for (const text of getPackageWarnings(pkg)) context.output.warn(text);
   const { manifest, files } = withAbiHelpers(pkg);
   const large = (options.shared ?? []).map((name) => {

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { shellWord } from "@quorate/core";
+import type { MapTask } from "@quorate/sdk";
 import { parseTableMapping } from "@quorate/sdk/internal";
 import type { ConfirmMapping, FileReport } from "@quorate/sdk/node";
 import type { MappingReview, TableMapping } from "@quorate/tables";
@@ -11,6 +12,7 @@ import { confirmOnScreen, type MappingEditor } from "../input/mapping-screen.ts"
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { type LoadedPackage, loadPackage, type ProgramOptions } from "./load-package.ts";
+import { createNamePreview } from "./preview.ts";
 
 const MEANINGS = new Map([
   ["1", "the first choices"],
@@ -27,8 +29,9 @@ const MEANINGS = new Map([
 export async function loadAndConfirm(
   context: Context,
   program: string,
-  options: ProgramOptions,
+  options: ProgramOptions & { readonly preview?: boolean | undefined },
   mayRehearse: boolean,
+  tasks?: readonly MapTask[],
 ): Promise<LoadedPackage> {
   const { home, output } = context;
   const unsaved = new Map<string, string | undefined>();
@@ -49,7 +52,12 @@ export async function loadAndConfirm(
   };
 
   const ask = createAsk(context, options);
-  const pkg = await loadPackage(program, options, home, mayRehearse, ask && { ask, confirmMapping });
+  const preview = options.preview !== false && createNamePreview(context);
+  const pkg = await loadPackage(program, options, home, mayRehearse, {
+    ...(ask && { ask, confirmMapping }),
+    preview,
+    tasks,
+  });
   reportTables(output, pkg.tables);
 
   for (const table of pkg.tables ?? []) {

@@ -33,7 +33,7 @@ export type ProgramOptions = PackageOptions &
     readonly mapping?: string | undefined;
   };
 
-type Prompts = Pick<LoadOptions, "ask" | "confirmMapping">;
+type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;
 
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
@@ -58,7 +58,7 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
  *
  * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
  * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
- * @param prompts - Without them, an ambiguous table is an error, and a guessed mapping a warning.
+ * @param hooks - Without prompts, an ambiguous table is an error, and a guessed mapping a warning.
  * @throws FatalError `USAGE_PROGRAM`, `BUILD_FAILED`, `PROGRAM_UNUSABLE`, and those of `loadProgram`
  */
 export async function loadPackage(
@@ -66,22 +66,22 @@ export async function loadPackage(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean = false,
-  prompts?: Prompts,
+  hooks?: LoadHooks,
 ): Promise<LoadedPackage> {
   const project = findProject(program);
   if (project !== undefined) {
     const found = getProjectOptions(program, project, options);
     // A project's own build decides what its program is.
-    const pkg = await loadFile(found.program, found.options, home, mayRehearse, prompts);
+    const pkg = await loadFile(found.program, found.options, home, mayRehearse, hooks);
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
-  if (!needsBundling(program, options.runtime)) return await loadFile(program, options, home, mayRehearse, prompts);
+  if (!needsBundling(program, options.runtime)) return await loadFile(program, options, home, mayRehearse, hooks);
 
   const { createBundle } = await import("./build-program.ts");
   const name = basename(program).replace(/\.\w+$/, ".js");
   const files = { ...options.files, [name]: createBundle(program) };
-  return await loadFile(name, { ...options, files }, home, mayRehearse, prompts);
+  return await loadFile(name, { ...options, files }, home, mayRehearse, hooks);
 }
 
 async function loadFile(
@@ -89,7 +89,7 @@ async function loadFile(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean,
-  prompts: Prompts | undefined,
+  hooks: LoadHooks | undefined,
 ): Promise<LoadedPackage> {
   const { set, column, where, mapping, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
@@ -105,7 +105,7 @@ async function loadFile(
   const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
   const pkg = await loadProgram(source, {
     rehearse: mayRehearse,
-    ...prompts,
+    ...hooks,
     origins,
     findProgram: (name) => findAnyProgram(home, name),
     spelling: FLAG_SPELLING,

@@ -40,6 +40,14 @@ const STARTUP_CHECK_FUEL = 1_000_000_000;
 /** After this long, a preview says why it hasn't stopped. */
 const LONG_RUN_MS = 20_000;
 
+/** The runner with which the loader sees how a program spells file names. */
+export function createNamePreview({ signal, output }: PreviewContext): (pkg: Package) => Promise<RunResult> {
+  return (pkg) => {
+    output.progress("running it here, to see which file names it opens");
+    return preview(pkg, signal);
+  };
+}
+
 /** Runs a package in an isolated process, and downloads the providers' Node if it's missing. */
 export function runWithPinnedNode(
   pkg: Package,
@@ -258,10 +266,7 @@ function explainMissingFile(diagnostics: string): string {
   const inside = toPackageName(normalize(name));
   const there = nameInPackage(inside);
   if (isSpacedFileName(inside))
-    return (
-      ` The program doesn't get "${name}". Send it with --data ${shellWord(inside.includes("/") ? `${inside}=${name}` : name)}, ` +
-      "and spell that name in the script or in an --arg, so that it keeps its spaces."
-    );
+    return ` The program doesn't get "${name}". Send it with --data ${shellWord(inside.includes("/") ? `${inside}=${name}` : name)}.`;
   if (there !== inside && isSafeFileName(there))
     return (
       ` A program can't get a file called "${name}". ` +

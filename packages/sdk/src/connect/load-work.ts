@@ -3,13 +3,14 @@ import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { describeReport } from "@quorate/tables";
 import type { JobClient } from "../jobs/client.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
+import { runLocally } from "../jobs/local-run.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { findSandboxWarnings } from "../load/package-files.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
-import type { JobRequest, TableReading } from "./job-request.ts";
+import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
 
 type LoadCall = {
   /** Whether a draw may lack its seed. */
@@ -25,14 +26,19 @@ const TYPED_SEED =
 /** Loads a request's program and data, with the front end's loader if it has one. */
 export async function loadWork(
   client: JobClient,
-  request: WithFrontEnd<JobRequest>,
+  request: WithFrontEnd<JobRequest> & Partial<Pick<BatchRequest, "tasks">>,
   { rehearse, signal, warn }: LoadCall,
 ): Promise<LoadedWork> {
   const { frontEnd, origins, originRpc: rpc, id } = request;
   if (frontEnd !== undefined) return frontEnd.load(request.program);
 
   const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal, onWarning: warn }));
-  const pkg = await loadProgram(request, { rehearse, origins: fetched?.origins });
+  const pkg = await loadProgram(request, {
+    rehearse,
+    origins: fetched?.origins,
+    preview: request.localRun !== false && ((trial) => runLocally(client, trial, signal)),
+    tasks: request.tasks?.map(({ args = [], ...task }) => ({ ...task, args })),
+  });
   for (const warning of await findWarnings(pkg, "tasks" in request)) warn(warning);
 
   return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), snapshot: fetched?.snapshot };

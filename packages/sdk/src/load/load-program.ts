@@ -2,29 +2,38 @@ import { statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { addOrigins, requireUnchanged } from "./add-origins.ts";
-import { packageFiles } from "./package-files.ts";
+import { loadCustom } from "./load-custom.ts";
 import { requireInMemory } from "./require-in-memory.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
-import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
+import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
 /**
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
  * interpreter and the limits, and checks a ready program's settings and table. For `holder-rewards`, it also asks the
- * endpoints that `origins` came from for the token's balances.
+ * endpoints that `origins` came from for the token's balances. It only runs a program to see how it spells a file name
+ * with spaces.
  *
  * @throws FatalError `USAGE_PROGRAM`, `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `TABLE_UNREADABLE`,
  *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
-  const { origins = [] } = options;
-  const pkg = await loadSource(addOrigins(source, origins), options);
+  return await loadProgramAs(source, options);
+}
+
+/** {@link loadProgram}, as this release or an earlier one does it. */
+export async function loadProgramAs(
+  source: ProgramSource,
+  options: LoadOptions & Pick<LoadContext, "released">,
+): Promise<LoadedProgram> {
+  const { origins = [], spelling = SOURCE_SPELLING } = options;
+  const pkg = await loadSource(addOrigins(source, origins), { ...options, spelling });
   requireUnchanged(pkg, origins);
   return pkg;
 }
 
-async function loadSource(source: ProgramSource, options: LoadOptions): Promise<LoadedProgram> {
+async function loadSource(source: ProgramSource, options: LoadContext): Promise<LoadedProgram> {
   const { program, settings, table = {}, localFiles = true } = source;
-  const { ask, spelling = SOURCE_SPELLING } = options;
+  const { spelling } = options;
   const ready = await (options.findProgram ?? findProgram)(program);
   if (!localFiles) requireInMemory(source, ready);
 
@@ -34,7 +43,7 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
   if (ready !== undefined && !isFile) {
     // The table readers take longer to load than a short script takes to run.
     const { loadReady } = await import("./load-ready.ts");
-    return await loadReady(ready, source, { ...options, spelling });
+    return await loadReady(ready, source, options);
   }
 
   if (ready !== undefined && source.runtime === undefined) {
@@ -64,9 +73,5 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
     );
   }
 
-  const pkg = await packageFiles(source, spelling);
-  if (Object.values(table).every((value) => value === undefined)) return pkg;
-
-  const { withConvertedCopies } = await import("./own-tables.ts");
-  return await withConvertedCopies(pkg, table, { ask, spelling });
+  return await loadCustom(source, options);
 }

@@ -1,21 +1,19 @@
 import { basename } from "node:path";
 import { FatalError, isSafeFileName } from "@quorate/core";
-import { argumentsOf, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
+import { argumentsOf, extraFiles, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
 import { requireHolders } from "../origins/require-holders.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
+import { renameFiles } from "./file-names.ts";
 import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
 import { PLACEHOLDERS } from "./seed-placeholders.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
-import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "./types.ts";
+import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
 
 /** Makes the package of a ready program, with its settings and its table checked. */
-export async function loadReady(
-  ready: Program,
-  source: ProgramSource,
-  { rehearse, ask, confirmMapping, spelling, origins = [] }: LoadOptions & { readonly spelling: OptionSpelling },
-): Promise<LoadedProgram> {
+export async function loadReady(ready: Program, source: ProgramSource, context: LoadContext): Promise<LoadedProgram> {
+  const { rehearse, spelling, released, origins = [] } = context;
   if (source.args !== undefined) {
     throw new FatalError(
       "USAGE_PROGRAM",
@@ -49,7 +47,7 @@ export async function loadReady(
   if (inMemory.includes(program))
     throw new FatalError("USAGE_FILE", `${program} is the program's name. Give the file another one.`);
 
-  const packed = await packageFiles(
+  const { pkg: packed, spacedNames } = await packageFiles(
     {
       ...source,
       program,
@@ -58,14 +56,18 @@ export async function loadReady(
       data: data.map((path) => (path.includes("=") || isSafeFileName(basename(path)) ? path : `table.csv=${path}`)),
       args: argumentsOf(settings.from === PLACEHOLDERS.source ? settings : markTypedSeed(ready, settings)),
     },
-    spelling,
+    context,
   );
 
+  // A ready program only opens a file by name if a setting names it.
+  const extras = extraFiles(ready, settings).map(({ file }) => file);
+  const named = new Map([...spacedNames].filter(([, spaced]) => extras.includes(spaced)));
+
   const pkg = await withPreparedTables(
-    packed,
+    renameFiles(packed, released?.keepSpaces(packed, spacedNames) ?? named),
     ready,
     { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
-    { ask, confirmMapping, spelling },
+    context,
   );
 
   // Rules can be announced before there is any data.

@@ -1,11 +1,26 @@
-import { engineOf, FatalError, type Manifest, parseManifest, shellWord } from "@quorate/core";
+import {
+  engineOf,
+  FatalError,
+  isSpacedFileName,
+  type Manifest,
+  type Package,
+  parseManifest,
+  shellWord,
+} from "@quorate/core";
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
 import { resolveLimits } from "../jobs/limits.ts";
 import { cacheFolder } from "./cache-folder.ts";
-import { readFiles } from "./read-files.ts";
-import type { LoadedProgram, OptionSpelling, ProgramSource } from "./types.ts";
+import type { SpacedNames } from "./file-names.ts";
+import { type ProgramFiles, readFiles } from "./read-files.ts";
+import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
 
 type Runtimes = typeof import("@quorate/runtimes");
+
+type PackedFiles = Pick<ProgramFiles, "givenNames"> & {
+  readonly pkg: Package;
+  /** The data files that could keep their given names. */
+  readonly spacedNames: SpacedNames;
+};
 
 /** Values of `runtime` that need no interpreter. */
 const ENGINES: ReadonlyMap<string, Manifest["engine"]["name"]> = new Map([
@@ -33,10 +48,10 @@ export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly 
  *
  * @throws FatalError `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `MANIFEST_MALFORMED`
  */
-export async function packageFiles(source: ProgramSource, spelling: OptionSpelling): Promise<LoadedProgram> {
-  const { program, stdin, files, notes } = readFiles(source, spelling);
+export async function packageFiles(source: ProgramSource, context: LoadContext): Promise<PackedFiles> {
+  const { program, stdin, files, givenNames } = readFiles(source, context.spelling);
   const engine = source.runtime === undefined ? engineOf(source.program) : ENGINES.get(source.runtime);
-  const found = engine === undefined ? await loadInterpreter(source, program, files, spelling) : undefined;
+  const found = engine === undefined ? await loadInterpreter(source, program, files, context) : undefined;
 
   // Reject what no provider would accept before anything runs.
   const manifest = parseManifest({
@@ -49,14 +64,18 @@ export async function packageFiles(source: ProgramSource, spelling: OptionSpelli
     limits: resolveLimits(source.limits, found?.interpreter),
   } satisfies Manifest);
   const pkg = withRequiredEngine({ manifest, files });
-  return { ...(found?.interpretedBy(found.interpreter, pkg) ?? pkg), ...(notes.length === 0 ? {} : { notes }) };
+
+  const spaced = [...givenNames].filter(
+    ([name, given]) => isSpacedFileName(given) && name !== program && name !== stdin,
+  );
+  return { pkg: found?.interpretedBy(found.interpreter, pkg) ?? pkg, givenNames, spacedNames: new Map(spaced) };
 }
 
 async function loadInterpreter(
   { program, runtime }: ProgramSource,
   programName: string,
   files: LoadedProgram["files"],
-  spelling: OptionSpelling,
+  { spelling, released }: LoadContext,
 ): Promise<Pick<Runtimes, "interpretedBy"> & { readonly interpreter: Awaited<ReturnType<Runtimes["loadRuntime"]>> }> {
   const first = /\.[cm]?ts$/.test(program)
     ? `Bundle it first: quorate package build ${shellWord(program)}`
@@ -78,7 +97,10 @@ async function loadInterpreter(
   // extension.
   const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
   const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
-  if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };
+  if (found !== undefined) {
+    const name = released?.hasBackports === false ? (found.extends ?? found.name) : found.name;
+    return { interpretedBy, interpreter: await loadRuntime(name, cacheFolder()) };
+  }
 
   const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "js or wasi"].join(", ")}`;
   throw new FatalError(

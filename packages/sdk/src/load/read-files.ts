@@ -2,7 +2,6 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join, normalize, relative } from "node:path";
 import {
   FatalError,
-  findSpacedNamesInUse,
   isQuorateError,
   isSafeFileName,
   MAX_FILES,
@@ -20,12 +19,13 @@ export type ProgramFiles = {
   readonly program: string;
   readonly stdin: string | undefined;
   readonly files: ReadonlyMap<string, Uint8Array>;
-  readonly notes: readonly string[];
+  /** The names that had to change, by their names in `files`. */
+  readonly givenNames: ReadonlyMap<string, string>;
 };
 
 /**
  * Reads a program and its data. A file is named by the last part of its path, by all of it where several share that, or
- * as `name=path` says. A name that a package can't have becomes a similar one, with a note.
+ * as `name=path` says. A name that a package can't have becomes a similar one.
  *
  * @throws FatalError `USAGE_FILE`
  */
@@ -34,8 +34,7 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const paths = [source.data ?? []].flat();
   const inMemory = encodeFiles(source.files ?? {});
   const files = new Map<string, Uint8Array>();
-  /** By their names in `files`. */
-  const requestedNames = new Map<string, string>();
+  const givenNames = new Map<string, string>();
   // Standard input is also a file of the package, so naming it again adds nothing.
   const isStdin = (path: string): boolean =>
     stdin !== undefined && !inMemory.has(stdin) && normalize(path) === normalize(stdin);
@@ -65,7 +64,7 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
     const long = toPackageName(normalize(path));
     const requestedName = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
     const name = nameInPackage(requestedName);
-    if (name !== requestedName) requestedNames.set(name, requestedName);
+    if (name !== requestedName) givenNames.set(name, requestedName);
     if (!isSafeFileName(name))
       throw new FatalError(
         "USAGE_FILE",
@@ -85,27 +84,7 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const stdinName = stdin === undefined ? undefined : add(stdin, inMemory.get(stdin));
   for (const path of data) add(path);
   for (const [name, content] of inMemory) if (name !== program && name !== stdin) add(name, content);
-  return restoreSpaces({ program: programName, stdin: stdinName, files }, requestedNames, source);
-}
-
-/** Gives data files their spaces back where the program needs them, and notes the names that stay changed. */
-function restoreSpaces(
-  { program, stdin, files }: Omit<ProgramFiles, "notes">,
-  requestedNames: ReadonlyMap<string, string>,
-  { args = [], env = {} }: ProgramSource,
-): ProgramFiles {
-  const job = { program, files, args: [...args, ...Object.values(env)] };
-  const inUse = findSpacedNamesInUse([...requestedNames.values()], job);
-
-  const named = new Map<string, Uint8Array>();
-  const notes: string[] = [];
-  for (const [name, content] of files) {
-    const requested = requestedNames.get(name) ?? name;
-    const keepsSpaces = inUse.includes(requested) && name !== program && name !== stdin;
-    named.set(keepsSpaces ? requested : name, content);
-    if (!keepsSpaces && requested !== name) notes.push(`The program finds "${requested}" under the name ${name}.`);
-  }
-  return { program, stdin, files: named, notes };
+  return { program: programName, stdin: stdinName, files, givenNames };
 }
 
 /**
@@ -120,7 +99,7 @@ export function nameInPackage(name: string): string {
 }
 
 /** Expands one entry of `data`. A folder's files stay in a folder of that name, which Python packages need. */
-function expandData(text: string): readonly string[] {
+export function expandData(text: string): readonly string[] {
   const found = isPattern(text) ? matching(text) : [];
   if (found.length > 0) return found.flatMap(expandData);
   const { name, path } = parseNamedFile(text);
@@ -132,7 +111,7 @@ function expandData(text: string): readonly string[] {
 }
 
 /** `name=path` renames a file in the package. A path that exists as written is never split. */
-function parseNamedFile(text: string): { name: string; path: string } {
+export function parseNamedFile(text: string): { name: string; path: string } {
   const at = text.indexOf("=");
   if (at < 1 || existsSync(text)) return { name: basename(text), path: text };
   return { name: toPackageName(text.slice(0, at)), path: text.slice(at + 1) };

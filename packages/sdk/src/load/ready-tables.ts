@@ -16,7 +16,7 @@ import { changedOrigin } from "./add-origins.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import { resolveTableOptions } from "./table-options.ts";
-import type { ConfirmMapping, FileReport, LoadedProgram, LoadOptions, OptionSpelling, TableOptions } from "./types.ts";
+import type { FileReport, LoadContext, LoadedProgram, OptionSpelling, TableOptions } from "./types.ts";
 
 const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
   doubt?.option === "column"
@@ -37,12 +37,9 @@ export async function withPreparedTables(
     readonly table?: TableOptions | undefined;
     readonly fixed?: readonly string[];
   },
-  {
-    ask,
-    confirmMapping,
-    spelling,
-  }: Pick<LoadOptions, "ask" | "confirmMapping"> & { readonly spelling: OptionSpelling },
+  context: LoadContext,
 ): Promise<LoadedProgram> {
+  const { ask, spelling } = context;
   requireSizes({ manifest, files }, program);
 
   const { data = [], table = {}, fixed = [] } = source;
@@ -77,7 +74,7 @@ export async function withPreparedTables(
         `the heading ${headings}, plain numbers and no other lines.`
       : undefined;
     const asking = { file, answers: isExtra ? { settings } : typed, ask, spelling, refuse, advice };
-    const { input, options } = await readForProgram(bytes, program, asking, confirmMapping);
+    const { input, options } = await readForProgram(bytes, program, asking, context);
 
     const { isCopy, report } = input;
     const renamed = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
@@ -117,7 +114,7 @@ async function readForProgram(
   bytes: Uint8Array,
   program: Program,
   asking: AmbiguityOptions & { readonly answers: PrepareOptions },
-  confirm: ConfirmMapping | undefined,
+  { confirmMapping: confirm, released }: LoadContext,
 ): Promise<Pick<PreparedFile, "input" | "options">> {
   const {
     file: name,
@@ -127,7 +124,8 @@ async function readForProgram(
 
   const { input, options } = await resolveAmbiguities(asking, async (answers) => {
     const given = { ...answers, name };
-    const cells = await readCells(bytes, { ...given, expected: expectTable(program, settings) });
+    const read = await readCells(bytes, { ...given, expected: expectTable(program, settings) });
+    const cells = { ...read, release: released?.version };
 
     if (confirm !== undefined && mapping === undefined) {
       const settled = tryWithoutMapping(cells, program, given);

@@ -1,8 +1,11 @@
 import type { Package } from "@quorate/core";
 import type { Program } from "@quorate/programs";
-import type { Answers, AnyDoubt, MappingReview, TableMapping, TableReport } from "@quorate/tables";
+import type { RunResult } from "@quorate/sandbox";
+import type { Answers, AnyDoubt, Cells, MappingReview, TableMapping, TableReport } from "@quorate/tables";
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
+import type { MapTask } from "../tasks/package-tasks.ts";
+import type { SpacedNames } from "./file-names.ts";
 
 /** A program and its inputs. Paths are relative to the working directory. */
 export type ProgramSource = {
@@ -90,4 +93,24 @@ export type LoadOptions = {
   readonly spelling?: OptionSpelling | undefined;
   /** Data files from `fetchOrigins`. They reach the program unchanged, and the manifest gets their recipes. */
   readonly origins?: readonly FetchedOrigin[] | undefined;
+  /**
+   * Runs custom code whose data has spaces or parentheses in its names, to see which spelling it opens. With false, the
+   * spelling is guessed, with a warning in `notes`. Default: `previewOwn`.
+   */
+  readonly preview?: ((pkg: Package) => Promise<RunResult>) | false | undefined;
+  /** A batch's tasks, of which that preview runs a few. */
+  readonly tasks?: readonly MapTask[] | undefined;
+};
+
+/** How an earlier release's loader differs from this one. */
+export type ReleasedLoader = {
+  readonly version: NonNullable<Cells["release"]>;
+  readonly hasBackports: boolean;
+  readonly keepSpaces: (pkg: Package, names: SpacedNames) => SpacedNames;
+};
+
+/** What the steps of a load share. */
+export type LoadContext = LoadOptions & {
+  readonly spelling: OptionSpelling;
+  readonly released?: ReleasedLoader | undefined;
 };

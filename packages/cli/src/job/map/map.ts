@@ -99,7 +99,13 @@ async function loadWork(
 
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
   const inputs = { ...timed, origins: await fetchData(context, options, "job map") };
-  const pkg = await loadAndConfirm(context, pinned, setsArguments ? { ...inputs, arg: work.args } : inputs, false);
+  const pkg = await loadAndConfirm(
+    context,
+    pinned,
+    setsArguments ? { ...inputs, arg: work.args } : inputs,
+    false,
+    work.tasks,
+  );
   for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
   const versions = describeVersions(pkg);
   if (versions !== undefined) output.step(`it runs on ${versions}`);

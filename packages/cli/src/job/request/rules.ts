@@ -8,6 +8,7 @@ import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
 import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";
 import { loadPackage, type ProgramOptions, type ReadyPackage } from "../../package/load-package.ts";
+import { createNamePreview } from "../../package/preview.ts";
 import { checkDrawOptions } from "./draw.ts";
 
 type RulesOptions = ProgramOptions & { readonly announce?: string };
@@ -26,8 +27,9 @@ export async function showRules(context: Context, program: string, options: Rule
 
   const ready = existsSync(program) ? undefined : findProgram(program);
   const inputs = ready === undefined ? withPlaceholders(options) : withoutData(ready, options);
-  const pkg = await loadInputs(program, inputs, context.home);
+  const pkg = await loadInputs(program, inputs, context);
   checkDrawOptions(pkg, options);
+  for (const note of pkg.notes ?? []) context.output.warn(note);
 
   const draw = options.announce === undefined ? undefined : getDraw(context, options.announce);
   const { hash, dataFiles, runnableData } = hashRules(pkg, { draw });
@@ -81,14 +83,17 @@ function describeRunnable(files: readonly string[]): string {
 }
 
 /** A placeholder is already converted, so the options for workbooks only apply if a real one remains. */
-async function loadInputs(program: string, inputs: ProgramOptions, home: string): Promise<ReadyPackage> {
+async function loadInputs(program: string, inputs: ProgramOptions, context: Context): Promise<ReadyPackage> {
+  const load = (options: ProgramOptions): Promise<ReadyPackage> =>
+    loadPackage(program, options, context.home, true, { preview: createNamePreview(context) });
+
   const hasPlaceholders = Object.keys(inputs.files ?? {}).length > 0;
   if (hasPlaceholders && inputs.sheet !== undefined) {
-    const pkg = await loadPackage(program, { ...withoutTableOptions(inputs), encoding: inputs.encoding }, home, true);
+    const pkg = await load({ ...withoutTableOptions(inputs), encoding: inputs.encoding });
     if (![...pkg.files.keys()].some((name) => WORKBOOK.test(name))) return pkg;
   }
 
-  return await loadPackage(program, inputs, home, true);
+  return await load(inputs);
 }
 
 function getDraw(context: Context, name: string): AnnouncedDraw {

@@ -1,0 +1,32 @@
+import { FatalError } from "@quorate/core";
+import { loadProgramAs } from "../load/load-program.ts";
+import type { LoadedProgram, LoadOptions, ProgramSource, ReleasedLoader } from "../load/types.ts";
+import { searchSpacedNames } from "./spaced-names.ts";
+
+const LOADERS: readonly ReleasedLoader[] = [
+  { version: "0.3.0", hasBackports: false, keepSpaces: () => new Map() },
+  { version: "0.4.0", hasBackports: true, keepSpaces: searchSpacedNames },
+];
+
+/**
+ * Rebuilds the packages that 0.3.0 and 0.4.0 made for a call, apart from the data note and the engine's version. Their
+ * runs are stored under those packages' hashes. It skips a release that refused the call, asks nothing and runs nothing.
+ */
+export async function loadReleasedPackages(
+  source: ProgramSource,
+  options: LoadOptions,
+): Promise<readonly LoadedProgram[]> {
+  const hasMapping = (source.table?.mapping ?? source.table?.where) !== undefined;
+  const packages: LoadedProgram[] = [];
+
+  for (const released of LOADERS) {
+    if (hasMapping && released.version === "0.3.0") continue;
+
+    try {
+      packages.push(await loadProgramAs(source, { ...options, ask: undefined, confirmMapping: undefined, released }));
+    } catch (error) {
+      if (!(error instanceof FatalError)) throw error;
+    }
+  }
+  return packages;
+}
