@@ -3,7 +3,7 @@ import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { FailureCause, utf8 } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
-import { checkCertificate, getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import { approveToken, checkCertificate, getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
 import {
   cancelJob,
   createJobClient,
@@ -196,6 +196,28 @@ describe("runJob", () => {
 
     const { text } = await runJob({ ...client, dailyJobBudget: 2n * dailyJobBudget }, parameters);
     assert.deepEqual([text, (await getPanels()).length], [RIGHT, 2]);
+  });
+
+  it("counts no attempt against the daily budget that ended before its payment was signed", async (t) => {
+    // One job fits.
+    const dailyJobBudget = 10_000n + PRICE / 20n;
+    const { client, parameters, getPanels } = await setUp(t, [RIGHT, RIGHT, RIGHT], { dailyJobBudget });
+
+    const inSpike = createJobClient({ ...client, client: { ...client.client, maxFeePerGas: 1n } });
+    for (const id of ["repeated", "repeated", "approved"])
+      await assert.rejects(runJob(inSpike, { ...parameters, id }), { code: "FEE_ABOVE_LIMIT" });
+
+    // A job with a transaction is resumed with its stored panel, and must find room too.
+    const record = (await client.keyStore.list()).at(-1);
+    assert.ok(record);
+    const { hash } = await approveToken(client.client, { token: chain.token, amount: 1n });
+    const approval = { purpose: "approve", hash, from: record.request.requester, sentAt: 0 } as const;
+    await client.keyStore.put({ ...record, transactions: [approval] });
+
+    const { jobId } = await runJob(client, { ...parameters, id: "repeated" });
+    await client.keyStore.delete(jobId);
+    await assert.rejects(runJob(client, { ...parameters, id: "approved" }), { code: "DAILY_BUDGET_SPENT" });
+    assert.equal((await getPanels()).length, 1);
   });
 
   it("doesn't believe a quorum that says that a working program failed", async (t) => {

@@ -1,7 +1,9 @@
-import { waitForLock } from "@quorate/core";
+import { type Hex, waitForLock } from "@quorate/core";
 import type { RequesterContext } from "../requester/context.ts";
-import { type JobLock, JobOpener } from "../requester/payment/job-opener.ts";
+import { type JobLock, JobOpener, type OnCanceled } from "../requester/payment/job-opener.ts";
 import { getContext, type JobClient } from "./client.ts";
+import { recordJobEnd } from "./pricing/daily-ledger.ts";
+import type { Unlock } from "./storage/run-store.ts";
 
 /** What the calls on one client share. */
 export type ClientRuntime = { readonly context: RequesterContext; readonly opener: JobOpener };
@@ -13,10 +15,15 @@ const openers = new WeakMap<JobClient, JobOpener>();
 /** The queue is created on first use, so that a page that only watches jobs doesn't load it. */
 export function getRuntime(client: JobClient): ClientRuntime {
   const context = getContext(client);
-  const lockJob: JobLock = (jobId, signal) =>
-    waitForLock(() => client.runStore.lock(`payment-${jobId.toLowerCase()}`), LOCK_POLL_MS, signal);
+  const lockJob: JobLock = (jobId, signal) => waitForLock(() => tryPaymentLock(client, jobId), LOCK_POLL_MS, signal);
+  const onCanceled: OnCanceled = (jobId, signal) => recordJobEnd(client, jobId, "canceled", signal);
 
-  const opener = openers.get(client) ?? new JobOpener(context, client.sending, lockJob);
+  const opener = openers.get(client) ?? new JobOpener(context, client.sending, lockJob, onCanceled);
   openers.set(client, opener);
   return { context, opener };
+}
+
+/** Takes the lock under which a job is paid for or canceled. Undefined if another call has it. */
+export function tryPaymentLock({ runStore }: JobClient, jobId: Hex): Promise<Unlock | undefined> {
+  return runStore.lock(`payment-${jobId.toLowerCase()}`);
 }

@@ -1,8 +1,9 @@
-import { escrowOf, FatalError, isQuorateError, termsOf } from "@quorate/core";
+import { FatalError, isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { PanelRules } from "../../requester/offers/choose-panel.ts";
 import { type GatheredOffers, getCandidates, uniqueAddresses } from "../../requester/offers/gather-offers.ts";
 import type { JobToOpen } from "../../requester/payment/job-opener.ts";
+import { getPanelEscrow } from "../../requester/payment/open-selected-job.ts";
 import { completeJobOptions } from "../../requester/request/build-request.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { Selection } from "../../trust/select-offers.ts";
@@ -57,6 +58,8 @@ export function describeOpening(session: PanelSession, part: number): Omit<JobTo
   return {
     getRules: (record) => getPanelRules(session, part, record),
     approve: (record, selection) => approvePanel(session, part, record, selection),
+    reserve: (jobId, escrow) =>
+      reserveDailyBudget(session.client, { jobId, escrow, spent: getSpent(session.state) }, session.call),
     fitsBudget: (escrow) => getTotalWith(session.state, part, escrow) <= session.state.maxTotal,
     isInBatch: session.state.parts.length > 1,
     pendingPayment: session.call.pendingPayment,
@@ -133,15 +136,14 @@ function getTotalWith(state: RunState, part: number, escrow: bigint): bigint {
 }
 
 async function approvePanel(
-  { client, state, call, emit }: PanelSession,
+  { state, call, emit }: PanelSession,
   part: number,
   { jobId, request }: JobRecord,
   selection: Selection,
 ): Promise<void> {
   emit(part, { type: "selected", jobId, selection });
 
-  const offers = selection.chosen.map(({ offer }) => offer);
-  const escrow = escrowOf(termsOf(request, selection.spares, offers));
+  const escrow = getPanelEscrow(request, selection);
   const needed = getTotalWith(state, part, escrow);
   if (needed > state.maxTotal) throw budgetTooLow({ needed, maxTotal: state.maxTotal, jobs: state.parts.length }, call);
 
@@ -149,6 +151,4 @@ async function approvePanel(
   const proposal = { jobId, request, selection, escrow, secondPanel, maxTotal: state.maxTotal };
   if ((await call.confirm?.(proposal)) === false)
     throw new FatalError("RUN_DECLINED", "The job wasn't opened, and you haven't paid.", { details: { jobId } });
-
-  await reserveDailyBudget(client, { jobId, escrow, spent: getSpent(state) }, call);
 }

@@ -4,6 +4,7 @@ import { isPaymentLost } from "../../requester/payment/lost-payment.ts";
 import type { JobView } from "../../requester/tracking/job-view.ts";
 import { requireRecord } from "../../requester/tracking/recover-job.ts";
 import { type CheckedResult, getJobResult, waitForSettlement } from "../get-job-result.ts";
+import { recordJobEnd } from "../pricing/daily-ledger.ts";
 import type { RunEvent } from "../types.ts";
 import { type LocalState, verifyJob } from "../verify-job.ts";
 import { resultDisputed } from "./give-up.ts";
@@ -43,6 +44,8 @@ async function settlePart(
 
   const settling = waitForSettlement(client, jobId, { ...call, throwOnLostPayment: true });
   const view = await settling.finally(() => opener.release(jobId));
+  await recordJobEnd(client, jobId, "settled", call.signal);
+
   const local = await getLocal(session, part, attempt);
   const end = await verifyJob(client, view, { ...call, local, run: mustRun });
   const { localVote } = await requireRecord(session.context, jobId);

@@ -1,24 +1,16 @@
-import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
-import type { Hex } from "viem";
-import * as z from "zod";
-import type { JobClient } from "../client.ts";
+// A job is counted under its payment lock, before each attempt to pay. So a job whose lock is free, and for which
+// nothing signed can still pay, needn't count, however its call ended.
+import { FatalError, RetryableError } from "@quorate/core";
+import { type Hex, isHash } from "viem";
+import { readEscrowStatus } from "../../requester/payment/escrow-status.ts";
+import { storedEscrow } from "../../requester/payment/open-selected-job.ts";
+import { requireRecord } from "../../requester/tracking/recover-job.ts";
+import { getContext, type JobClient } from "../client.ts";
 import { describeUnpaid, formatAmount } from "../engine/checks.ts";
-import type { RunStore } from "../storage/run-store.ts";
+import { tryPaymentLock } from "../runtime.ts";
 import type { RunOptions } from "../types.ts";
+import { DAY_MS, type Entry, type Ledger, markSettled, sumEntries, updateLedger } from "./daily-ledger.ts";
 
-const DAY_MS = 86_400_000;
-const LOCK_POLL_MS = 20;
-const PREFIX = "daily-";
-
-const reservationSchema = z.object({
-  version: z.literal(1),
-  escrow: z.string().regex(/^\d+$/).transform(BigInt),
-  /** In Unix milliseconds, by the owner's clock. With chain time, an RPC endpoint could renew the budget. */
-  at: z.number(),
-});
-
-type Reservation = z.output<typeof reservationSchema>;
-type Budgeted = Pick<JobClient, "runStore" | "clock" | "dailyJobBudget">;
 type Call = Pick<RunOptions, "signal" | "diagnose">;
 
 type Payment = {
@@ -29,62 +21,65 @@ type Payment = {
 };
 
 /**
- * Counts a job's escrow against the daily budget, durably and before it's paid. It stays counted even if the payment
- * seems to fail, since a lost reply looks the same. Without a `jobId`, it only checks that the amount would fit.
+ * Counts a job's escrow against the daily budget, durably and before it's paid. The caller holds the job's payment
+ * lock. Without a `jobId`, it only checks that the amount would fit.
  *
  * @throws RetryableError `DAILY_BUDGET_SPENT`; FatalError `BUDGET_TOO_LOW`, `RUN_DAMAGED`
  */
 export async function reserveDailyBudget(
-  { runStore, clock = systemClock, dailyJobBudget: budget }: Budgeted,
+  client: JobClient,
   { jobId, escrow, spent = 0n }: Payment,
   call: Call,
 ): Promise<void> {
+  const budget = client.dailyJobBudget;
   if (budget === undefined) return;
 
-  const unlock = await waitForLock(() => runStore.lock("daily"), LOCK_POLL_MS, call.signal);
-  try {
-    const now = clock.now();
-    const key = `${PREFIX}${jobId}`;
-    const reservations = await readReservations(runStore, now);
+  const makeRoom = async (ledger: Ledger, needed: bigint): Promise<void> => {
+    const getOthers = (): Entry[] => [...ledger.entries].flatMap(([name, entry]) => (name === jobId ? [] : entry));
+    if (needed <= budget) await releaseUnpaid(client, ledger, sumEntries(getOthers()).escrow + needed - budget, call);
+    requireRoom(getOthers(), { needed, budget, spent }, call);
+  };
+  if (jobId === undefined) return updateLedger(client, call.signal, (ledger) => makeRoom(ledger, escrow));
 
-    // A job is paid for once, but an earlier panel's payment may be the one that arrives.
-    const earlier = reservations.get(key)?.escrow ?? 0n;
-    const needed = escrow > earlier ? escrow : earlier;
-    reservations.delete(key);
-    requireRoom([...reservations.values()], { needed, budget, spent }, call);
+  const context = getContext(client);
+  const status = await readEscrowStatus(context, jobId);
+  if (status === "paid" || status === "settled") return;
 
-    if (jobId !== undefined) await runStore.put(key, JSON.stringify({ version: 1, escrow: `${needed}`, at: now }));
-  } finally {
-    await unlock();
-  }
+  // A job is paid for once, but an earlier panel's payment may be the one that arrives.
+  const record = await requireRecord(context, jobId);
+  const earlier = status === "pending" || record.transactions.length > 0 ? storedEscrow(record) : 0n;
+  const needed = escrow > earlier ? escrow : earlier;
+  const isTooLateToRefuse = status === "pending" && escrow <= earlier;
+
+  await updateLedger(client, call.signal, async (ledger) => {
+    if (!isTooLateToRefuse) await makeRoom(ledger, needed);
+    ledger.entries.set(jobId, { escrow: needed, at: ledger.now, expiry: record.request.expiry });
+  });
 }
 
-/** Returns those of the last 24 hours by key, and deletes the others. */
-async function readReservations(store: RunStore, now: number): Promise<Map<string, Reservation>> {
-  const reservations = new Map<string, Reservation>();
-  for (const key of await store.keys(PREFIX)) {
-    const reservation = parseReservation(key, await store.get(key));
-    if (reservation.at + DAY_MS > now) reservations.set(key, reservation);
-    else await store.delete(key);
-  }
-  return reservations;
-}
+/** Looks up the unsettled jobs, newest first, until it has found the missing amount. */
+async function releaseUnpaid(client: JobClient, ledger: Ledger, missing: bigint, { signal }: Call): Promise<void> {
+  let released = 0n;
 
-function parseReservation(key: string, text: string | undefined): Reservation {
-  try {
-    return reservationSchema.parse(JSON.parse(text ?? ""));
-  } catch {
-    throw new FatalError(
-      "RUN_DAMAGED",
-      `The record ${key} is damaged or from a newer version, so it's unknown how much of the daily budget is left. ` +
-        "Nothing more was paid. Update, or delete it from the run store.",
-      { details: { key } },
-    );
+  for (const [jobId, { escrow, expiry }] of [...ledger.entries].reverse()) {
+    if (released >= missing) return;
+    if (!isHash(jobId)) continue;
+    signal?.throwIfAborted();
+
+    const unlock = await tryPaymentLock(client, jobId);
+    if (unlock === undefined) continue;
+
+    const status = await readEscrowStatus(getContext(client), jobId, expiry).finally(unlock);
+    if (status === "settled") markSettled(ledger, jobId);
+    if (status !== "unpaid") continue;
+
+    ledger.entries.delete(jobId);
+    released += escrow;
   }
 }
 
 function requireRoom(
-  others: readonly Reservation[],
+  others: readonly Entry[],
   { needed, budget, spent }: Readonly<Record<"needed" | "budget" | "spent", bigint>>,
   call: Call,
 ): void {

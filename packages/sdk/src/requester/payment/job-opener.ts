@@ -20,6 +20,7 @@ import { requireRecord } from "../tracking/recover-job.ts";
 import { resumeJob } from "../tracking/resume-job.ts";
 import {
   createSender,
+  getPanelEscrow,
   type OpenedJob,
   type OpenSelectedJobOptions,
   openSelectedJob,
@@ -41,6 +42,9 @@ const CANCEL_POLL_MS = 2_000;
 /** Keeps other processes from paying for a job or canceling it. Resolves with a function that releases it. */
 export type JobLock = (jobId: Hex, signal: AbortSignal | undefined) => Promise<() => Promise<void>>;
 
+/** Learns of each canceled request. */
+export type OnCanceled = (jobId: Hex, signal: AbortSignal | undefined) => Promise<void>;
+
 /** A job for {@link JobOpener.open}. */
 export type JobToOpen = {
   /** A requested job, or a function that publishes and saves a new request once it's its turn. */
@@ -51,8 +55,10 @@ export type JobToOpen = {
   /** Sees the offers before anything is paid, even if they're too few. */
   readonly onOffers?: ((offers: GatheredOffers) => Promise<void>) | undefined;
   readonly fitsBudget?: ((escrow: bigint) => boolean) | undefined;
-  /** The last step before payment. It may throw. */
+  /** Sees each new panel before payment. It may throw. */
   readonly approve?: ((record: JobRecord, selection: Selection) => Promise<void>) | undefined;
+  /** The last step before each attempt to pay, also for a stored panel. It runs under the job's lock, and may throw. */
+  readonly reserve?: ((jobId: Hex, escrow: bigint) => Promise<void>) | undefined;
   readonly pendingPayment?: OpenSelectedJobOptions | undefined;
   readonly signal?: AbortSignal | undefined;
 };
@@ -62,6 +68,7 @@ export class JobOpener {
   readonly payments: PaymentQueue;
   readonly #context: RequesterContext;
   readonly #lockJob: JobLock;
+  readonly #onCanceled: OnCanceled | undefined;
   readonly #requestSlots = createSemaphore(MAX_UNPAID_REQUESTS);
   readonly #selecting = new Mutex();
   /** The panel of each job that is being paid for or followed. */
@@ -70,7 +77,13 @@ export class JobOpener {
   #lastServedTicket = 0;
   #releasedCount = 0;
 
-  constructor(context: RequesterContext, sending?: SendingLock, lockJob: JobLock = async () => async () => {}) {
+  constructor(
+    context: RequesterContext,
+    sending?: SendingLock,
+    lockJob: JobLock = async () => async () => {},
+    onCanceled?: OnCanceled,
+  ) {
+    this.#onCanceled = onCanceled;
     this.#lockJob = lockJob;
     this.#context = context;
     this.payments = new PaymentQueue(context, sending);
@@ -98,7 +111,9 @@ export class JobOpener {
   /** Cancels an unpaid request. If it's being paid for, that payment ends first. */
   async cancel(jobId: Hex, signal: AbortSignal | undefined): Promise<CanceledRequest> {
     const unlock = await this.#lockJob(jobId, signal);
-    return cancelRequest(this.#context, jobId, { signal }).finally(unlock);
+    const canceled = await cancelRequest(this.#context, jobId, { signal }).finally(unlock);
+    await this.#onCanceled?.(jobId, signal);
+    return canceled;
   }
 
   /** Call this once a job has settled, or is no longer followed. */
@@ -125,7 +140,7 @@ export class JobOpener {
     if (isRuledOut && !(await mayTakeEffect(createSender(this.#context, [jobId], {}), "open"))) return undefined;
 
     try {
-      return await this.#openStored(jobId, signal, isRuledOut ? { ...pendingPayment, onlyLook: true } : pendingPayment);
+      return await this.#openStored(jobId, task, isRuledOut ? { ...pendingPayment, onlyLook: true } : pendingPayment);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       return undefined;
@@ -150,10 +165,18 @@ export class JobOpener {
     return isTrusted && fitsBudget?.(storedEscrow(record)) !== false;
   }
 
-  async #openStored(jobId: Hex, signal: AbortSignal | undefined, options?: OpenSelectedJobOptions): Promise<OpenedJob> {
+  async #openStored(jobId: Hex, { signal, reserve }: JobToOpen, options?: OpenSelectedJobOptions): Promise<OpenedJob> {
     const open = () => openSelectedJob(this.#context, jobId, undefined, { ...options, ...(signal && { signal }) });
     const unlock = await this.#lockJob(jobId, signal);
-    return this.payments.runExclusive(open, signal).finally(unlock);
+    try {
+      const record = await requireRecord(this.#context, jobId);
+      const maySign = options?.onlyLook !== true && record.canceledAt === undefined;
+      if (maySign) await reserve?.(record.jobId, storedEscrow(record));
+
+      return await this.payments.runExclusive(open, signal);
+    } finally {
+      await unlock();
+    }
   }
 
   async #selectAndPay(task: JobToOpen): Promise<OpenedJob> {
@@ -167,6 +190,9 @@ export class JobOpener {
         if (typeof job === "function") job = await job();
         ready = await this.#select(job, task, refused);
         unlock = await this.#lockJob(job, task.signal);
+
+        const { jobId, request } = await this.#readRecord(job);
+        await task.reserve?.(jobId, getPanelEscrow(request, ready.selection));
         return ready;
       };
 
@@ -177,7 +203,7 @@ export class JobOpener {
         this.#running.delete(job);
 
         // Another process was faster, so the market judges no more offers for this job.
-        if (isQuorateError(error, "JOB_ALREADY_OPENED")) return this.#openStored(job, task.signal);
+        if (isQuorateError(error, "JOB_ALREADY_OPENED")) return this.#openStored(job, task);
         if (panels === MAX_PANELS || !isRefusal(error)) throw error;
         refused.push(...findRefusedProviders(error, ready?.selection));
       }

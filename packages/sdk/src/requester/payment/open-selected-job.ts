@@ -210,6 +210,12 @@ export function createSender(
   };
 }
 
+/** What a selected panel puts in escrow. */
+export function getPanelEscrow(request: JobRecord["request"], { chosen, spares }: Selection): bigint {
+  const offers = chosen.map(({ offer }) => offer);
+  return escrowOf(termsOf(request, spares, offers));
+}
+
 /** What the stored panel puts in escrow. */
 export function storedEscrow({ request, selection }: JobRecord): bigint {
   return selection === undefined ? 0n : escrowOf(termsOf(request, selection.spares, selection.offers));
