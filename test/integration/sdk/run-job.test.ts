@@ -14,6 +14,7 @@ import {
   listRuns,
   memoryRunStore,
   openRequestedJob,
+  type Run,
   type RunEvent,
   type RunParameters,
   type RunProposal,
@@ -192,7 +193,18 @@ describe("runJob", () => {
 
     const { code, message } = await runJob(client, parameters).catch((error) => error);
     assert.equal(code, "DAILY_BUDGET_SPENT");
-    assert.match(message, new RegExp(`Earlier jobs of this run cost ${await getSpent()} base units`));
+    const earlier = new RegExp(`Earlier jobs of this run cost ${await getSpent()} base units`);
+    assert.match(message, earlier);
+
+    // The other refusals of a second panel name it too.
+    const [{ key, attempts }] = (await listRuns(client.runStore)) as [Run];
+    const decline = () => openRequestedJob(client, attempts[1]?.jobId ?? "0x", { confirm: () => false });
+    await assert.rejects(decline(), { code: "RUN_DECLINED", message: earlier });
+
+    const saved = (await client.runStore.get(key)) as string;
+    await client.runStore.put(key, JSON.stringify({ ...JSON.parse(saved), maxTotal: "1" }));
+    await assert.rejects(decline(), { code: "BUDGET_TOO_LOW", message: earlier });
+    await client.runStore.put(key, saved);
 
     const { text } = await runJob({ ...client, dailyJobBudget: 2n * dailyJobBudget }, parameters);
     assert.deepEqual([text, (await getPanels()).length], [RIGHT, 2]);

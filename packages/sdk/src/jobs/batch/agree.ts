@@ -128,7 +128,7 @@ async function raiseTotal(
   const needed = getNeeded(state, options, jobs);
   if (limit !== undefined && limit < needed) {
     if (reason === "retry") return;
-    throw budgetTooLow({ needed, maxTotal: limit, jobs }, call);
+    throw budgetTooLow({ needed, maxTotal: limit, jobs, spent: getSpent(state) }, call);
   }
 
   const committed = getCommitted(state);

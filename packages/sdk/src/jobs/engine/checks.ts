@@ -23,16 +23,19 @@ export function describeUnpaid(spent: bigint, call: Pick<RunOptions, "diagnose">
   return `You haven't paid for it. Earlier jobs of this run cost ${formatAmount(spent, call)}.`;
 }
 
-/** The error for a total that doesn't cover the first panels. */
+type Shortfall = { readonly needed: bigint; readonly maxTotal: bigint; readonly jobs: number; readonly spent?: bigint };
+
+/** The error for a total that doesn't cover a run's next jobs. */
 export function budgetTooLow(
-  { needed, maxTotal, jobs }: { readonly needed: bigint; readonly maxTotal: bigint; readonly jobs: number },
+  { needed, maxTotal, jobs, spent = 0n }: Shortfall,
   call: Pick<RunOptions, "diagnose">,
 ): FatalError {
+  const single = spent === 0n ? "The job alone" : "With the next job, the run";
   return new FatalError(
     "BUDGET_TOO_LOW",
-    `${jobs === 1 ? "The job alone" : "The jobs of this batch"} can cost ${formatAmount(needed, call)}, ` +
+    `${jobs === 1 ? single : "The jobs of this batch"} can cost ${formatAmount(needed, call)}, ` +
       `which is more than the maximum total of ${formatAmount(maxTotal, call)}. ` +
-      "You haven't paid. Raise the total, or lower the price or the number of providers.",
+      `${describeUnpaid(spent, call)} Raise the total, or lower the price or the number of providers.`,
     { details: { needed: String(needed), maxTotal: String(maxTotal) } },
   );
 }

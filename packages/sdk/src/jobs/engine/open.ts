@@ -9,7 +9,7 @@ import type { JobRecord } from "../../requester/storage/record.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 import { reserveDailyBudget } from "../pricing/daily-budget.ts";
 import { getSecondPanelPreferences } from "../second-panel.ts";
-import { budgetTooLow, requireFunds } from "./checks.ts";
+import { budgetTooLow, describeUnpaid, requireFunds } from "./checks.ts";
 import { confirmSecondPanel } from "./give-up.ts";
 import type { Step } from "./plan.ts";
 import { dropRequest, publishPart, readPartStatus } from "./request.ts";
@@ -145,10 +145,14 @@ async function approvePanel(
 
   const escrow = getPanelEscrow(request, selection);
   const needed = getTotalWith(state, part, escrow);
-  if (needed > state.maxTotal) throw budgetTooLow({ needed, maxTotal: state.maxTotal, jobs: state.parts.length }, call);
+  const spent = getSpent(state);
+  if (needed > state.maxTotal)
+    throw budgetTooLow({ needed, maxTotal: state.maxTotal, jobs: state.parts.length, spent }, call);
 
   const secondPanel = state.secondPanel && getRepairedEnd(state, part) === undefined;
   const proposal = { jobId, request, selection, escrow, secondPanel, maxTotal: state.maxTotal };
   if ((await call.confirm?.(proposal)) === false)
-    throw new FatalError("RUN_DECLINED", "The job wasn't opened, and you haven't paid.", { details: { jobId } });
+    throw new FatalError("RUN_DECLINED", `The job wasn't opened. ${describeUnpaid(spent, call)}`, {
+      details: { jobId },
+    });
 }
