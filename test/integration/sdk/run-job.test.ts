@@ -158,6 +158,13 @@ describe("runJob", () => {
     await assert.rejects(runJob(client, { ...parameters, package: large, autoLimits }), {
       code: "TERMS_NOT_TAKEN",
       message: new RegExp(`price .*${4n * PRICE}`),
+      name: "FatalError",
+    });
+
+    const inSpike = createJobClient({ ...client, client: { ...client.client, maxFeePerGas: 1n } });
+    await assert.rejects(runJob(inSpike, { ...parameters, package: large, autoLimits }), {
+      code: "TERMS_NOT_TAKEN",
+      name: "RetryableError",
     });
     assert.deepEqual(await client.requester.listJobs(), []);
 

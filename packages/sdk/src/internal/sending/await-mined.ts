@@ -6,6 +6,7 @@ import type { MarketClient } from "../../client.ts";
 import { isConfirmed } from "./await-visible.ts";
 import { broadcast } from "./broadcast.ts";
 import { bumpFee } from "./bump-fee.ts";
+import { RAISE_FEE_LIMIT } from "./fee-limit.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
 import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./nonce-lock.ts";
@@ -172,8 +173,7 @@ function replaced(hashes: ReadonlySet<Hex>, address: Address, nonce: number): Re
 function receiptTimeout(hashes: ReadonlySet<Hex>, isTooExpensive: boolean): RetryableError {
   const hash = [...hashes].at(-1) as Hex;
   const why = isTooExpensive
-    ? "Gas costs more than your limit now. " +
-      "Wait until it's cheaper, or raise the limit (`maxFeePerGas`, quorate network add NAME --max-fee GWEI)."
+    ? `Gas costs more than your limit now, so wait until it's cheaper. ${RAISE_FEE_LIMIT}`
     : "It may still be mined.";
   return new RetryableError(
     "TRANSACTION_UNKNOWN",

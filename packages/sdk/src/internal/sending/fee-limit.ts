@@ -1,5 +1,5 @@
 import { chainOf, formatGasMoney } from "@quorate/chain";
-import { FatalError } from "@quorate/core";
+import { RetryableError } from "@quorate/core";
 import { formatGwei, parseGwei } from "viem";
 import type { MarketClient } from "../../client.ts";
 
@@ -10,6 +10,10 @@ const MAX_FEE_PER_GAS = 200_000_000_000n;
  * On an unknown chain, a suggested tip up to this many wei is accepted. A higher one must be below the rest of the fee.
  */
 const REASONABLE_TIP = 2_000_000_000n;
+
+/** The advice of every error that the limit causes. */
+export const RAISE_FEE_LIMIT =
+  "To raise the limit, pass `maxFeePerGas` in wei to `connect` or your client, or run: quorate network add NAME --max-fee GWEI.";
 
 /** The maximum fee per gas that a client signs, in wei. */
 export function getFeeLimit({ maxFeePerGas, chainId }: Pick<MarketClient, "maxFeePerGas" | "chainId">): bigint {
@@ -41,7 +45,7 @@ export type PlannedFees = {
  * Checks the RPC endpoint's suggested fees against the client's limit, and lowers an excessive tip.
  *
  * @returns The fees to sign.
- * @throws `FEE_ABOVE_LIMIT`, before anything is signed.
+ * @throws RetryableError `FEE_ABOVE_LIMIT`, before anything is signed.
  */
 export function limitFees<Planned extends PlannedFees>(client: MarketClient, planned: Planned): Planned {
   const { gas, maxFeePerGas, maxPriorityFeePerGas: suggested = 0n, gasPrice } = planned;
@@ -57,13 +61,12 @@ export function limitFees<Planned extends PlannedFees>(client: MarketClient, pla
   const limit = getFeeLimit(client);
   const max = gasPrice ?? maxBaseFee + tip;
   if (max > limit) {
-    throw new FatalError(
+    throw new RetryableError(
       "FEE_ABOVE_LIMIT",
       `The RPC endpoint asks for ${formatGwei(max)} gwei per unit of gas, ` +
         `up to ${formatGasMoney(client.chainId, max * gas)} for this transaction. ` +
-        `Your limit is ${formatGwei(limit)} gwei. Nothing was signed. Compare with another endpoint. ` +
-        "If gas really costs that much, wait, " +
-        "or raise `maxFeePerGas` of the client (quorate network add NAME --max-fee GWEI).",
+        `Your limit is ${formatGwei(limit)} gwei. This transaction wasn't signed. ` +
+        `Try again when gas is cheaper, or with another endpoint. ${RAISE_FEE_LIMIT}`,
       { details: { maxFeePerGas: max.toString(), limit: limit.toString(), gas: gas.toString() } },
     );
   }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger, systemClock } from "@quorate/core";
+import { RetryableError, silentLogger, systemClock } from "@quorate/core";
 import { assertCode, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import {
   createPublicClient,
@@ -412,6 +412,7 @@ test("caps the endpoint's suggested fee at the client's limit", async () => {
   assert.deepEqual(await getFees(1, 10_000_000), { most: 3_200_000_000n, tip: 2_000_000_000n });
   // A base fee above the limit is left to the user, and nothing is signed.
   const error = await assertCode(getFees(1_000, 1), "FEE_ABOVE_LIMIT");
+  assert.ok(error instanceof RetryableError);
   assert.equal(error.details?.maxFeePerGas, "1201000000000");
   assert.equal((await getFees(1_000, 1, 10n ** 13n)).most, 1_201_000_000_000n);
   await assertCode(getFees(10, 1, 10n ** 9n), "FEE_ABOVE_LIMIT");

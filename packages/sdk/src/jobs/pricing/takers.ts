@@ -1,5 +1,7 @@
-import { encryptedBytes, FatalError, requirementsOf } from "@quorate/core";
+import { readGasPrice } from "@quorate/chain";
+import { encryptedBytes, FatalError, RetryableError, requirementsOf } from "@quorate/core";
 import { encodeFiles } from "../../internal/encode-files.ts";
+import { getFeeLimit } from "../../internal/sending/fee-limit.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
 import {
   compareTerms,
@@ -40,7 +42,7 @@ export async function compareWithTrusted(
 /**
  * Refuses a job that the providers' published terms rule out, rather than wait for offers that won't come.
  *
- * @throws FatalError `TERMS_NOT_TAKEN`
+ * @throws `TERMS_NOT_TAKEN`, which is retryable in a gas spike.
  */
 export async function requireTakers(
   client: JobClient,
@@ -57,7 +59,20 @@ export async function requireTakers(
     changes.map(describe).reduce((text, next) => `${text}${next.startsWith("--") ? " " : " and "}${next}`);
 
   const problem = findTermsProblem(comparison, list);
-  if (problem !== undefined) throw termsNotTaken(problem);
+  if (problem === undefined) return;
+
+  const refusal = termsNotTaken(problem);
+  if (!(await isGasSpike(client, comparison))) throw refusal;
+  throw new RetryableError(
+    "TERMS_NOT_TAKEN",
+    `${refusal.message} Prices follow gas, which costs more than your fee limit now. Try again when it's cheaper.`,
+  );
+}
+
+/** Whether only amounts stand in the way, while gas costs too much to pay for any job. */
+async function isGasSpike({ client }: JobClient, { changes }: TermsComparison): Promise<boolean> {
+  const isAboutAmounts = changes.length > 0 && changes.every(({ to }) => typeof to === "bigint");
+  return isAboutAmounts && (await readGasPrice(client.public).catch(() => 0n)) > getFeeLimit(client);
 }
 
 /**
