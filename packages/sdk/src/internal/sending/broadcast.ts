@@ -45,6 +45,7 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
  */
 export async function broadcastInTurn(client: MarketClient, raw: Hex, hash: Hex, signal?: AbortSignal): Promise<void> {
   for (let attempt = 1; ; attempt++) {
+    signal?.throwIfAborted();
     try {
       return await broadcast(client, raw, hash);
     } catch (error) {

@@ -279,7 +279,7 @@ export async function sendBatchJournaled<Purpose extends string>(
 
   let id: string | undefined;
   try {
-    id = await sendBatch(client, calls, asked.askedBatch.id);
+    id = await sendBatch(client, calls, asked.askedBatch.id, sender.signal);
   } catch (error) {
     if (!isQuorateError(error, "TRANSACTION_UNKNOWN")) await sender.save({ transactions });
     throw error;

@@ -233,6 +233,7 @@ async function resume<Purpose extends string>(
     // Rebroadcasting could replace another payment that now has its nonce.
     const isNonceTaken = other !== undefined && !other.versions.some((version) => versions.includes(version));
     if (isNonceTaken) return;
+    sender.signal?.throwIfAborted();
 
     try {
       await broadcast(client, raw, hash);

@@ -15,6 +15,7 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { settleJob } from "../../actions/settle-job.ts";
 import type { MarketClient } from "../../client.ts";
+import { memorySendingStore } from "../../sending-store.ts";
 import { awaitMined } from "./await-mined.ts";
 import { withNonceLock } from "./nonce-lock.ts";
 import { resolvePending } from "./resolve-pending.ts";
@@ -305,6 +306,49 @@ test("an abort before the broadcast sends nothing", async () => {
     /stop/,
   );
   assert.equal(sends(calls), 0);
+});
+
+test("an abort during the gas estimate journals nothing", async (t) => {
+  const controller = new AbortController();
+  const { client } = fakeEndpoint({
+    eth_estimateGas: () => {
+      controller.abort(new Error("stop"));
+      return "0x5208";
+    },
+  });
+
+  const onSigned = t.mock.fn();
+  await assert.rejects(settleJob(client, { ...job, signal: controller.signal, onSigned }), /stop/);
+  assert.equal(onSigned.mock.callCount(), 0);
+});
+
+test("an abort while the nonce is saved sends nothing, and leaves nothing for a later call to send", async () => {
+  const controller = new AbortController();
+  const store = memorySendingStore();
+  const write: typeof store.write = (key, text) => {
+    if (text?.includes("0x02")) controller.abort(new Error("stop"));
+    return store.write(key, text);
+  };
+  const endpoint = fakeEndpoint();
+  const client = { ...endpoint.client, sending: { ...store, write } };
+
+  await assert.rejects(settleJob(client, { ...job, signal: controller.signal }), /stop/);
+  assert.equal(sends(endpoint.calls), 0);
+  assert.deepEqual(await withNonceLock(client, account.address, async ({ pending }) => pending), []);
+});
+
+test("an abort during the wallet's chain check doesn't ask it to send", async () => {
+  const controller = new AbortController();
+  const { client, calls } = fakeEndpoint({
+    eth_chainId: () => {
+      if (calls.some(({ method }) => method === "eth_call")) controller.abort(new Error("stop"));
+      return "0x7a69";
+    },
+  });
+  const wallet = createWalletClient({ account: account.address, transport: custom(client.public) });
+
+  await assert.rejects(settleJob({ ...client, wallet }, { ...job, signal: controller.signal }), /stop/);
+  assert.ok(!calls.some(({ method }) => method === "eth_sendTransaction"));
 });
 
 test("concurrent writes get different nonces", async () => {

@@ -130,7 +130,7 @@ export async function launchCall(
   }
 
   signal?.throwIfAborted();
-  const hash = await underLock(() => sendThroughWallet(client, call));
+  const hash = await underLock(() => sendThroughWallet(client, call, signal));
   await options.onSent?.(hash);
   return { mined: () => awaitWallet(client, { hash, from: account.address }, context) };
 }
@@ -151,7 +151,7 @@ async function launchAsBatch(
   call: EncodedCall,
   options: WriteOptions & { readonly from: Address },
 ): Promise<LaunchedCall | undefined> {
-  const id = await sendBatch(client, [call], newBatchId());
+  const id = await sendBatch(client, [call], newBatchId(), options.signal);
   if (id === undefined) return undefined;
 
   const mined = async (): Promise<WriteResult> => {
@@ -242,6 +242,9 @@ async function sendSigned(
     throw toContractError(cause);
   }
 
+  // Once it's journaled, it counts as a payment that may arrive, and its job can't be canceled.
+  options.signal?.throwIfAborted();
+
   const hash = keccak256(raw);
   await options.onSigned?.({ hash, raw, nonce, from: account.address });
   options.signal?.throwIfAborted();
@@ -253,7 +256,7 @@ async function sendSigned(
   try {
     await broadcastInTurn(client, raw, hash, options.signal);
   } catch (error) {
-    // The endpoint explicitly rejected it, so its nonce is free again.
+    // It was aborted, or the endpoint explicitly rejected it, so its nonce is free again.
     await lock.forget(nonce);
     throw error;
   }

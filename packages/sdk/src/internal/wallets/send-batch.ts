@@ -31,12 +31,14 @@ export async function sendBatch(
   client: MarketClient,
   calls: readonly EncodedCall[],
   id: Hex,
+  signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   await requireWalletChain(client);
 
   const { paymaster } = client;
   const wallet = client.wallet as WalletClient;
   const isSponsored = paymaster !== undefined && (await getWalletCapabilities(client)).takesPaymaster;
+  signal?.throwIfAborted();
 
   try {
     const sent = await wallet.sendCalls({

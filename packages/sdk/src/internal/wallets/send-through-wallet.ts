@@ -14,8 +14,10 @@ import { requireWalletChain, toWalletError } from "./wallet-errors.ts";
  *
  * @throws `WRONG_CHAIN`, and the errors of {@link toWalletError}.
  */
-export async function sendThroughWallet(client: MarketClient, transaction: object): Promise<Hex> {
+export async function sendThroughWallet(client: MarketClient, transaction: object, signal?: AbortSignal): Promise<Hex> {
   await requireWalletChain(client);
+  signal?.throwIfAborted();
+
   const wallet = client.wallet as WalletClient;
   const parameters = {
     ...transaction,
