@@ -185,7 +185,7 @@ it("connection options mean what they mean to psql", async () => {
     ["quorate", "", "refused", { PGCHANNELBINDING: "require" }],
     ["holder", `${holder}&channel_binding=require`, "refused"],
 
-    ...["sslmode=requrie", "sslmod=require", "sslmode", "ssl=1", "channel_binding=yes", "pgbouncer=true"].map(
+    ...["sslmode=requrie", "sslmod=require", "sslmode", "ssl=1", "channel_binding=yes"].map(
       (options): Case => ["quorate", options, "refused"],
     ),
   ]);
@@ -206,6 +206,23 @@ it("connection options mean what they mean to psql", async () => {
   assert.deepEqual(saved.variables, ["PGPASSWORD", "PGSSLROOTCERT"]);
   assert.equal(new URL(saved.url).searchParams.get("sslrootcert"), certificate);
   await compare([["scram", new URL(saved.url).search.slice(1), "tls"]]);
+
+  // psql refuses the options of Prisma and Supabase.
+  for (const [options, expected] of Object.entries({
+    "schema=public&pgbouncer=true&connection_limit=1&pool_timeout=0&connect_timeout=0&statement_cache_size=0": "tls",
+    "sslmode=require&supa=base-pooler.x&workaround=supabase-pooler.vercel": "tls",
+    "schema=staging": "refused",
+    "sslidentity=client.p12": "refused",
+    "sslaccept=accept_invalid_certs": "tls",
+    "sslaccept=accept_invalid_certs&sslmode=verify-full": "refused",
+    "sslaccept=strcit": "refused",
+    "sslaccept=strict&sslmode=disable": "refused",
+    "sslaccept=strict&sslmode=require&host=localhost": "refused",
+    [`sslaccept=strict&sslcert=${certificate}`]: "refused",
+    [`sslaccept=strict&sslcert=${files.cert}&host=localhost`]: "refused",
+    [`sslaccept=strict&sslcert=${certificate}&host=localhost`]: "tls",
+  }))
+    assert.equal(await askQuorate(toUrl("quorate", options), nobody), expected, options);
 
   // psql would go on here.
   for (const options of ["sslmode=require&sslrootcert=/missing", "sslcert=/missing", "sslsni=0", "hostaddr=127.0.0.1"])

@@ -2,7 +2,8 @@
 import type { ConnectionOptions } from "node:tls";
 import { Client, type ClientConfig } from "pg";
 import { readPassword } from "./files.ts";
-import { type Settings, settingError } from "./settings.ts";
+import { settingError } from "./setting-error.ts";
+import type { Settings } from "./settings.ts";
 
 /** How long a goodbye may take before the connection is dropped. */
 export const GOODBYE_MS = 1_000;

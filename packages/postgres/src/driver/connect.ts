@@ -3,7 +3,8 @@ import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
 import type { PostgresClient } from "./client.ts";
 import { readTlsOptions } from "./files.ts";
 import { assertOwnSession } from "./pooler.ts";
-import { BAD_SETTING, readSettings, type Settings } from "./settings.ts";
+import { BAD_SETTING } from "./setting-error.ts";
+import { readSettings, type Settings } from "./settings.ts";
 
 /** Whether each attempt of an `sslmode` is encrypted. The other modes make one, with TLS. */
 const ATTEMPTS: Readonly<Record<string, readonly boolean[]>> = {

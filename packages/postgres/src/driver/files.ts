@@ -4,7 +4,8 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import * as tls from "node:tls";
 import { type Crl, hasCurrentCrl, parseCrl, removeRevokedRoots } from "./revocation.ts";
-import { getDefaultFile, type Settings, settingError } from "./settings.ts";
+import { settingError } from "./setting-error.ts";
+import { getDefaultFile, type Settings } from "./settings.ts";
 
 type Trust = {
   readonly rejectUnauthorized: boolean;
@@ -93,7 +94,11 @@ function readIdentity({ sslcert, sslkey, sslpassword, sslcertmode }: Settings): 
   const cert = sslcertmode === "disable" ? undefined : findFile("sslcert", sslcert, "postgresql.crt");
   if (cert === undefined) return {};
   const key = findFile("sslkey", sslkey, "postgresql.key");
-  if (key === undefined) throw settingError(`the certificate ${cert} has no key. Name its file with sslkey`);
+  if (key === undefined)
+    throw settingError(
+      `the certificate ${cert} has no key. Name its file with sslkey. ` +
+        "If it's the server's root certificate, as in Prisma, add sslaccept=strict",
+    );
   const { mode, uid } = statSync(key);
   // Root may share a key with a group.
   if (process.platform !== "win32" && (mode & (uid === 0 ? 0o037 : 0o077)) !== 0)

@@ -2,6 +2,8 @@
 // options another meaning and ignores the rest, so it never sees the URL.
 import { homedir, userInfo } from "node:os";
 import { join, resolve } from "node:path";
+import { translateOptions } from "./foreign-options.ts";
+import { settingError } from "./setting-error.ts";
 
 const TLS_VERSIONS = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 const SSL_MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"];
@@ -62,13 +64,6 @@ type Given = Record<string, string>;
 
 /** A connection's options by their libpq names, with the defaults that don't depend on files. */
 export type Settings = Readonly<Given & Record<"host" | "port" | "user" | "dbname" | "sslmode" | "passfile", string>>;
-
-/** The code of an error in a connection's options or in the files that they name. */
-export const BAD_SETTING = "BAD_SETTING";
-
-export function settingError(message: string): Error {
-  return Object.assign(new Error(message), { code: BAD_SETTING });
-}
 
 /** The URL wins over the environment. */
 export function readSettings(url: string): Settings {
@@ -144,10 +139,13 @@ function readUrl(url: string): Given {
     const [, name, value] = /^([^=]*)=(.*)$/.exec(pair) ?? [];
     if (name === undefined || value === undefined) throw settingError("an option in the URL has no value");
     if (name === "ssl") throw settingError(`ssl isn't valid or supported as "${value}". Use ssl=true, or sslmode`);
-    if (!Object.hasOwn(OPTIONS, name)) throw settingError(`the option ${name} isn't supported`);
     given[name] = decode(value);
   }
-  return given;
+
+  const options = translateOptions(given);
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTIONS, name));
+  if (unknown !== undefined) throw settingError(`the option ${unknown} isn't supported`);
+  return options;
 }
 
 function decode(text: string): string {

@@ -1,7 +1,7 @@
 import { FatalError, isQuorateError, type QuorateError, RetryableError } from "@quorate/core";
 import * as z from "zod";
 import { POOLED } from "./pooler.ts";
-import { BAD_SETTING } from "./settings.ts";
+import { BAD_SETTING } from "./setting-error.ts";
 
 /** The guide that errors link to. */
 export const docsPath = "operate/cluster.md";
