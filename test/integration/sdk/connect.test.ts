@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "n
 import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { markSignaturesPrivate } from "@quorate/core";
-import { connect, deposit, getFunds } from "@quorate/sdk";
+import { connect, deposit, depositWithPermit, getFunds } from "@quorate/sdk";
 import { packageScript, type RunEvent } from "@quorate/sdk/jobs";
 import { type Connection, type ConnectOptions, type JobRequest, loadProgram } from "@quorate/sdk/node";
 import { JsonRpcProvider, Wallet } from "ethers";
@@ -184,6 +184,19 @@ describe("connect", () => {
 
     const depositing = deposit(quorate.client.client, { token: market.chain.token, amount: 10n ** 24n });
     await assert.rejects(depositing, { code: "TOKEN_BALANCE_TOO_LOW", message: /but 10{18} \w+ are needed/ });
+  });
+
+  it("signs within maxFeePerGas instead of the network's fee limit", async (t) => {
+    const home = await temporaryFolder(t);
+    saveNetwork(home, "frugal", { maxFeeGwei: 1e-9 });
+    const pay = async (maxFeePerGas?: bigint) => {
+      const { client } = await open(t, { network: "frugal", home, maxFeePerGas });
+      return depositWithPermit(client.client, { token: market.chain.token, amount: 1n });
+    };
+
+    await assert.rejects(pay(), { code: "FEE_ABOVE_LIMIT", message: /`maxFeePerGas` in wei to `connect`/ });
+    await assert.rejects(pay(400 as never), { code: "INVALID_OPTIONS" });
+    assert.equal((await pay(10n ** 12n)).receipt.status, "success");
   });
 
   it("gives each type of amount one meaning, and refuses unknown options", async (t) => {

@@ -36,6 +36,8 @@ export type ConnectOptions = {
    * connections that set it with the same `directory` or `store`. Gas and queries don't count. Default: no limit.
    */
   readonly dailyJobBudget?: Amount | undefined;
+  /** The most that a local account signs per unit of gas, in wei. Default: the network's `--max-fee`, or the chain's. */
+  readonly maxFeePerGas?: bigint | undefined;
   /** Pays the gas, if the wallet takes a paymaster (EIP-5792). A local account doesn't. */
   readonly paymaster?: Paymaster | undefined;
   /** Holds keys and runs, in a folder per market and account. Default: `sdk` in the state folder. */
@@ -75,6 +77,7 @@ const schema = z.strictObject({
   rpc: z.union([urlSetting, z.array(urlSetting).min(1)], "expected one or more URLs").optional(),
   token: addressSetting.optional(),
   dailyJobBudget: z.unknown().optional(),
+  maxFeePerGas: z.bigint('expected wei as a bigint, such as parseGwei("400")').positive().optional(),
   paymaster: z.strictObject({ url: urlSetting, context: z.record(z.string(), z.unknown()).optional() }).optional(),
   directory: text.optional(),
   store: z.custom(isStore, "expected a store, such as postgresStore(url) from quorate/postgres").optional(),
@@ -87,7 +90,7 @@ const schema = z.strictObject({
 /** Finds the network, checks the wallet, and opens the stores. */
 export async function createContext(options: ConnectOptions): Promise<ConnectionContext> {
   checkOptions("connect", schema, options);
-  const { paymaster, passphrase, directory, store, logger = silentLogger } = options;
+  const { maxFeePerGas, paymaster, passphrase, directory, store, logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
 
   const { market, home } = await findMarket({ ...options, home: options.home ?? getDefaultHome(), warn });
@@ -103,7 +106,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const storeOptions = { home: resolve(home), directory, store, passphrase, fromBlock: network.fromBlock, warn };
   const { stores, sending } = await openStores({ ...reader.jobs, wallet }, storeOptions);
   const jobs = withTokenFormat(reader.jobs, token);
-  const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster });
+  const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster, maxFeePerGas });
 
   const history = await readHistory(connection, market.trustPolicy, wallet.account.address);
   return { market, connection, token, stores, jobs: { run, referenceRun, history, dailyJobBudget }, warn };

@@ -29,6 +29,8 @@ export type ConnectionSigner = {
   readonly wallet: WalletClient | undefined;
   readonly sending: SendingStore;
   readonly paymaster?: Paymaster | undefined;
+  /** In wei. Default: the network's limit. */
+  readonly maxFeePerGas?: bigint | undefined;
   /** See {@link MarketClient}. */
   readonly hasExplicitNonces?: boolean | undefined;
 };
@@ -64,11 +66,12 @@ export function createConnection(
 
 /** The same connection with a wallet. Both markets share the account's lock and journal. */
 export function withSigner(connection: MarketConnection, signer: ConnectionSigner): MarketConnection {
-  const { wallet, sending, paymaster, hasExplicitNonces } = signer;
+  const { wallet, sending, paymaster, maxFeePerGas, hasExplicitNonces } = signer;
   const signing = {
     sending,
     ...(wallet && { wallet }),
     ...(paymaster && { paymaster }),
+    ...(maxFeePerGas !== undefined && { maxFeePerGas }),
     ...(hasExplicitNonces && { hasExplicitNonces }),
   };
 
