@@ -4,7 +4,14 @@ import type { Hex } from "viem";
 
 /** What this service needs from a connection. */
 export type Jobs = Pick<Connection, "certify"> & {
-  runJob(request: JobRequest): Promise<{ readonly jobId: Hex; readonly text: string }>;
+  runJob(
+    request: JobRequest,
+  ): Promise<{
+    readonly jobId: Hex;
+    readonly text: string;
+    readonly warnings: readonly string[];
+    readonly tables: readonly { readonly description: string }[];
+  }>;
 };
 
 export type Settings = {
@@ -42,20 +49,23 @@ export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): 
     if (!request.body?.length) return response.status(400).json({ error: "Send a table as text/csv." });
 
     // Calls with one ID share one job and one payment, even after a restart.
-    const { jobId, text } = await quorate.runJob({
+    const { jobId, text, warnings, tables } = await quorate.runJob({
       id: `report-${key}`,
       program: "totals",
       files: { "table.csv": request.body },
       maxPrice,
     });
 
+    // Only these tell the client which columns and rows were left out.
+    const report = { jobId, result: text, warnings, tables: tables.map(({ description }) => description) };
+
     try {
       await publishCertificate(jobId);
-      return response.json({ jobId, result: text, certificate: `/certificates/${jobId}.json` });
+      return response.json({ ...report, certificate: `/certificates/${jobId}.json` });
     } catch (error) {
       // The result is paid for, so don't withhold it.
       console.error(error);
-      return response.json({ jobId, result: text, certificate: null });
+      return response.json({ ...report, certificate: null });
     }
   });
 
@@ -64,7 +74,8 @@ export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): 
 
 const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
   if (isQuorateError(error, "RUN_ID_REUSED"))
-    return response.status(409).json({ error: "This key belongs to another table or price." });
+    return response.status(409).json({ error: "This key belongs to another report. A new key pays for a new job." });
+  if (isQuorateError(error, "RUN_ERASED")) return response.status(410).json({ error: "This report was erased." });
   if (BAD_TABLE.some((code) => isQuorateError(error, code))) return response.status(422).json({ error: error.message });
   // Express marks the errors that a client caused, such as a body that's too large.
   if (error.expose) return response.status(error.status).json({ error: error.message });

@@ -13,13 +13,14 @@ import { createApp, type Jobs } from "../src/app.ts";
 
 const TABLE = "group,amount\nAda,7\nAda,6\n";
 const RESULT = "Ada: 13\n";
+const CAVEATS = { warnings: ["Status is ignored."], tables: [{ description: "Left out: Status" }] };
 
 /** Starts the service on a mock market with one settled job. */
 async function start(t: TestContext) {
   const market = mockJobMarket();
   const certificate = parseCertificate(market.certificate(RESULT));
   const jobId = jobIdOf(certificate.request, market.accepts);
-  const runJob = t.mock.fn<Jobs["runJob"]>(async () => ({ jobId, text: RESULT }));
+  const runJob = t.mock.fn<Jobs["runJob"]>(async () => ({ jobId, text: RESULT, ...CAVEATS }));
   const certify = t.mock.fn<Jobs["certify"]>(async () => certificate);
   t.mock.method(console, "error", () => undefined);
 
@@ -37,10 +38,10 @@ async function start(t: TestContext) {
   return { market, runJob, certify, certificates, url, post };
 }
 
-test("returns the result, and publishes a certificate that anyone can check", async (t) => {
+test("returns the result with its caveats, and publishes a certificate that anyone can check", async (t) => {
   const { market, url, post } = await start(t);
-  const { result, certificate } = await (await post("may")).json();
-  assert.equal(result, RESULT);
+  const { result, warnings, tables, certificate } = await (await post("may")).json();
+  assert.deepEqual([result, warnings, tables], [RESULT, CAVEATS.warnings, ["Left out: Status"]]);
 
   const published = await (await fetch(url + certificate)).text();
   assert.equal((await checkCertificate(published, market)).verdict, "accepted");
@@ -63,7 +64,7 @@ test("reports a key that was used for another table", async (t) => {
 
 test("asks for a retry only if that can help", async (t) => {
   const { runJob, post } = await start(t);
-  const statuses = { USAGE_FILE: 422, USAGE_PROGRAM: 422, JOB_INCONCLUSIVE: 424, TOO_FEW_OFFERS: 503 };
+  const statuses = { RUN_ERASED: 410, USAGE_FILE: 422, USAGE_PROGRAM: 422, JOB_INCONCLUSIVE: 424, TOO_FEW_OFFERS: 503 };
 
   for (const [code, status] of Object.entries(statuses)) {
     runJob.mock.mockImplementation(() => Promise.reject(new FatalError(code, "It failed.")));
@@ -75,8 +76,8 @@ test("returns a paid result even if its certificate has to wait", async (t) => {
   const { certify, post } = await start(t);
   certify.mock.mockImplementationOnce(() => Promise.reject(new Error("The relays are down.")));
 
-  const { result, certificate } = await (await post("may")).json();
-  assert.deepEqual([result, certificate], [RESULT, null]);
+  const { result, warnings, certificate } = await (await post("may")).json();
+  assert.deepEqual([result, warnings, certificate], [RESULT, CAVEATS.warnings, null]);
   assert.ok((await (await post("may")).json()).certificate);
 });
 

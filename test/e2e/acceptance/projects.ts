@@ -111,7 +111,7 @@ export async function runBackend(user: User): Promise<void> {
   const key = generatePrivateKey();
   const { run, serve } = await createProject(user, "backend", { PRIVATE_KEY: key });
   await run(`quorate ${LOCAL_HOME} devnet fund ${privateKeyToAddress(key)} --amount 5000`);
-  const table = await run("cat hours.csv");
+  const table = await run("sed '1s/$/,Status/; 1!s/$/,paid/' hours.csv");
 
   let server = await serve();
   async function post(key: string, body: string, status: number) {
@@ -123,17 +123,18 @@ export async function runBackend(user: User): Promise<void> {
 
   const report = await post("may", table, 200);
   assert.match(report.result, /13\.75/);
+  for (const caveats of [report.warnings, report.tables]) assert.match(caveats.join(), /Status/);
   const verdict = await run(`npx quorate ${LOCAL_HOME} check ${server.url}${report.certificate} --program totals`);
   assert.match(verdict, /^Accepted by/);
 
   // The next start moves everything into PostgreSQL.
   await server.kill();
   await using postgres = await startPostgres();
-  server = await serve({ DATABASE_URL: postgres.url });
+  server = await serve({ DATABASE_URL: `${postgres.url}?schema=public&pgbouncer=true` });
   await run("rm -r certificates");
   assert.equal((await fetch(server.url + report.certificate)).status, 200);
   assert.deepEqual(await post("may", table, 200), report);
-  await post("may", `${table}Cem,1\n`, 409);
+  await post("may", `${table}Cem,1,paid\n`, 409);
   await post("june", "group,amount\nAda,many\n", 422);
   await server.stop();
 }
