@@ -1,9 +1,11 @@
 // Turns a connection's requests into what the preparation takes.
 import { FatalError } from "@quorate/core";
 import { pickOptions } from "../internal/check-arguments.ts";
+import { toPackage } from "../internal/encode-files.ts";
 import type { JobClient } from "../jobs/client.ts";
+import type { JobCall, PackagedDraft } from "../jobs/engine/match-run.ts";
 import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
-import { getDrawSettings } from "../jobs/prepare/draw.ts";
+import { getDrawer, getDrawSettings, withLockedSeed } from "../jobs/prepare/draw.ts";
 import type { BatchDraft, JobDraft } from "../jobs/prepare/types.ts";
 import { findLockedVersion } from "../legacy/locked-version.ts";
 import type { LoadedProgram } from "../load/types.ts";
@@ -11,8 +13,8 @@ import { requireOriginBlocks } from "../origins/recipe.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";
 import { checkTaskTables } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { WithFrontEnd } from "./front-end.ts";
-import type { BatchRequest, JobRequest, WithTables } from "./job-request.ts";
+import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
+import type { BatchRequest, JobRequest, WithTables, WithWarnings } from "./job-request.ts";
 import { describeTables, loadWork } from "./load-work.ts";
 import { TERM_NAMES } from "./request-schema.ts";
 import { requireTrust } from "./trust.ts";
@@ -26,7 +28,10 @@ export type Call = {
   readonly warn: (message: string) => void;
 };
 
-type Job = WithFrontEnd<JobRequest>;
+export type Job = WithFrontEnd<JobRequest>;
+
+/** A paid run's call, loaded again. */
+export type Reloaded = { readonly draft: PackagedDraft } & WithWarnings & WithTables;
 
 /** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
@@ -38,31 +43,40 @@ export async function toJobDraft(
   purpose: Purpose,
 ): Promise<{ readonly draft: JobDraft; readonly isRehearsal: boolean } & WithTables> {
   const { context, client } = call;
-  const { program, frontEnd, label } = request;
+  const job = toJobCall(context, request, purpose);
+  const { draw } = job;
+
+  const work = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
+  const { pkg } = work;
+  if (purpose !== "estimate") requireDrawOption(request, pkg);
+
+  const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
+  if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
+
+  const draft = { ...withWork(job, work), hooks: request.frontEnd ?? createWarningHooks(call.warn) };
+  return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
+}
+
+/** The part of a draft that needs nothing to be loaded. */
+export function toJobCall(context: ConnectionContext, request: Job, purpose: Purpose): JobCall {
+  const { frontEnd, label } = request;
   const terms = parseTerms(context, request, purpose);
 
   const draws = purpose !== "estimate" && request.draw !== undefined;
   if (draws) requireOriginBlocks(request.origins ?? [], "A draw");
   const draw = draws ? { ...request.draw, ...getDrawSettings(context.market.network), label } : undefined;
 
-  const loaded = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
-  const { pkg, localRun = request.localRun, ...work } = loaded;
-  if (purpose !== "estimate") requireDrawOption(request, pkg);
+  return { ...pickOptions(request, RUN_PARAMETERS), ...terms, label: label ?? frontEnd?.defaultLabel, draw };
+}
 
-  const locked = draw && (await findLockedVersion({ ...client.client, agreement: draw.agreement }, program, pkg, draw));
-  if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
+export function withWork(job: JobCall, { pkg, localRun = job.localRun, ...work }: LoadedWork): JobDraft {
+  return { ...job, ...work, package: { manifest: pkg.manifest, files: pkg.files }, localRun };
+}
 
-  const draft = {
-    ...pickOptions(request, RUN_PARAMETERS),
-    ...terms,
-    ...work,
-    package: { manifest: pkg.manifest, files: pkg.files },
-    label: label ?? frontEnd?.defaultLabel,
-    localRun,
-    draw,
-    hooks: frontEnd ?? createWarningHooks(call.warn),
-  };
-  return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
+/** Makes a draft comparable with a saved run, and sends nothing. Undefined for a draw that wasn't locked. */
+export async function toPackagedDraft({ client, signal }: Call, given: JobDraft): Promise<PackagedDraft | undefined> {
+  const draft = await withLockedSeed(client, given, signal);
+  return draft && { ...draft, package: toPackage(draft.package) };
 }
 
 /** @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`; what `loadProgram` throws. */

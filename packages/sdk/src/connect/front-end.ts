@@ -5,7 +5,8 @@ import type { SeriesOptions, SeriesOutput } from "../jobs/series/run-series.ts";
 import type { Run, RunOptions, RunOutput, RunParameters } from "../jobs/types.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import type { BatchResult } from "./batch.ts";
-import type { BatchRequest, JobRequest, SeriesRequest, WithTables, WithWarnings } from "./job-request.ts";
+import type { BatchRequest, JobRequest, SeriesRequest, WithTables } from "./job-request.ts";
+import type { Notes } from "./run-notes.ts";
 
 /** A program with its data, and what its loader knows about it. */
 export type LoadedWork = Pick<RunParameters, "autoLimits" | "snapshot" | "localRun"> & { readonly pkg: LoadedProgram };
@@ -14,6 +15,12 @@ export type LoadedWork = Pick<RunParameters, "autoLimits" | "snapshot" | "localR
 export type FrontEnd = PrepareHooks & {
   /** Gets the request's `program`, and then the version that a list was locked for, if that's another one. */
   readonly load: (program: string) => Promise<LoadedWork>;
+  /** What releases up to 0.4.0 made of the same command. */
+  readonly loadReleased?: (() => Promise<readonly LoadedWork[]>) | undefined;
+  /** Hash of the program, the data and the answers that the user gave, before any conversion. */
+  readonly inputsHash?: string | undefined;
+  /** The request's terms that the front end filled in. */
+  readonly defaultTerms?: readonly string[] | undefined;
   /** Unlike the request's `label`, it doesn't tell draws apart. */
   readonly defaultLabel?: string | undefined;
   readonly batch?: Pick<BatchDraft, "fingerprint" | "earlier" | "maxPerJob">;
@@ -26,7 +33,6 @@ export type WithFrontEnd<Request extends Pick<JobRequest, "maxPrice">> = Omit<Re
 };
 
 type Job = WithFrontEnd<JobRequest>;
-type Notes = WithWarnings & WithTables;
 
 /** A connection's workflows, as front ends see them. */
 export type FrontEndCalls = {

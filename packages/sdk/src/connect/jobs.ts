@@ -1,7 +1,7 @@
 import { type Hex, isQuorateError, type RunLimits, readProgramResult } from "@quorate/core";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
-import { runBatchDraft } from "../jobs/batch/run-batch.ts";
+import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
@@ -9,14 +9,14 @@ import { RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { sizeJob } from "../jobs/prepare/size-job.ts";
 import type { JobDraft, SizedWork } from "../jobs/prepare/types.ts";
 import { estimateJob, type JobEstimate } from "../jobs/pricing/estimate.ts";
-import { runDraft, startDraft } from "../jobs/run-job.ts";
+import { startDraft } from "../jobs/run-job.ts";
 import { runSeriesDraft, type SeriesOptions, type SeriesOutput } from "../jobs/series/run-series.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
 import { formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
-import { type BatchResult, decodeResults } from "./batch.ts";
+import type { BatchResult } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import { type Call, toBatchDraft, toJobDraft } from "./drafts.ts";
+import { type Call, toJobDraft } from "./drafts.ts";
 import type { FrontEndCalls } from "./front-end.ts";
 import type {
   BatchRequest,
@@ -38,6 +38,8 @@ import {
   seriesOptionsSchema,
   seriesSchema,
 } from "./request-schema.ts";
+import { runBatchRequest } from "./run-batch-request.ts";
+import { runRequest } from "./run-request.ts";
 
 /** What an estimate learned from running the program here. */
 type LocalPreview = {
@@ -85,11 +87,17 @@ export type JobCalls = {
   cancelJob(jobId: Hex, options?: Pick<RunOptions, "signal">): Promise<CanceledRequest>;
 };
 
+/** The options that a connection gives its runs. */
+export function getRunDefaults({ token }: ConnectionContext): Pick<RunOptions, "diagnose" | "waitForSpares"> {
+  const format = (amount: bigint): string => formatAmount(amount, requireToken(token));
+  // With every seat filled, a spare that nobody offers at this price isn't worth minutes of waiting.
+  return { diagnose: { format }, waitForSpares: false };
+}
+
 /** Binds the job workflows to a connection. */
 export function createJobCalls(context: ConnectionContext, getClient: () => JobClient): FrontEndCalls & JobCalls {
-  const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
-  // With every seat filled, a spare that nobody offers at this price isn't worth minutes of waiting.
-  const defaults = { diagnose, waitForSpares: false };
+  const defaults = getRunDefaults(context);
+  const { diagnose } = defaults;
 
   const begin = async ({ signal }: Pick<RunOptions, "signal">): Promise<Call & WithWarnings> => {
     await context.market.refresh?.(signal);
@@ -113,17 +121,14 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
 
       const hasOutput = result?.kind === "ok" && !isRehearsal;
       const text = hasOutput ? new TextDecoder().decode(readProgramResult(result.output).output) : undefined;
-      return { ...estimate, limits: pkg.manifest.limits, text, warnings: call.warnings, tables };
+      return withPlainJson({ ...estimate, limits: pkg.manifest.limits, text, warnings: call.warnings, tables });
     },
 
     async runJob(request, options = {}) {
       checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
       checkOptions("runJob", runOptionsSchema, options, { first: jobSchema });
 
-      const call = await begin(options);
-      const { draft, tables } = await toJobDraft(call, request, "run");
-      const output = await runDraft(call.client, draft, { ...defaults, ...options });
-      return { ...output, warnings: call.warnings, tables };
+      return runRequest(await begin(options), request, { ...defaults, ...options });
     },
 
     async startJob(request, options = {}) {
@@ -136,10 +141,7 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       checkOptions("runBatch", batchSchema, request, { second: batchOptionsSchema });
       checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
 
-      const call = await begin(options);
-      const { draft, tables } = await toBatchDraft(call, request);
-      const batch = await runBatchDraft(call.client, draft, { diagnose, ...options });
-      return { ...decodeResults(batch), warnings: call.warnings, tables };
+      return runBatchRequest(await begin(options), request, { diagnose, ...options });
     },
 
     async runSeries(request, options) {

@@ -1,3 +1,4 @@
+import { systemClock } from "@quorate/core";
 import type { Hex } from "viem";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
 import type { JobClient } from "./client.ts";
@@ -19,19 +20,22 @@ export async function cancelJob(
   jobId: Hex,
   { signal }: Pick<RunOptions, "signal"> = {},
 ): Promise<CanceledRequest> {
-  const { context, opener } = getRuntime(client);
-  const canceled = await opener.cancel(jobId, signal);
+  const canceled = await getRuntime(client).opener.cancel(jobId, signal);
 
-  // A call that has the run's lock ends it.
   const run = await findRun(client.runStore, jobId);
-  const claimed = run && (await tryClaim(client, run.key));
+  if (run !== undefined) await endCanceledRun(client, run.key, jobId);
+  return canceled;
+}
+
+/** Finishes a run whose current job was canceled. If a call has the run's lock, that call does. */
+export async function endCanceledRun(client: JobClient, key: string, jobId: Hex): Promise<void> {
+  const { runStore, clock = systemClock } = client;
+  const claimed = await tryClaim(client, key);
   try {
     const state = claimed?.saved;
     if (state !== undefined && getCurrent(state, 0)?.jobId === jobId.toLowerCase())
-      await saveState(client.runStore, { ...state, finishedAt: state.finishedAt ?? context.clock.now() });
+      await saveState(runStore, { ...state, finishedAt: state.finishedAt ?? clock.now() });
   } finally {
     await claimed?.unlock();
   }
-
-  return canceled;
 }

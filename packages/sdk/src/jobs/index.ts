@@ -87,13 +87,15 @@ export {
 } from "./series/run-series.ts";
 export { browserRunStore } from "./storage/browser-run-store.ts";
 export {
+  /** @deprecated Only meant for the command line and the web app. */
+  RUN_PREFIX,
+} from "./storage/run-index.ts";
+export {
   findRun,
   getRunCost,
   listRuns,
   /** @deprecated Only meant for the command line and the web app. */
   parseRun,
-  /** @deprecated Only meant for the command line and the web app. */
-  RUN_PREFIX,
 } from "./storage/run-record.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */

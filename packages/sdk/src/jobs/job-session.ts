@@ -12,9 +12,11 @@ import { createSession, type Session, type Work } from "./engine/session.ts";
 import { type Attempt, getCurrent, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { fetchWholePackage, runLocally } from "./local-run.ts";
-import { RUN_PREFIX } from "./storage/run-record.ts";
+import { RUN_PREFIX } from "./storage/run-index.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
+
+export type JobSession = Session<CheckedResult>;
 
 /** A job, as a run with one part. */
 export type Job = {
@@ -25,16 +27,17 @@ export type Job = {
   readonly local: LocalState;
   /** Only needed while it has no request. */
   readonly prepared?: PreparedPackage;
+  readonly notes?: JobRecord["notes"];
 };
 
 /** Sets up the engine for a job. Its local run checks every panel, so no sample is drawn. */
-export function createJobSession(client: JobClient, job: Job, call: RunOptions): Session<CheckedResult> {
+export function createJobSession(client: JobClient, job: Job, call: RunOptions): JobSession {
   const { state, options, label, local } = job;
   const work: Work<CheckedResult> = {
     async prepare() {
       const first = getCurrent(state, 0);
       const prepared = first ? await prepareAgain(client, first.jobId, local, call) : (job.prepared as PreparedPackage);
-      return { prepared, label, local };
+      return { prepared, label, local, notes: first ? undefined : job.notes };
     },
     getLocal: async () => local,
     read: (_part, _attempt, fetch) => fetch(),
@@ -54,6 +57,11 @@ export function createJobSession(client: JobClient, job: Job, call: RunOptions):
     call: { ...call, confirm },
     emit,
   });
+}
+
+/** Whether its first job has yet to be requested. */
+export function isNew({ state }: JobSession): boolean {
+  return getCurrent(state, 0) === undefined;
 }
 
 /** Passes the engine's events on as `RunEvent`s. */

@@ -1,10 +1,10 @@
-import { systemClock } from "@quorate/core";
 import type { JobClient } from "../jobs/client.ts";
-import { isResumable } from "../jobs/engine/claim.ts";
+import { hasPaid } from "../jobs/engine/claim.ts";
 import { getRunKey, hashForAccount } from "../jobs/engine/identity.ts";
-import { isUnpaid } from "../jobs/run-job.ts";
-import { listRuns, RUN_PREFIX } from "../jobs/storage/run-record.ts";
-import type { Run, RunSnapshot } from "../jobs/types.ts";
+import { readOpenRuns } from "../jobs/storage/open-runs.ts";
+import { listUnclosedKeys } from "../jobs/storage/run-index.ts";
+import { parseRun } from "../jobs/storage/run-record.ts";
+import type { RunSnapshot } from "../jobs/types.ts";
 import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./fetch-origins.ts";
 import { type OriginRecipe, parseJobRecipes } from "./recipe.ts";
 
@@ -30,24 +30,11 @@ export async function fetchOriginsForRun(
     ...options
   }: Pick<FetchOriginsOptions, "rpc" | "signal" | "onWarning"> & { readonly id?: string | undefined } = {},
 ): Promise<RunOrigins> {
-  const { client: market, runStore, requester, clock = systemClock } = client;
+  const { client: market, requester } = client;
   const { signal } = options;
   const parsed = parseJobRecipes(recipes);
   const key = hashForAccount(client, parsed);
-
-  const isSameRun = (run: Run): boolean => {
-    if (id !== undefined) return run.key === getRunKey(client, id);
-    return !run.key.startsWith(`${RUN_PREFIX}id-`) && isResumable(run, clock.now());
-  };
-  const runs = await listRuns(runStore);
-  const candidates = runs.filter((run) => run.snapshot?.key === key && isSameRun(run));
-
-  let blocks: RunSnapshot["blocks"] | undefined;
-  for (const { attempts, snapshot } of candidates) {
-    // An id keeps its package, paid or not.
-    if (id !== undefined || !(await isUnpaid(client, attempts[0] as (typeof attempts)[0], signal)))
-      blocks ??= snapshot?.blocks;
-  }
+  const { blocks } = (await findSnapshot(client, { key, id }, signal)) ?? {};
 
   const certify: FetchOriginsOptions["certify"] = (jobId) => requester.certify(jobId, signal && { signal });
   const origins = await fetchOrigins(parsed, { ...options, client: market.public, certify, blocks });
@@ -58,4 +45,23 @@ export async function fetchOriginsForRun(
       : [[origin.chainId, origin.block] as const],
   );
   return { origins, snapshot: { key, blocks: Object.fromEntries(chosen) } };
+}
+
+async function findSnapshot(
+  client: JobClient,
+  { key, id }: { readonly key: string; readonly id: string | undefined },
+  signal: AbortSignal | undefined,
+): Promise<RunSnapshot | undefined> {
+  const { runStore } = client;
+
+  // An id keeps its package, paid or not.
+  if (id !== undefined) {
+    const runKey = getRunKey(client, id);
+    const snapshot = parseRun((await runStore.get(runKey)) ?? "", runKey)?.snapshot;
+    return snapshot?.key === key ? snapshot : undefined;
+  }
+
+  for (const run of await readOpenRuns(client, await listUnclosedKeys(runStore), { skipsDamaged: true }))
+    if (run.snapshot?.key === key && (await hasPaid(client, run, signal))) return run.snapshot;
+  return undefined;
 }

@@ -1,7 +1,7 @@
 import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core";
 import { pickOptions } from "../../internal/check-arguments.ts";
 import { toPackage } from "../../internal/encode-files.ts";
-import { toPreviousVersion } from "../../legacy/previous-version.ts";
+import { withPlainJson } from "../../internal/with-plain-json.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
@@ -9,7 +9,6 @@ import { drive } from "../engine/drive.ts";
 import { identifyBatch } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
-import { loadState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
@@ -19,9 +18,11 @@ import { priceRun } from "../prepare/price.ts";
 import { sizeBatch } from "../prepare/size-batch.ts";
 import type { BatchDraft, RunPlan, SizedWork } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
+import { indexCall } from "../storage/run-index.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
 import { requireDistinctFiles } from "./files.ts";
+import { withEarlierBatch } from "./find-batch.ts";
 import { getBatchProgress } from "./progress.ts";
 import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
 import { createBatchWork } from "./work.ts";
@@ -51,8 +52,8 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   requireValidSizes(given, options);
   requireDistinctFiles(given.package, given.tasks);
 
-  const draft = await keepProgramVersion(client, given);
-  const identity = identifyBatch(client, draft);
+  const draft = await withEarlierBatch(client, given);
+  const identity = { ...identifyBatch(client, draft), callHash: draft.callHash };
   const { saved, unlock } = await claim(client, identity.key, options.signal);
   try {
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
@@ -60,6 +61,7 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
     const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
 
     const state = await agreeOnBatch(client, { ...identity, limits, saved }, parameters, options);
+    if (saved === undefined && draft.id === undefined) await indexCall(client.runStore, state);
     return await finishBatch(client, state, parameters, options);
   } finally {
     await unlock();
@@ -83,19 +85,6 @@ async function planBatch(
   const pkg = withLimits(given, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
   const sized = { pkg, perJob, jobs: Math.ceil(draft.tasks.length / perJob) };
   return { ...sized, options: (await priceRun(client, draft, { ...sized, saved }, call)).options };
-}
-
-/** A batch that began before an update continues with the version of its ready program that it began with. */
-async function keepProgramVersion(client: JobClient, parameters: BatchDraft): Promise<BatchDraft> {
-  const previous = await toPreviousVersion(toPackage(parameters.package));
-  if (previous === undefined) return parameters;
-
-  const hasBegun = async (work: BatchDraft): Promise<boolean> => {
-    const { key, fingerprint } = identifyBatch(client, work);
-    return (await loadState(client.runStore, key))?.fingerprint === fingerprint;
-  };
-  const earlier = { ...parameters, package: previous };
-  return (await hasBegun(earlier)) && !(await hasBegun(parameters)) ? earlier : parameters;
 }
 
 async function finishBatch(
@@ -146,7 +135,7 @@ function toOutput(session: Session<readonly TaskResult[]>): BatchOutput {
     .map(([part, { error }]) => toBatchProblem(state, part, error))
     .sort((a, b) => a.number - b.number);
 
-  return { ...getBatchProgress(state), results, problems };
+  return withPlainJson({ ...getBatchProgress(state), results, problems });
 }
 
 function requireValidSizes(

@@ -60,8 +60,13 @@ const RULES: Readonly<Record<Term, Rule>> = {
   earlier: "free",
 };
 
+/** Whether calls that differ only in this term mean the same job. */
+export function isFreeTerm(name: string): boolean {
+  return RULES[name as Term] === "free";
+}
+
 /** What a call asks for. */
-export type AskedTerms = RunTerms & Pick<RunParameters, "public">;
+type AskedTerms = RunTerms & Pick<RunParameters, "public">;
 
 /**
  * Names a term in which a job isn't what a call asks for, as in `quorum: 2, not 3`.

@@ -2,27 +2,18 @@ import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/c
 import { bytesToHex, type Hex } from "viem";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getContext, type JobClient } from "../client.ts";
+import { isResumable } from "../storage/open-runs.ts";
+import { ID_PREFIX } from "../storage/run-index.ts";
 import type { Unlock } from "../storage/run-store.ts";
-import { type AskedTerms, findChangedTerm } from "./changed-terms.ts";
-import { getRunKey, type JobIdentity } from "./identity.ts";
+import { getRunKey } from "./identity.ts";
+import { findDifference, findRunsOfPackage, identifyDraft, OTHER_WORK, type PackagedDraft } from "./match-run.ts";
 import { loadState } from "./saved-state.ts";
-import type { Attempt, RunState } from "./state.ts";
-
-/** After this long, the same call means a new job: a daily script mustn't get yesterday's. */
-const RESUME_WITHIN_MS = 12 * 3_600_000;
+import { getFirstJob, type RunState } from "./state.ts";
 
 const LOCK_POLL_MS = 500;
 
 /** A locked key, and the run that's saved under it. */
 export type Claim = { readonly key: string; readonly saved: RunState | undefined; readonly unlock: Unlock };
-
-/** Whether the same call without an idempotency key would continue a run at this time, in Unix milliseconds. */
-export function isResumable(
-  { finishedAt, createdAt }: Pick<RunState, "finishedAt" | "createdAt">,
-  now: number,
-): boolean {
-  return finishedAt === undefined && now - createdAt < RESUME_WITHIN_MS;
-}
 
 /** Locks a key of the run store, or throws `RUN_LOCKED`. */
 export async function requireLock({ runStore }: JobClient, key: string): Promise<Unlock> {
@@ -54,26 +45,22 @@ export async function claim(client: JobClient, key: string, signal: AbortSignal 
 /**
  * Claims the run with an idempotency key. A canceled request frees its key for other work.
  *
- * @throws FatalError `RUN_ID_REUSED`
+ * @throws FatalError `RUN_ID_REUSED`, `RUN_ERASED`
  */
 export async function claimById(
   client: JobClient,
-  { fingerprints }: JobIdentity,
-  terms: AskedTerms & { readonly id: string },
+  draft: PackagedDraft & { readonly id: string },
   signal: AbortSignal | undefined,
 ): Promise<Claim> {
-  const claimed = await claim(client, getRunKey(client, terms.id), signal);
+  const claimed = await claim(client, getRunKey(client, draft.id), signal);
   const { saved } = claimed;
   if (saved === undefined) return claimed;
 
   try {
-    const { jobId } = saved.parts.flat()[0] as Attempt;
-    const record = await client.keyStore.get(jobId);
-    const changed = record && (await findChangedTerm(record, terms, "exact"));
-
-    const isSame = changed === undefined && fingerprints.includes(saved.fingerprint);
-    if (isSame || (await isCanceledForGood(client, jobId))) return claimed;
-    throw idReused(jobId, changed);
+    const jobId = getFirstJob(saved);
+    const difference = await findDifference(client, saved, draft);
+    if (difference === undefined || (await isCanceledForGood(client, jobId))) return claimed;
+    throw idReused(jobId, difference);
   } catch (error) {
     await claimed.unlock();
     throw error;
@@ -86,7 +73,7 @@ export async function findJobOfId(client: JobClient, id: string): Promise<Hex | 
   return jobId === undefined || (await isCanceledForGood(client, jobId)) ? undefined : jobId;
 }
 
-export function idReused(jobId: Hex, difference = "another program, other data or other terms"): FatalError {
+export function idReused(jobId: Hex, difference: string = OTHER_WORK): FatalError {
   return new FatalError(
     "RUN_ID_REUSED",
     `This id belongs to job ${jobId}, which has ${difference}. Nothing more was paid. ` +
@@ -101,29 +88,50 @@ async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean
 }
 
 /** Claims an unfinished run of a job that meets the terms and that nobody is working on, or else a new key. */
-export async function claimUnfinished(
-  client: JobClient,
-  { keyPrefixes }: JobIdentity,
-  terms: AskedTerms,
-): Promise<Claim> {
-  const { runStore, clock = systemClock } = client;
-  const isOpen = (state: RunState | undefined): boolean => state !== undefined && isResumable(state, clock.now());
-
-  const keys = await Promise.all(keyPrefixes.map((prefix) => runStore.keys(prefix)));
-  for (const key of keys.flat()) {
-    const state = await loadState(runStore, key);
-    const first = state?.parts[0]?.[0];
-    if (first === undefined || !isOpen(state)) continue;
-
-    const record = await client.keyStore.get(first.jobId);
-    if (record !== undefined && (await findChangedTerm(record, terms, "sufficient")) !== undefined) continue;
-
-    // Its holder may have finished it just now.
-    const claimed = await tryClaim(client, key);
-    if (claimed !== undefined && isOpen(claimed.saved)) return claimed;
-    await claimed?.unlock();
+export async function claimUnfinished(client: JobClient, draft: PackagedDraft): Promise<Claim> {
+  for (const { key } of await findRunsOfPackage(client, draft)) {
+    const claimed = await claimIfResumable(client, key);
+    if (claimed !== undefined) return claimed;
   }
 
-  const key = keyPrefixes[0] + bytesToHex(crypto.getRandomValues(new Uint8Array(8))).slice(2);
+  const [prefix] = identifyDraft(client, draft).keyPrefixes;
+  const key = prefix + bytesToHex(crypto.getRandomValues(new Uint8Array(8))).slice(2);
   return { key, saved: undefined, unlock: await requireLock(client, key) };
+}
+
+/** A locked run that has paid. */
+export type PaidClaim = Claim & { readonly saved: RunState };
+
+/** Claims the first of these runs that has paid, or may have. It only waits for one with an idempotency key. */
+export async function claimPaid(
+  client: JobClient,
+  runs: readonly RunState[],
+  signal: AbortSignal | undefined,
+): Promise<PaidClaim | undefined> {
+  for (const run of runs) {
+    if (!(await hasPaid(client, run, signal))) continue;
+
+    const { key } = run;
+    const claimed = await (key.startsWith(ID_PREFIX) ? claim(client, key, signal) : claimIfResumable(client, key));
+    // A payment that was pending may have failed since, and the key may have gone to other work.
+    if (claimed?.saved !== undefined && getFirstJob(claimed.saved) === getFirstJob(run)) return claimed as PaidClaim;
+    await claimed?.unlock();
+  }
+  return undefined;
+}
+
+/** Whether a run has paid for a job, or has sent something that still can. */
+export async function hasPaid(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<boolean> {
+  if (run.parts[0]?.[0]?.end !== undefined) return true;
+  return !(await readPaymentStatus(getContext(client), getFirstJob(run), { signal })).isUnpaid;
+}
+
+/** Its holder may have finished it since it was found. */
+async function claimIfResumable(client: JobClient, key: string): Promise<Claim | undefined> {
+  const { clock = systemClock } = client;
+  const claimed = await tryClaim(client, key);
+  if (claimed?.saved !== undefined && isResumable(claimed.saved, clock.now())) return claimed;
+
+  await claimed?.unlock();
+  return undefined;
 }

@@ -9,9 +9,12 @@ import { completeJobOptions } from "../../requester/request/build-request.ts";
 import type { JobOptions, ResolvedJobOptions } from "../../requester/request/job-options.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import type { JobClient } from "../client.ts";
-import { RUN_PREFIX } from "../storage/run-record.ts";
+import { ID_PREFIX, RUN_PREFIX } from "../storage/run-index.ts";
 import type { RunParameters } from "../types.ts";
 import type { RunState } from "./state.ts";
+
+/** Every batch's key starts with it. */
+export const BATCH_PREFIX = "batch-";
 
 /** These stand for every version, because saved fingerprints include them. Never change them. */
 const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
@@ -101,12 +104,12 @@ export function identifyBatch(
   const fingerprint = parameters.fingerprint ?? hashTasks(parameters);
   const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };
   const hash = hashJson([client.chainId, client.market.toLowerCase(), name]);
-  return { key: `batch-${hash.slice(0, 32)}`, fingerprint };
+  return { key: BATCH_PREFIX + hash.slice(0, 32), fingerprint };
 }
 
 /** Where the run with an idempotency key is stored. */
 export function getRunKey(client: JobClient, id: string): string {
-  return `${RUN_PREFIX}id-${hashForAccount(client, id)}`;
+  return ID_PREFIX + hashForAccount(client, id);
 }
 
 /** A short hash of a value, for this account on this market. */
@@ -125,23 +128,26 @@ function withoutPrice(terms: ResolvedJobOptions): ResolvedJobOptions {
   return { ...terms, priceCeiling: 0n, bond: 0n, carrierFee: 0n };
 }
 
+/** The hash of each file, by name. */
+export function hashFiles(files: BatchParameters["package"]["files"] = {}): Record<string, string> {
+  return Object.fromEntries([...encodeFiles(files)].map(([name, bytes]) => [name, sha256(bytes)]));
+}
+
 function hashTasks({ package: pkg, tasks }: Pick<BatchParameters, "package" | "tasks">): string {
   const { manifest, files } = withDataNote(pkg, undefined);
-  const hashFiles = (own: typeof files): unknown =>
-    Object.fromEntries([...encodeFiles(own)].map(([name, bytes]) => [name, sha256(bytes)]));
   return hashJson([
     { ...manifest, engine: manifest.engine.name },
     hashFiles(files),
-    tasks.map((task) => ({ ...task, files: hashFiles(task.files ?? {}) })),
+    tasks.map((task) => ({ ...task, files: hashFiles(task.files) })),
   ]);
 }
 
 /** The order of an object's members doesn't count. */
-function hashJson(value: unknown): string {
-  const json = JSON.stringify(value, (_, item: unknown) =>
-    typeof item === "object" && item !== null && !Array.isArray(item)
-      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : item,
-  );
+export function hashJson(value: unknown): string {
+  const json = JSON.stringify(value, (_, item: unknown) => {
+    if (typeof item === "bigint") return String(item);
+    if (typeof item !== "object" || item === null || Array.isArray(item)) return item;
+    return Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
   return sha256(utf8(json)).slice(2);
 }

@@ -2,9 +2,11 @@ import type { Hex } from "viem";
 import { type PaymentStatus, readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import type { JobOptions } from "../../requester/request/job-options.ts";
 import type { RequestedJob } from "../../requester/request/request-job.ts";
+import { updateRecord } from "../../requester/storage/update-record.ts";
 import { saveLocalVote } from "../local-run.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import type { ClientRuntime } from "../runtime.ts";
+import { indexJob } from "../storage/run-index.ts";
 import type { Session } from "./session.ts";
 import { type Attempt, getCurrent, type RunState } from "./state.ts";
 
@@ -18,7 +20,7 @@ export async function publishPart(
   const { client, state, opener } = session;
   const { signal } = session.call;
 
-  const { prepared, label, local } = await session.work.prepare(part);
+  const { prepared, label, local, notes } = await session.work.prepare(part);
   const job = {
     prepared,
     wishes: options,
@@ -31,6 +33,9 @@ export async function publishPart(
   const { jobId, request, record, missingRelays = [] } = requested;
 
   if (local?.result !== undefined) await saveLocalVote(client, record, local.result);
+  if (notes !== undefined) await updateRecord(session.context, jobId, (current) => ({ ...current, notes }));
+  if (state.split === undefined) await indexJob(client.runStore, jobId, state.key);
+
   state.parts[part]?.push({ jobId, panel, maxCost: getMaxJobCost(options) });
   await session.save();
 

@@ -2,7 +2,9 @@ import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { migrateRun } from "../../legacy/migrate-run.ts";
 import { addressSchema, hexSchema } from "../../queries/schemas.ts";
+import { markClosed } from "../storage/run-index.ts";
 import type { RunStore } from "../storage/run-store.ts";
+import { parseTombstone } from "../storage/tombstone.ts";
 import type { Run } from "../types.ts";
 import type { RunState } from "./state.ts";
 
@@ -41,6 +43,10 @@ const stateSchema = z.strictObject({
   version: z.literal(2),
   key: z.string(),
   fingerprint: z.string(),
+  callHash: z
+    .string()
+    .regex(/^[0-9a-f]{32}$/)
+    .optional(),
   createdAt: z.int(),
   secondPanel: z.boolean(),
   maxTotal: amount,
@@ -67,9 +73,10 @@ const stateSchema = z.strictObject({
 
 export async function saveState(store: RunStore, state: RunState): Promise<void> {
   await store.put(state.key, JSON.stringify(z.encode(stateSchema, state)));
+  if (state.finishedAt !== undefined) await markClosed(store, state);
 }
 
-/** @throws FatalError `RUN_DAMAGED` */
+/** @throws FatalError `RUN_DAMAGED`, `RUN_ERASED` */
 export async function loadState(store: RunStore, key: string): Promise<RunState | undefined> {
   const text = await store.get(key);
   if (text === undefined) return undefined;
@@ -77,6 +84,12 @@ export async function loadState(store: RunStore, key: string): Promise<RunState 
   const state = parseState(text, key);
   if (state !== undefined) return state;
 
+  if (parseTombstone(text) !== undefined) {
+    throw new FatalError(
+      "RUN_ERASED",
+      "The run with this id was erased, and its result with it. Nothing more was paid. A new id pays for a new job.",
+    );
+  }
   throw new FatalError(
     "RUN_DAMAGED",
     `The saved run ${key} is damaged or from a newer version, so it's unknown what it has paid. ` +
@@ -98,6 +111,6 @@ export function parseState(text: string, key: string): RunState | undefined {
 }
 
 /** The public form of a job's run. */
-export function toRun({ parts: [attempts = []], split: _, ...common }: RunState): Run {
+export function toRun({ parts: [attempts = []], split: _split, callHash: _callHash, ...common }: RunState): Run {
   return { ...common, version: 1, attempts: attempts.map(({ jobId, end }) => (end ? { jobId, end } : { jobId })) };
 }

@@ -15,7 +15,9 @@ import type { Attempt, AttemptEnd, RunState } from "./state.ts";
 /** What a run computes. This is all that differs between a job and a batch. */
 export type Work<Result> = {
   /** The package of a new request for a part, and its local result if there is one. */
-  prepare(part: number): Promise<{ prepared: PreparedPackage; label?: string | undefined; local?: LocalState }>;
+  prepare(
+    part: number,
+  ): Promise<{ prepared: PreparedPackage; local?: LocalState } & Pick<JobRecord, "label" | "notes">>;
   /** What this call has of a requested job's package and local result. */
   getLocal(part: number, record: JobRecord): Promise<LocalState>;
   /**

@@ -50,6 +50,8 @@ export type RunState = {
   /** Its key in the run store. */
   readonly key: string;
   readonly fingerprint: string;
+  /** Hash of what the caller passed to a connection. Releases up to 0.4.0 saved none. */
+  readonly callHash?: string | undefined;
   /** In Unix milliseconds. */
   readonly createdAt: number;
   secondPanel: boolean;
@@ -88,6 +90,11 @@ export function isEmptyPart({ split }: RunState, part: number): boolean {
 export function getCurrent({ parts }: RunState, part: number): Attempt | undefined {
   const last = parts[part]?.at(-1);
   return last?.isReplaced === true ? undefined : last;
+}
+
+/** The job that a job's run began with. A run is only saved once it has one. */
+export function getFirstJob({ parts }: RunState): Hex {
+  return (parts.flat()[0] as Attempt).jobId;
 }
 
 export function getDishonest({ parts }: RunState): Address[] {

@@ -1,5 +1,5 @@
 import { isLocalChain } from "@quorate/chain";
-import { FatalError } from "@quorate/core";
+import { FatalError, isQuorateError } from "@quorate/core";
 import type { MarketClient } from "../../client.ts";
 import { type DrawSeedParameters, type DrawSeedReturnType, drawSeed, getDrawId } from "../../draws/draw-seed.ts";
 import { findNotedProgram } from "../../draws/fix-draw.ts";
@@ -51,6 +51,23 @@ export async function withSeed(client: JobClient, { draw, ...job }: JobDraft, ca
   return { ...checked, package: pkg, options, maxTotal, hooks };
 }
 
+/** Like {@link withSeed}, but it never locks a list. Undefined for a draw that wasn't locked as it is. */
+export async function withLockedSeed(
+  client: JobClient,
+  job: JobDraft,
+  signal: AbortSignal | undefined,
+): Promise<JobDraft | undefined> {
+  if (job.draw === undefined) return job;
+
+  const { drawer, parameters } = describeDraw(client, { ...job, draw: job.draw }, { signal });
+  if (!(await isLocked(drawer, parameters))) return undefined;
+
+  return withSeed(client, job, { signal, opensNow: false }).catch((error: unknown) => {
+    if (!isQuorateError(error, "DRAW_FIXED")) throw error;
+    return undefined;
+  });
+}
+
 /**
  * Locks a draw's list once its job has passed the preparation, and waits for the seed. A list that is locked already
  * just gets its seed.
@@ -62,10 +79,7 @@ export async function lockDraw(
   job: Draw,
   call: DrawCall,
 ): Promise<DrawSeedReturnType & { readonly plan: RunPlan | undefined }> {
-  const { agreement, confirm: _confirm, ...options } = job.draw;
-  const drawer = { ...client.client, ...(agreement !== undefined && { agreement }) };
-  const pkg = toPackage(job.package);
-  const parameters = { ...options, draw: toFixedDraw(pkg, getSeedSettings(pkg)), signal: call.signal };
+  const { drawer, parameters } = describeDraw(client, job, call);
 
   // A draw's run is saved after its lock. So one that was there before the lock is missing belongs to other work.
   const other = job.id === undefined ? undefined : await findJobOfId(client, job.id);
@@ -74,6 +88,22 @@ export async function lockDraw(
 
   const plan = isNew ? await prepareDraw(client, job, call) : undefined;
   return { ...(await drawExclusively(client, drawer, parameters)), plan };
+}
+
+/** The client that reads and locks a draw. */
+export function getDrawer({ client }: JobClient, { agreement }: DrawDraft): MarketClient {
+  return { ...client, ...(agreement !== undefined && { agreement }) };
+}
+
+function describeDraw(
+  client: JobClient,
+  job: Draw,
+  { signal }: Pick<DrawCall, "signal">,
+): { readonly drawer: MarketClient; readonly parameters: DrawSeedParameters } {
+  const { agreement: _agreement, confirm: _confirm, ...options } = job.draw;
+  const drawer = getDrawer(client, job.draw);
+  const pkg = toPackage(job.package);
+  return { drawer, parameters: { ...options, draw: toFixedDraw(pkg, getSeedSettings(pkg)), signal } };
 }
 
 async function isLocked(client: MarketClient, parameters: DrawSeedParameters): Promise<boolean> {

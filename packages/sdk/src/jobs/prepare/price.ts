@@ -37,8 +37,12 @@ export async function priceRun(client: JobClient, draft: DraftTerms, work: Work,
 
   const priceCeiling =
     draft.options.priceCeiling ?? earlier?.priceCeiling ?? (await suggestPrice(client, draft, pkg, call));
-  const terms = { ...draft, package: pkg, options: { ...draft.options, priceCeiling } };
-  const agreed = earlier?.priceCeiling === priceCeiling ? earlier : undefined;
+  return addFees(client, { ...draft, package: pkg, options: { ...draft.options, priceCeiling } }, jobs, earlier);
+}
+
+/** Fills in the fees that follow gas. At the price of an earlier request, they stay as they were. */
+export async function addFees(client: JobClient, terms: RunTerms, jobs: number, earlier?: Request): Promise<RunTerms> {
+  const agreed = earlier?.priceCeiling === terms.options.priceCeiling ? earlier : undefined;
   return addNoResultFee(client, await addSettlementFee(client, terms, jobs, agreed), agreed);
 }
 

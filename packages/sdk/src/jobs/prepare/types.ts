@@ -15,10 +15,16 @@ export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> & {
   /** Throws if no provider is trusted. A run that is paid for needs none. */
   readonly checkTrust?: (() => void) | undefined;
   readonly hooks?: PrepareHooks | undefined;
+  /** Hash of what the caller passed to a connection, by which the same call finds its run again. */
+  readonly callHash?: string | undefined;
 };
 
 /** A job before preparation. With `draw`, its package is a dry run that still needs a seed. */
-export type JobDraft = Draft<RunParameters> & { readonly draw?: DrawDraft | undefined };
+export type JobDraft = Draft<RunParameters> & {
+  readonly draw?: DrawDraft | undefined;
+  /** Asked after the preparation, for the first job's record. */
+  readonly getNotes?: (() => string | undefined) | undefined;
+};
 
 /** A batch before preparation. */
 export type BatchDraft = Draft<BatchParameters> &
@@ -27,6 +33,10 @@ export type BatchDraft = Draft<BatchParameters> &
     readonly localRun?: boolean | undefined;
     /** Caps the number of tasks that fit into a job, unless `perJob` sets it. */
     readonly maxPerJob?: number | undefined;
+    /** The packages that releases without a call hash made of the same call. */
+    readonly loadReleased?: (() => Promise<readonly Package[]>) | undefined;
+    /** Told that the batch began with another package than its remaining jobs get. */
+    readonly onChangedReading?: (() => void) | undefined;
   };
 
 /** How a draw gets its seed. */

@@ -15,7 +15,7 @@ import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.
 import type { JobDraft } from "../prepare/types.ts";
 import { resumeRun, startDraft } from "../run-job.ts";
 import { getRuntime } from "../runtime.ts";
-import { findRun, getRunCost, listRuns } from "../storage/run-record.ts";
+import { findRun, findRuns, getRunCost } from "../storage/run-record.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "../storage/series-store.ts";
 import type { RunAttempt, RunEvent, RunOptions, RunParameters } from "../types.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
@@ -228,13 +228,11 @@ function withPeriod(error: QuorateError, period: string): QuorateError {
  * all.
  */
 async function findDishonest({ runStore }: JobClient, { periods }: SeriesState): Promise<Address[]> {
-  const latest = new Set(Object.values(periods).map(({ jobId }) => jobId));
-  return (await listRuns(runStore))
-    .filter(({ attempts }) => attempts.some(({ jobId }) => latest.has(jobId)))
-    .flatMap(({ excluded = [], attempts }) => [
-      ...excluded,
-      ...attempts.flatMap(({ end }) => (end === undefined || end.unconfirmed ? [] : end.dishonest)),
-    ]);
+  const latest = Object.values(periods).flatMap(({ jobId }) => jobId ?? []);
+  return (await findRuns(runStore, latest)).flatMap(({ excluded = [], attempts }) => [
+    ...excluded,
+    ...attempts.flatMap(({ end }) => (end === undefined || end.unconfirmed ? [] : end.dishonest)),
+  ]);
 }
 
 /** Whether a period's request is unpaid. It's then canceled, because a new one takes its place. */

@@ -1,10 +1,8 @@
 import type { Hex } from "viem";
 import { parseState, toRun } from "../engine/saved-state.ts";
 import type { Run } from "../types.ts";
+import { findKeyOfJob, indexJob, RUN_PREFIX } from "./run-index.ts";
 import type { RunStore } from "./run-store.ts";
-
-/** Every run's key starts with it. Batches and series have other prefixes. */
-export const RUN_PREFIX = "job-";
 
 /** The saved runs that can be read, oldest first. */
 export async function listRuns(store: RunStore): Promise<readonly Run[]> {
@@ -18,10 +16,36 @@ export async function listRuns(store: RunStore): Promise<readonly Run[]> {
 
 /** The saved run that a job belongs to, or that has replaced it. */
 export async function findRun(store: RunStore, jobId: Hex): Promise<Run | undefined> {
+  return (await findIndexedRun(store, jobId)) ?? (await listRuns(store)).find((run) => hasJob(run, jobId));
+}
+
+/** Like {@link findRun} for several jobs. It indexes those that it had to search for, so that it searches only once. */
+export async function findRuns(store: RunStore, jobIds: readonly Hex[]): Promise<Run[]> {
+  let all: readonly Run[] | undefined;
+  const search = async (jobId: Hex): Promise<Run | undefined> => {
+    all ??= await listRuns(store);
+    const run = all.find((each) => hasJob(each, jobId));
+    if (run !== undefined) await indexJob(store, jobId, run.key);
+    return run;
+  };
+
+  const runs: Run[] = [];
+  for (const jobId of jobIds) {
+    const run = (await findIndexedRun(store, jobId)) ?? (await search(jobId));
+    if (run !== undefined) runs.push(run);
+  }
+  return runs;
+}
+
+async function findIndexedRun(store: RunStore, jobId: Hex): Promise<Run | undefined> {
+  const key = await findKeyOfJob(store, jobId);
+  const run = key === undefined ? undefined : parseRun((await store.get(key)) ?? "", key);
+  return run !== undefined && hasJob(run, jobId) ? run : undefined;
+}
+
+function hasJob({ attempts, replaced = [] }: Run, jobId: Hex): boolean {
   const id = jobId.toLowerCase() as Hex;
-  return (await listRuns(store)).find(
-    ({ attempts, replaced }) => attempts.some((job) => job.jobId === id) || replaced?.includes(id),
-  );
+  return attempts.some((job) => job.jobId === id) || replaced.includes(id);
 }
 
 /** What the settled jobs of a run have cost, in base units, without gas. */

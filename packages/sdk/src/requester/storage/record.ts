@@ -51,6 +51,8 @@ export type JobRecord = {
   readonly encryptionPrivateKey: Hex;
   /** Your name for the job. It stays in the store. */
   readonly label?: string | undefined;
+  /** The warnings and table readings of the connection's call, as JSON. They're here because they can quote data. */
+  readonly notes?: string | undefined;
   /** Whether newcomers may take part in this job, and so read it. */
   readonly welcomeNewcomers?: boolean | undefined;
   /** In Unix milliseconds. */
@@ -100,6 +102,7 @@ const recordSchema = z.strictObject({
   packageKey: hex(32),
   encryptionPrivateKey: hex(32),
   label: z.string().max(MAX_LABEL).optional(),
+  notes: z.string().optional(),
   welcomeNewcomers: z.boolean().optional(),
   createdAt: count,
   createdAtBlock: count,

@@ -1,0 +1,53 @@
+import { toPackage } from "../../internal/encode-files.ts";
+import { toPreviousVersion } from "../../legacy/previous-version.ts";
+import type { JobClient } from "../client.ts";
+import { BATCH_PREFIX, identifyBatch } from "../engine/identity.ts";
+import { loadState } from "../engine/saved-state.ts";
+import type { RunState } from "../engine/state.ts";
+import type { BatchDraft } from "../prepare/types.ts";
+import { listKeysOfCall } from "../storage/run-index.ts";
+
+/** Points a draft to the batch that its call began before an update, when it loaded as another package. */
+export async function withEarlierBatch(client: JobClient, draft: BatchDraft): Promise<BatchDraft> {
+  if ((await findOfPackage(client, draft)) !== undefined) return draft;
+
+  // It continues with the version of its ready program that it began with.
+  const previous = await toPreviousVersion(toPackage(draft.package));
+  const pinned = previous && { ...draft, package: previous };
+  if (pinned !== undefined && (await findOfPackage(client, pinned)) !== undefined) return pinned;
+
+  const earlier = (await findOfCall(client, draft)) ?? (await findOfRelease(client, draft));
+  if (earlier === undefined) return draft;
+
+  draft.onChangedReading?.();
+  return { ...draft, fingerprint: earlier.fingerprint };
+}
+
+async function findOfPackage(client: JobClient, draft: BatchDraft): Promise<RunState | undefined> {
+  const { key, fingerprint } = identifyBatch(client, draft);
+  const saved = await loadState(client.runStore, key);
+  return saved?.fingerprint === fingerprint ? saved : undefined;
+}
+
+async function findOfCall(client: JobClient, draft: BatchDraft): Promise<RunState | undefined> {
+  const { id, callHash } = draft;
+  if (callHash === undefined) return undefined;
+
+  const keys = id === undefined ? await listKeysOfCall(client.runStore, callHash) : [identifyBatch(client, draft).key];
+  for (const key of keys) {
+    const saved = await loadState(client.runStore, key);
+    if (saved?.callHash === callHash) return saved;
+  }
+  return undefined;
+}
+
+async function findOfRelease(client: JobClient, draft: BatchDraft): Promise<RunState | undefined> {
+  const prefix = draft.id === undefined ? BATCH_PREFIX : identifyBatch(client, draft).key;
+  if (draft.loadReleased === undefined || (await client.runStore.keys(prefix)).length === 0) return undefined;
+
+  for (const { manifest, files } of await draft.loadReleased()) {
+    const saved = await findOfPackage(client, { ...draft, package: { manifest, files } });
+    if (saved !== undefined && saved.callHash === undefined) return saved;
+  }
+  return undefined;
+}

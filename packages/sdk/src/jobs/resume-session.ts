@@ -1,0 +1,80 @@
+import type { Package } from "@quorate/core";
+import { uniqueAddresses } from "../requester/offers/gather-offers.ts";
+import { requireRecord } from "../requester/tracking/recover-job.ts";
+import { getContext, type JobClient } from "./client.ts";
+import type { JobCall } from "./engine/match-run.ts";
+import { saveState, toRun } from "./engine/saved-state.ts";
+import { type Attempt, getCurrent, getFirstJob, lowerLimits, type RunState } from "./engine/state.ts";
+import { isSameLimits, withLimits } from "./fit-limits.ts";
+import { createJobSession, hasLocalResult, type JobSession } from "./job-session.ts";
+import { addFees } from "./prepare/price.ts";
+import { resolveRunTerms } from "./pricing/prices.ts";
+import { getRequestOptions } from "./second-panel.ts";
+import type { RunOptions } from "./types.ts";
+import type { LocalState } from "./verify-job.ts";
+
+/**
+ * Sets up the engine for a paid run that a repeated call has found.
+ *
+ * @param pkg - The run's own package, if the call has it. Otherwise it's fetched from the relays when it's needed.
+ */
+export async function repeatSession(
+  client: JobClient,
+  saved: RunState,
+  { draft, pkg }: { readonly draft: JobCall; readonly pkg: Package | undefined },
+  call: RunOptions,
+): Promise<JobSession> {
+  await applyLaterCall(client, saved, draft, call);
+
+  const local = pkg && { package: pkg, result: typeof draft.localRun === "object" ? draft.localRun : undefined };
+  const verify = call.verify ?? ((await needsLocalRun(client, saved, draft)) || undefined);
+  return await resumeSession(client, saved, local ?? {}, { ...call, verify });
+}
+
+/** Sets up the engine for a saved run, on the terms, the versions and the limits that it began with. */
+export async function resumeSession(
+  client: JobClient,
+  state: RunState,
+  given: LocalState,
+  call: RunOptions,
+): Promise<JobSession> {
+  const {
+    request,
+    requirements,
+    label,
+    localVote,
+    welcomeNewcomers = false,
+  } = await requireRecord(getContext(client), getFirstJob(state));
+  const job = { state, options: { ...getRequestOptions(request), welcomeNewcomers }, label };
+
+  const { engine, limits } = requirements;
+  const pkg = given.package;
+  const isSameVersion = pkg?.manifest.engine.version === engine.version;
+  if (pkg === undefined || (isSameVersion && isSameLimits(pkg.manifest.limits, limits)))
+    return createJobSession(client, { ...job, local: given }, call);
+
+  // A result from another version, or with other limits, proves nothing about this job.
+  const local = isSameVersion ? { package: withLimits(pkg, limits) } : {};
+  const verify = call.verify ?? (hasLocalResult(given) && localVote === undefined);
+  return createJobSession(client, { ...job, local }, { ...call, verify });
+}
+
+/** Whether this call asks for a local run that the call which paid went without. */
+async function needsLocalRun(client: JobClient, saved: RunState, { localRun }: JobCall): Promise<boolean> {
+  if (localRun === false || saved.finishedAt !== undefined) return false;
+
+  const { localVote } = await requireRecord(getContext(client), getFirstJob(saved));
+  return localVote === undefined;
+}
+
+/** A later call can lower a paid run's limits and exclude more providers. */
+async function applyLaterCall(client: JobClient, saved: RunState, draft: JobCall, call: RunOptions): Promise<void> {
+  const { request } = await requireRecord(getContext(client), getFirstJob(saved));
+  const options = { ...draft.options, priceCeiling: draft.options.priceCeiling ?? request.priceCeiling };
+  lowerLimits(saved, resolveRunTerms(await addFees(client, { ...draft, options }, 1, request)));
+
+  if (draft.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...draft.excluded]);
+  await saveState(client.runStore, saved);
+
+  call.onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
+}

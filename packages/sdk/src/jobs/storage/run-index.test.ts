@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { buildRequest, testHash } from "@quorate/testkit";
+import type { JobRecord } from "../../requester/storage/record.ts";
+import { saveState } from "../engine/saved-state.ts";
+import { adoptJob } from "../job-session.ts";
+import { readOpenRuns } from "./open-runs.ts";
+import { indexJob, listUnclosedKeys } from "./run-index.ts";
+import { findRun, findRuns } from "./run-record.ts";
+import { memoryRunStore } from "./run-store.ts";
+
+/** Saves `job-0`, `job-1` and so on, without an index. */
+async function storeRuns(...agesInHours: number[]) {
+  const runStore = memoryRunStore();
+  for (const [number, age] of agesInHours.entries()) {
+    const record = { jobId: testHash(number), createdAt: Date.now() - age * 3_600_000, request: buildRequest() };
+    await saveState(runStore, { ...adoptJob(record as JobRecord), key: `job-${number}` });
+  }
+  return runStore;
+}
+
+test("a job's run is found although its index entry is missing, damaged or wrong", async () => {
+  const store = await storeRuns(0, 0, 0);
+  await store.put(`run-of-${testHash(1)}`, "{");
+  await indexJob(store, testHash(2), "job-0");
+
+  for (const number of [0, 1, 2]) assert.equal((await findRun(store, testHash(number)))?.key, `job-${number}`);
+});
+
+test("the runs of a series are searched for only once", async (t) => {
+  const store = await storeRuns(0, 0, 0);
+  const keys = t.mock.method(store, "keys");
+  const find = async () => (await findRuns(store, [testHash(0), testHash(2)])).map(({ key }) => key);
+
+  assert.deepEqual([await find(), await find()].flat(), ["job-0", "job-2", "job-0", "job-2"]);
+  assert.equal(keys.mock.callCount(), 1);
+});
+
+test("a run is resumed for 12 hours, and read until it's finished or a week old", async () => {
+  const runStore = await storeRuns(11, 13, 8 * 24);
+  const open = await readOpenRuns({ runStore }, await listUnclosedKeys(runStore));
+  assert.deepEqual([open.map(({ key }) => key), await listUnclosedKeys(runStore)], [["job-0"], ["job-0", "job-1"]]);
+
+  for (const run of open) await saveState(runStore, { ...run, finishedAt: 1 });
+  assert.deepEqual(await listUnclosedKeys(runStore), ["job-1"]);
+});

@@ -1,0 +1,86 @@
+// Small records beside the runs, so that a lookup needn't read them all. Each only points to a run, which decides.
+import type { Hex } from "viem";
+import * as z from "zod";
+import type { RunState } from "../engine/state.ts";
+import type { RunStore } from "./run-store.ts";
+
+/** Every run's key starts with it. Batches and series have other prefixes. */
+export const RUN_PREFIX = "job-";
+
+/** How the key of a run with an idempotency key starts. */
+export const ID_PREFIX = "job-id-";
+
+const CALL_PREFIX = "call-";
+const CLOSED_PREFIX = "closed-";
+
+/** The value of a record whose key says everything. */
+const MARKER = JSON.stringify({ version: 1 });
+
+const jobEntrySchema = z.object({ version: z.literal(1), key: z.string().regex(/^job-[a-z0-9-]{1,100}$/) });
+
+type Indexed = Pick<RunState, "key" | "callHash">;
+
+/** Saves which run a job belongs to. */
+export async function indexJob(store: RunStore, jobId: Hex, key: string): Promise<void> {
+  await store.put(toJobEntry(jobId), JSON.stringify({ version: 1, key }));
+}
+
+export async function unindexJob(store: RunStore, jobId: Hex): Promise<void> {
+  await store.delete(toJobEntry(jobId));
+}
+
+/** The key of a job's run. Undefined if the index doesn't tell, as for the jobs of releases up to 0.4.0. */
+export async function findKeyOfJob(store: RunStore, jobId: Hex): Promise<string | undefined> {
+  const text = /^0x[0-9a-f]{64}$/i.test(jobId) ? await store.get(toJobEntry(jobId)) : undefined;
+  try {
+    return jobEntrySchema.parse(JSON.parse(text ?? "")).key;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Saves which call started a run or batch that has no idempotency key. */
+export async function indexCall(store: RunStore, { key, callHash }: Indexed): Promise<void> {
+  if (callHash !== undefined) await store.put(toCallPrefix(callHash) + key, MARKER);
+}
+
+/** The keys of the runs or batches that a call started. */
+export async function listKeysOfCall(store: RunStore, callHash: string): Promise<string[]> {
+  const prefix = toCallPrefix(callHash);
+  return (await store.keys(prefix)).map((entry) => entry.slice(prefix.length));
+}
+
+/** Saves that no call will continue a run. One with an idempotency key, and a batch, can always be asked for again. */
+export async function markClosed(store: RunStore, { key, callHash }: Indexed): Promise<void> {
+  if (!isRunWithoutId(key)) return;
+
+  await store.put(CLOSED_PREFIX + key, MARKER);
+  if (callHash !== undefined) await store.delete(toCallPrefix(callHash) + key);
+}
+
+/** The keys of the runs without an idempotency key that aren't marked as closed. */
+export async function listUnclosedKeys(store: RunStore, prefix: string = RUN_PREFIX): Promise<string[]> {
+  const keys = (await store.keys(prefix)).filter(isRunWithoutId);
+  if (keys.length === 0) return [];
+
+  const closed = new Set(await store.keys(CLOSED_PREFIX + prefix));
+  return keys.filter((key) => !closed.has(CLOSED_PREFIX + key));
+}
+
+/** Those of {@link listUnclosedKeys} that no call points to. */
+export async function listUnindexedKeys(store: RunStore): Promise<string[]> {
+  const indexed = new Set((await store.keys(CALL_PREFIX)).map((entry) => entry.slice(entry.indexOf(RUN_PREFIX))));
+  return (await listUnclosedKeys(store)).filter((key) => !indexed.has(key));
+}
+
+function isRunWithoutId(key: string): boolean {
+  return key.startsWith(RUN_PREFIX) && !key.startsWith(ID_PREFIX);
+}
+
+function toJobEntry(jobId: Hex): string {
+  return `run-of-${jobId.toLowerCase()}`;
+}
+
+function toCallPrefix(callHash: string): string {
+  return `${CALL_PREFIX}${callHash}-`;
+}

@@ -1,0 +1,79 @@
+// Saved runs hold these hashes. Never change the hash of a source that was valid before.
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { MAX_PACKAGE_BYTES } from "@quorate/core";
+import { extraFiles, findProgram, type Program } from "@quorate/programs";
+import { hashJson } from "../jobs/engine/identity.ts";
+import { expandData, parseNamedFile } from "./read-files.ts";
+import { resolveSettingAliases } from "./setting-aliases.ts";
+import type { LoadOptions, ProgramSource } from "./types.ts";
+
+/**
+ * Hashes a program and its inputs as they were given, with the bytes of every file that they name. Nothing is parsed,
+ * renamed or filled in, and a ready program counts by its name.
+ *
+ * @returns Undefined if the files can't be read, which `loadProgram` then explains.
+ */
+export async function hashSource(
+  source: ProgramSource,
+  options: Pick<LoadOptions, "findProgram"> = {},
+): Promise<string | undefined> {
+  const { program, stdin, runtime, data = [], args = [], files = {}, localFiles = true } = source;
+  const ready = await (options.findProgram ?? findProgram)(program);
+
+  const onDisk = localFiles ? hashLocalFiles(source, ready) : [];
+  if (onDisk === undefined) return undefined;
+
+  // A new member doesn't compile until it's here. It has to be undefined for a call that leaves it out.
+  const given: Record<keyof ProgramSource, unknown> = {
+    program,
+    data: [data].flat(),
+    files: mapValues(files, hashContent),
+    localFiles: onDisk,
+    stdin,
+    args,
+    env: { ...source.env },
+    runtime,
+    limits: { ...source.limits },
+    settings: { ...source.settings },
+    // As text, because the order of a mapping's columns can matter.
+    table: mapValues({ ...source.table }, (value) => JSON.stringify(value)),
+  };
+
+  // A program that the user added can be replaced under its name.
+  const added = findProgram(program) === undefined ? ready?.sha256 : undefined;
+  return hashJson({ ...given, added });
+}
+
+function hashLocalFiles(source: ProgramSource, ready: Program | undefined): (readonly string[])[] | undefined {
+  try {
+    const paths = [...new Set(listPaths(source, ready))].filter((path) => existsSync(path) && statSync(path).isFile());
+    const bytes = paths.reduce((sum, path) => sum + statSync(path).size, 0);
+    if (bytes > 2 * MAX_PACKAGE_BYTES) return undefined;
+
+    return paths.sort().map((path) => [path, hashContent(readFileSync(path))]);
+  } catch {
+    return undefined;
+  }
+}
+
+function listPaths(source: ProgramSource, ready: Program | undefined): string[] {
+  const { program, stdin, data = [], files = {}, settings = {}, table } = source;
+  const isPath = (name: string | undefined): name is string => name !== undefined && !Object.hasOwn(files, name);
+
+  const named = [...[program, stdin].filter(isPath), ...[data].flat().flatMap(expandData)];
+  const inSettings = ready === undefined ? [] : extraFiles(ready, resolveSettingAliases(ready, settings));
+  return [
+    ...named.map((text) => parseNamedFile(text).path),
+    ...inSettings.map(({ file }) => file).filter(isPath),
+    ...(typeof table?.mapping === "string" ? [table.mapping] : []),
+  ];
+}
+
+function hashContent(content: string | Uint8Array): string {
+  return createHash("sha256").update(content).digest("hex");
+}
+
+function mapValues<Value>(record: Readonly<Record<string, Value>>, map: (value: Value) => unknown): object {
+  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value)]));
+}
