@@ -12,10 +12,12 @@ import { createCheckCalls, openQueryClient } from "./checks.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
 import type { FrontEndCalls } from "./front-end.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
+import { createRunCalls, type RunCalls } from "./runs.ts";
 import { abortOnLostLock } from "./shared/lost-locks.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
 export type Connection = JobCalls &
+  RunCalls &
   Checks &
   CheckLifecycle & {
     readonly network: Network;
@@ -48,6 +50,7 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
 
   return Object.assign(connection, {
     runJob: abortOnLostLock(connection.runJob),
+    resumeRun: abortOnLostLock(connection.resumeRun),
     runBatch: abortOnLostLock(connection.runBatch),
     startCheck: abortOnLostLock(connection.startCheck),
     finishCheck: abortOnLostLock(connection.finishCheck),
@@ -78,6 +81,7 @@ export function openConnection(context: ConnectionContext): FrontEndCalls & Conn
     token,
     formatAmount: (amount) => formatAmount(amount, requireToken(token)),
     ...createJobCalls(context, getClient),
+    ...createRunCalls(context, getClient),
     ...createCheckCalls(context, queries),
     certify: (jobId, options) => getClient().requester.certify(jobId, options),
   };

@@ -177,3 +177,6 @@ export const cancelSchema: z.ZodType = z.strictObject({
   jobId: z.string().regex(/^0x[0-9a-fA-F]{64}$/, "expected a job ID"),
   signal: OPTIONS_SHAPE.signal,
 });
+
+/** Validates the arguments of the calls that take a run's `id`. */
+export const runIdSchema: z.ZodType = z.strictObject({ id: text, signal: OPTIONS_SHAPE.signal });

@@ -1,0 +1,127 @@
+// Reads, cancels and erases the run of a job by its idempotency key.
+import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import type { Hex } from "viem";
+import { withPlainJson } from "../internal/with-plain-json.ts";
+import type { CanceledRequest } from "../requester/request/cancel-request.ts";
+import { endCanceledRun } from "./cancel-job.ts";
+import type { JobClient } from "./client.ts";
+import { claim, requireLock } from "./engine/claim.ts";
+import { getRunKey } from "./engine/identity.ts";
+import { readPartStatus } from "./engine/request.ts";
+import { loadState, toRun } from "./engine/saved-state.ts";
+import { type Attempt, getCurrent, getSpent, type RunState } from "./engine/state.ts";
+import { getRuntime } from "./runtime.ts";
+import { unindexJob } from "./storage/run-index.ts";
+import { parseTombstone, saveTombstone } from "./storage/tombstone.ts";
+import type { Run } from "./types.ts";
+
+/** Where a run stands. */
+export type RunStatus = {
+  readonly id: string;
+  /** `running` lasts from the first payment until a call has collected the result, or found that there is none. */
+  readonly status: "unpaid" | "running" | "finished" | "failed" | "canceled" | "erased";
+  /** Its latest job. An erased run has no `jobId`, `cost` or `run`. */
+  readonly jobId?: Hex;
+  /** What its settled jobs cost, as far as a call has followed them. In base units, without gas. */
+  readonly cost?: bigint;
+  readonly run?: Run;
+};
+
+/** See `RunCalls.getRun`. */
+export async function getRun(client: JobClient, id: string, signal?: AbortSignal): Promise<RunStatus | undefined> {
+  try {
+    const state = await loadState(client.runStore, getRunKey(client, id));
+    if (state === undefined) return undefined;
+
+    const status = await readStatus(client, state, signal);
+    return withPlainJson({ id, status, jobId: getLatest(state).jobId, cost: getSpent(state), run: toRun(state) });
+  } catch (error) {
+    if (!isQuorateError(error, "RUN_ERASED")) throw error;
+    return { id, status: "erased" };
+  }
+}
+
+/** See `RunCalls.cancelRun`. */
+export async function cancelRun(client: JobClient, id: string, signal?: AbortSignal): Promise<CanceledRequest> {
+  const key = getRunKey(client, id);
+  const { jobId } = getLatest(requireRun(await loadState(client.runStore, key)));
+  const wasCanceled = (await client.keyStore.get(jobId))?.canceledAt !== undefined;
+  const canceled = await getRuntime(client).opener.cancel(jobId, signal);
+
+  // A repeated call cancels the request in order to replace it. Then it's the next one that counts.
+  if (wasCanceled) await (await claim(client, key, signal)).unlock();
+  const isReplaced = getLatest(requireRun(await loadState(client.runStore, key))).jobId !== jobId;
+  if (isReplaced) return await cancelRun(client, id, signal);
+
+  await endCanceledRun(client, key, jobId);
+  return canceled;
+}
+
+/** See `RunCalls.eraseRun`. */
+export async function eraseRun(client: JobClient, id: string, signal?: AbortSignal): Promise<void> {
+  const { runStore, keyStore } = client;
+  const key = getRunKey(client, id);
+  signal?.throwIfAborted();
+
+  const unlock = await requireLock(client, key);
+  try {
+    // The tombstone comes first and names the jobs, so that an interrupted call can be repeated.
+    const jobs = parseTombstone(await runStore.get(key))?.jobs ?? (await endRun(client, key, signal));
+    await saveTombstone(runStore, key, { jobs });
+
+    for (const jobId of jobs) {
+      await keyStore.delete(jobId);
+      await unindexJob(runStore, jobId);
+    }
+    await saveTombstone(runStore, key, { jobs: [] });
+  } finally {
+    await unlock();
+  }
+}
+
+/** @throws FatalError `RUN_UNKNOWN` */
+export function requireRun(state: RunState | undefined): RunState {
+  if (state !== undefined) return state;
+  throw new FatalError(
+    "RUN_UNKNOWN",
+    "No job was requested with this id, by this account and in this store. Check the id. " +
+      "A runJob that hasn't published its request yet isn't found, and neither is a batch or a series.",
+  );
+}
+
+/** Makes sure that a run has nothing in escrow and can't pay anymore, and returns all its jobs. */
+async function endRun(client: JobClient, key: string, signal: AbortSignal | undefined): Promise<Hex[]> {
+  const runtime = getRuntime(client);
+  const state = requireRun(await loadState(client.runStore, key));
+  const { jobId } = getLatest(state);
+
+  const payment = await readPartStatus(runtime, state, 0, signal);
+  if (payment?.isUnpaid === false && payment.stage !== "settled") {
+    throw new RetryableError(
+      "JOB_NOT_SETTLED",
+      `Job ${jobId} is paid for, or about to be, and isn't settled yet. Nothing was erased. Call resumeRun first.`,
+    );
+  }
+  if (payment?.isLive) await runtime.opener.cancel(jobId, signal);
+
+  return [...state.parts.flat().map((attempt) => attempt.jobId), ...(state.replaced ?? [])];
+}
+
+async function readStatus(
+  client: JobClient,
+  state: RunState,
+  signal: AbortSignal | undefined,
+): Promise<RunStatus["status"]> {
+  const { end, panel } = getLatest(state);
+  const isFinished = state.finishedAt !== undefined;
+  if (end !== undefined && isFinished) return end.outcome === "result" ? "finished" : "failed";
+
+  const payment = await readPartStatus(getRuntime(client), state, 0, signal);
+  if (payment?.isUnpaid !== true) return "running";
+  if (payment.record.canceledAt !== undefined) return "canceled";
+  return panel === "first" ? "unpaid" : "running";
+}
+
+function getLatest(state: RunState): Attempt {
+  return getCurrent(state, 0) as Attempt;
+}

@@ -1,0 +1,262 @@
+// How a connection finds a saved run: by its call, and by its id.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, it, type TestContext } from "node:test";
+import { jobMarketAbi } from "@quorate/abi";
+import { FatalError, type Store } from "@quorate/core";
+import { JOB_DEFAULTS, type RunEvent } from "@quorate/sdk/jobs";
+import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
+import { temporaryFolder } from "./fixture.ts";
+import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
+
+const script = { program: "main.js", files: { "main.js": "print(42)" }, maxPrice: "1", spares: 0 };
+const table = {
+  ...script,
+  program: "totals",
+  files: { "gifts.csv": "Group,Amount,Status\nA,60,Paid\nA,400,Refunded\n" },
+};
+const invoice = { ...script, id: "invoice" };
+const DECLINE = { confirm: () => false };
+
+let market: RelayMarket;
+before(async () => {
+  market = await startRelayMarket();
+});
+after(() => market.stop());
+
+async function setUp(t: TestContext) {
+  const values = new Map<string, string>();
+  const locks = new Set<string>();
+  const store = {
+    get: t.mock.fn(async (key: string) => values.get(key)),
+    put: async (key, value) => void values.set(key, value),
+    delete: async (key) => void values.delete(key),
+    keys: async (prefix) => [...values.keys()].filter((key) => key.startsWith(prefix)).sort(),
+    lock: async (key) => (locks.has(key) ? undefined : locks.add(key) && (async () => void locks.delete(key))),
+  } satisfies Store;
+
+  const { chain, network } = market;
+  const home = await temporaryFolder(t);
+  const quorate = await connect({ network, wallet: chain.account(1), home, store, onWarning() {} });
+
+  const events = { address: chain.domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
+  const earlier = (await chain.public.getContractEvents(events)).length;
+  const countPaid = async () => (await chain.public.getContractEvents(events)).length - earlier;
+  return { quorate, store, values, home, countPaid };
+}
+
+async function payAndStop(quorate: Connection, request: JobRequest): Promise<void> {
+  const stop = new AbortController();
+  const onEvent = ({ type }: RunEvent) => void (type === "opened" && stop.abort());
+  await assert.rejects(quorate.runJob(request, { signal: stop.signal, onEvent }), { name: "AbortError" });
+}
+
+/** One call, in a release whose loader makes this program of it, or refuses it. */
+function loadedAs(source: string | undefined) {
+  const load = async () => {
+    if (source === undefined) throw new FatalError("USAGE_FILE", "refused");
+    return { pkg: await loadProgram({ program: "main.js", files: { "main.js": source } }) };
+  };
+  return { ...script, frontEnd: { load, inputsHash: "the same inputs" } };
+}
+
+describe("a repeated call", () => {
+  for (const id of [undefined, "invoice"]) {
+    const how = id === undefined ? "without an id" : "with an id";
+
+    it(`finds its paid job after the loader has changed, and says so, ${how}`, async (t) => {
+      const { quorate, countPaid } = await setUp(t);
+      await payAndStop(quorate, { ...loadedAs("print(1)"), id });
+
+      const { text, verified, warnings } = await quorate.runJob({ ...loadedAs("print(2)"), id });
+      assert.deepEqual([text, verified, await countPaid()], ["1\n", true, 1]);
+      assert.match(warnings.join(), /read differently/);
+    });
+
+    it(`finds its paid batch after the loader has changed, and says so, ${how}`, async (t) => {
+      const { quorate, countPaid } = await setUp(t);
+      await quorate.runBatch({ ...loadedAs("print(1)"), tasks: [{}], id });
+
+      const { results, warnings } = await quorate.runBatch({ ...loadedAs("print(2)"), tasks: [{}], id });
+      assert.deepEqual([results[0]?.text, await countPaid()], ["1\n", 1]);
+      assert.match(warnings.join(), /read differently/);
+    });
+  }
+
+  it("finds its paid job although the loader now refuses it", async (t) => {
+    const { quorate } = await setUp(t);
+    await payAndStop(quorate, loadedAs("print(1)"));
+    assert.equal((await quorate.runJob(loadedAs(undefined))).text, "1\n");
+  });
+
+  it("finds its paid job after a default has changed", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await payAndStop(quorate, script);
+
+    t.mock.property(JOB_DEFAULTS, "seats", 2);
+    assert.deepEqual([(await quorate.runJob(script)).text, await countPaid()], ["42\n", 1]);
+  });
+
+  it("pays for today's package if its earlier request is unpaid", async (t) => {
+    const { quorate } = await setUp(t);
+    await assert.rejects(quorate.runJob({ ...loadedAs("print(1)"), id: "a" }, DECLINE), { code: "RUN_DECLINED" });
+    assert.equal((await quorate.runJob({ ...loadedAs("print(2)"), id: "a" })).text, "2\n");
+  });
+
+  it("may raise its price limit, but not change its data or tighten its terms", async (t) => {
+    const { quorate, home, countPaid } = await setUp(t);
+    const [data, copy] = [join(home, "data.txt"), join(home, "copy.txt")];
+    for (const path of [data, copy]) writeFileSync(path, "one");
+    const request = { ...invoice, data };
+    const { jobId } = await quorate.runJob(request);
+
+    // The second is another call, with the same package.
+    for (const changes of [{}, { data: `data.txt=${copy}` }]) {
+      const repeated = await quorate.runJob({ ...request, ...changes, maxPrice: "1.5" });
+      assert.deepEqual([repeated.jobId, repeated.warnings], [jobId, []]);
+    }
+
+    const reused = { code: "RUN_ID_REUSED", details: { jobId } };
+    for (const changes of [{ maxPrice: "0.95" }, { quorum: 3 }, { maxPrice: "1.5", bond: "1.5" }])
+      await assert.rejects(quorate.runJob({ ...request, ...changes }), reused);
+
+    writeFileSync(data, "two");
+    await assert.rejects(quorate.runJob(request), reused);
+    assert.equal(await countPaid(), 1);
+  });
+});
+
+describe("a run's id", () => {
+  it("reads and resumes the run, with its warnings and tables, which are stored encrypted", async (t) => {
+    const { quorate, values, countPaid } = await setUp(t);
+    const expected = await quorate.estimateJob(table);
+    await payAndStop(quorate, { ...table, id: "gifts" });
+    assert.equal((await quorate.getRun("gifts"))?.status, "running");
+
+    const output = await quorate.resumeRun("gifts");
+    assert.match(output.text, /460/);
+    assert.match(output.warnings.join(), /Ignored: "Status"/);
+    assert.equal(JSON.stringify(output.tables), JSON.stringify(expected.tables));
+    assert.doesNotMatch([...values.values()].join(), /gifts\.csv/);
+
+    const { status, jobId, cost } = (await quorate.getRun("gifts")) ?? {};
+    assert.deepEqual([status, jobId, cost, await countPaid()], ["finished", output.jobId, 2_750_000n, 1]);
+    await assert.rejects(quorate.cancelRun("gifts"), { code: "JOB_ALREADY_PAID" });
+  });
+
+  it("shows a job without a result as failed", async (t) => {
+    const { quorate } = await setUp(t);
+    const failing = { ...invoice, files: { "main.js": "throw 1" }, localRun: false };
+    await assert.rejects(quorate.runJob(failing), { code: "JOB_FAILED" });
+    assert.equal((await quorate.getRun("invoice"))?.status, "failed");
+  });
+
+  it("is unknown until a job is requested", async (t) => {
+    const { quorate } = await setUp(t);
+    assert.equal(await quorate.getRun("invoice"), undefined);
+    for (const call of [quorate.resumeRun, quorate.cancelRun, quorate.eraseRun]) {
+      await assert.rejects(call("invoice"), { code: "RUN_UNKNOWN" });
+      await assert.rejects(call(undefined as never), { code: "INVALID_OPTIONS" });
+    }
+  });
+
+  it("cancels an unpaid request, which can then no longer be resumed", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await assert.rejects(quorate.runJob(invoice, DECLINE), { code: "RUN_DECLINED" });
+    assert.equal((await quorate.getRun("invoice"))?.status, "unpaid");
+
+    assert.deepEqual(await quorate.cancelRun("invoice"), await quorate.cancelRun("invoice"));
+    await assert.rejects(quorate.resumeRun("invoice"), { code: "JOB_CANCELED" });
+    assert.deepEqual([(await quorate.getRun("invoice"))?.status, await countPaid()], ["canceled", 0]);
+  });
+
+  it("cancels a retry that is still being prepared", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    const request = { ...loadedAs("print(1)"), id: "a" };
+    await assert.rejects(quorate.runJob(request, DECLINE), { code: "RUN_DECLINED" });
+
+    const retry = { ...request, frontEnd: { ...request.frontEnd, confirmPlan: () => quorate.cancelRun("a") } };
+    await assert.rejects(quorate.runJob(retry), { code: "JOB_CANCELED" });
+    assert.equal(await countPaid(), 0);
+  });
+
+  it("erases all of a run's jobs, also after an interruption, and never pays again", async (t) => {
+    const { quorate, store, values, countPaid } = await setUp(t);
+    await assert.rejects(quorate.runJob(invoice, DECLINE), { code: "RUN_DECLINED" });
+    const { jobId, run } = await quorate.runJob(invoice);
+
+    t.mock.method(store, "delete", () => Promise.reject(new Error("cut")), { times: 1 });
+    await assert.rejects(quorate.eraseRun("invoice"), /cut/);
+    await quorate.eraseRun("invoice");
+
+    const left = [...values].join();
+    for (const trace of [jobId, run.replaced?.[0] ?? "", run.fingerprint]) assert.ok(!left.includes(trace));
+    assert.deepEqual(await quorate.getRun("invoice"), { id: "invoice", status: "erased" });
+
+    await assert.rejects(quorate.resumeRun("invoice"), { code: "RUN_ERASED" });
+    for (const request of [invoice, { ...table, id: "invoice" }])
+      await assert.rejects(quorate.runJob(request), { code: "RUN_ERASED" });
+    assert.equal(await countPaid(), 1);
+  });
+
+  it("doesn't erase a run whose payment is under way", async (t) => {
+    const { quorate } = await setUp(t);
+    const confirm = async () => {
+      await assert.rejects(quorate.eraseRun("invoice"), { code: "RUN_LOCKED" });
+      return false;
+    };
+    await assert.rejects(quorate.runJob(invoice, { confirm }), { code: "RUN_DECLINED" });
+
+    // A wallet that was asked to pay, and never answered.
+    const { keyStore } = quorate.client;
+    for (const record of await keyStore.list()) await keyStore.put({ ...record, askedWalletAt: Date.now() });
+
+    await assert.rejects(quorate.eraseRun("invoice"), { code: "JOB_NOT_SETTLED" });
+    assert.equal((await keyStore.list()).length, 1);
+  });
+});
+
+it("results survive JSON.stringify", async (t) => {
+  const { quorate } = await setUp(t);
+  const toJson = (value: unknown) => JSON.parse(JSON.stringify(value));
+  const expectOutput = (output: unknown) => {
+    const { text, bytes, cost, run } = toJson(output);
+    assert.deepEqual([text, atob(bytes), cost, run.attempts[0].end.cost], ["42\n", "42\n", "2750000", "2750000"]);
+  };
+
+  expectOutput(await quorate.runJob(invoice, { onResult: expectOutput }));
+  expectOutput(await quorate.runJob(invoice));
+  expectOutput(await quorate.resumeRun("invoice"));
+  assert.equal(toJson(await quorate.getRun("invoice")).cost, "2750000");
+  assert.equal(toJson(await quorate.estimateJob(script)).maxCost, "3050000");
+  assert.equal(toJson(await quorate.runBatch({ ...script, tasks: [{}] })).cost, "2750000");
+});
+
+it("no call reads all of 10,000 stored runs", async (t) => {
+  const { quorate, store, values } = await setUp(t);
+  await quorate.runJob(invoice);
+
+  // Half have an id. None is indexed, as after an upgrade.
+  const [path = "", text = ""] = [...values].find(([key]) => key.includes("/job-id-")) ?? [];
+  const run = JSON.parse(text);
+  const copies = new Set<string>();
+  for (let number = 0; number < 10_000; number++) {
+    const hash = String(number).padStart(32, "0");
+    const key = number % 2 === 0 ? `job-id-${hash}` : `job-${hash}-0`;
+    copies.add(path.replace(run.key, key));
+    values.set(path.replace(run.key, key), JSON.stringify({ ...run, key, callHash: undefined }));
+  }
+
+  const series = { id: "monthly", every: "month", budget: "10", getJob: () => script } as const;
+  await quorate.runSeries(series, { onCertificate() {} });
+  await quorate.runJob(script);
+  await assert.rejects(quorate.runJob({ ...script, id: "next" }, DECLINE), { code: "RUN_DECLINED" });
+  await quorate.cancelJob((await quorate.getRun("next"))?.jobId ?? "0x");
+  await quorate.cancelRun("next");
+  await quorate.resumeRun("invoice");
+  await quorate.eraseRun("invoice");
+
+  const reads = store.get.mock.calls.filter(({ arguments: [key] }) => copies.has(key)).length;
+  assert.ok(reads <= 16, `${reads} reads`);
+});
