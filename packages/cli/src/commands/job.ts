@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { lazyAction } from "../framework/action.ts";
-import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/request/options.ts";
+import { noteDefaultTerms, withDrawOptions, withPackageOptions, withRequestOptions } from "../job/request/options.ts";
 import { withSecondPanelOptions } from "../job/request/second-panel.ts";
 import { withOutOptions } from "../job/result/save-result.ts";
 
@@ -38,6 +38,7 @@ export function jobCommand(command: Command): void {
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)
+    .hook("preAction", noteDefaultTerms)
     .action(lazyAction(async () => (await starts()).runProgram));
 
   withOutOptions(command.command("resume <job>"))

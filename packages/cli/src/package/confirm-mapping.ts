@@ -11,8 +11,9 @@ import { readJsonFile } from "../input/json-file.ts";
 import { confirmOnScreen, type MappingEditor } from "../input/mapping-screen.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
-import { type LoadedPackage, loadPackage, type ProgramOptions } from "./load-package.ts";
+import { type LoadedPackage, type LoadHooks, loadPackage, type ProgramOptions } from "./load-package.ts";
 import { createNamePreview } from "./preview.ts";
+import type { Inputs } from "./track-inputs.ts";
 
 const MEANINGS = new Map([
   ["1", "the first choices"],
@@ -31,7 +32,7 @@ export async function loadAndConfirm(
   program: string,
   options: ProgramOptions & { readonly preview?: boolean | undefined },
   mayRehearse: boolean,
-  tasks?: readonly MapTask[],
+  hooks?: Pick<LoadHooks, "tasks" | "onInputs">,
 ): Promise<LoadedPackage> {
   const { home, output } = context;
   const unsaved = new Map<string, string | undefined>();
@@ -56,7 +57,7 @@ export async function loadAndConfirm(
   const pkg = await loadPackage(program, options, home, mayRehearse, {
     ...(ask && { ask, confirmMapping }),
     preview,
-    tasks,
+    ...hooks,
   });
   reportTables(output, pkg.tables);
 
@@ -72,6 +73,19 @@ export async function loadAndConfirm(
     );
   }
   return pkg;
+}
+
+/** {@link loadAndConfirm} for a command that pays. */
+export async function loadWithInputs(
+  context: Context,
+  program: string,
+  options: ProgramOptions,
+  mayRehearse: boolean,
+  tasks?: readonly MapTask[],
+): Promise<{ readonly pkg: LoadedPackage; readonly inputs: Inputs }> {
+  const inputs: Inputs = {};
+  const onInputs = (found: Inputs): void => void Object.assign(inputs, found);
+  return { pkg: await loadAndConfirm(context, program, options, mayRehearse, { tasks, onInputs }), inputs };
 }
 
 /** A timer may repeat a command whose first run was confirmed in a terminal. */

@@ -11,6 +11,7 @@ import { findAnyProgram } from "./added-programs.ts";
 import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
+import { type Inputs, loadAndTrack } from "./track-inputs.ts";
 
 export type { LoadedProgram as ReadyPackage } from "@quorate/sdk/node";
 
@@ -33,7 +34,9 @@ export type ProgramOptions = PackageOptions &
     readonly mapping?: string | undefined;
   };
 
-type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;
+export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks"> & {
+  readonly onInputs?: (inputs: Inputs) => void;
+};
 
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
@@ -89,7 +92,7 @@ async function loadFile(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean,
-  hooks: LoadHooks | undefined,
+  { onInputs, ...hooks }: LoadHooks = {},
 ): Promise<LoadedPackage> {
   const { set, column, where, mapping, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
@@ -103,12 +106,14 @@ async function loadFile(
     mapping,
   };
   const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
-  const pkg = await loadProgram(source, {
+  const loading: LoadOptions = {
     rehearse: mayRehearse,
     ...hooks,
     origins,
     findProgram: (name) => findAnyProgram(home, name),
     spelling: FLAG_SPELLING,
-  });
+  };
+
+  const pkg = await (onInputs ? loadAndTrack(source, loading, onInputs) : loadProgram(source, loading));
   return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits) };
 }

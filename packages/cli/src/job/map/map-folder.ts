@@ -4,11 +4,9 @@ import { join } from "node:path";
 import {
   type Address,
   addressSetting,
-  encodePackage,
   FatalError,
   type Hex,
   type MarketDomain,
-  type Package,
   type RunLimits,
   type TaskResult,
 } from "@quorate/core";
@@ -16,7 +14,6 @@ import type { Tasks } from "@quorate/sdk/tasks";
 import * as z from "zod";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { parseFile } from "../../input/json-file.ts";
-import { toLegacyHashInput, toLegacyPackage } from "../../legacy/legacy-package.ts";
 import { safeWriteFile } from "../../state/atomic-write.ts";
 
 /**
@@ -28,6 +25,8 @@ export type MapState = MarketDomain & {
   readonly id?: string | undefined;
   /** Hash of program, data and tasks. */
   readonly work: string;
+  /** The same, of the program and data before they were loaded. Releases up to 0.4.0 saved none. */
+  readonly call?: string | undefined;
   /** Includes the version that this batch is pinned to. */
   readonly programId?: string | undefined;
   /** The token that its jobs are paid in. */
@@ -56,6 +55,7 @@ const stateSchema = z.strictObject({
   version: z.literal(1),
   id: z.string().optional(),
   work: z.string(),
+  call: z.string().optional(),
   programId: z.string().optional(),
   chainId: z.int().positive(),
   market: addressSetting,
@@ -88,6 +88,11 @@ function parseState(file: string): z.infer<typeof stateSchema> {
  */
 export function readProgramId(folder: string): Pick<MapState, "programId"> | undefined {
   return existsSync(getFilePath(folder)) ? { programId: parseState(getFilePath(folder)).programId } : undefined;
+}
+
+/** The hashes of a folder's batch, or undefined if it has none. */
+export function readWorkHashes(folder: string): Pick<MapState, "work" | "call"> | undefined {
+  return existsSync(getFilePath(folder)) ? parseState(getFilePath(folder)) : undefined;
 }
 
 /**
@@ -147,18 +152,6 @@ export function readMap(
 export function writeMap(folder: string, { jobs, ...state }: MapState): void {
   const json = { type: "quorate-map", version: 1, ...state, jobs: Object.fromEntries(jobs) };
   safeWriteFile(getFilePath(folder), `${JSON.stringify(json, null, 2)}\n`);
-}
-
-/** Hashes the program, data and tasks, to recognize the same run later. */
-export function hashWork(pkg: Package, { tasks }: Tasks): string {
-  const hash = createHash("sha256").update(encodePackage(toLegacyHashInput(toLegacyPackage(pkg))));
-  for (const { args, files = {} } of tasks) {
-    hash.update(JSON.stringify(args));
-    for (const [name, content] of Object.entries(files)) {
-      hash.update(name).update(createHash("sha256").update(content).digest());
-    }
-  }
-  return hash.digest("hex");
 }
 
 /** The folder of raw results that were paid for. A retry adds to it. */

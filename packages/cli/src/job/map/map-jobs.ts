@@ -53,7 +53,7 @@ export type MapCommand = {
   readonly token: Token;
   readonly folder: string;
   /** What a saved batch must match to be resumed. */
-  readonly identity: Pick<MapState, "chainId" | "market" | "token" | "programId" | "work">;
+  readonly identity: Pick<MapState, "chainId" | "market" | "token" | "programId" | "work" | "call">;
   readonly sampleRate: number | undefined;
   readonly isInteractive: boolean;
   readonly isRetry: boolean;

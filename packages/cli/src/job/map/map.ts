@@ -11,25 +11,26 @@ import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { withoutTableOptions } from "../../input/table-options.ts";
 import { createAsk, reportTables } from "../../input/table-prompts.ts";
 import { parsePercent } from "../../input/units.ts";
-import { loadAndConfirm } from "../../package/confirm-mapping.ts";
-import type { LoadedPackage } from "../../package/load-package.ts";
+import { loadWithInputs } from "../../package/confirm-mapping.ts";
 import { getPackageWarnings } from "../../package/package-options.ts";
 import { findProject } from "../../package/project.ts";
+import type { Inputs } from "../../package/track-inputs.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { lockFolder } from "../../state/locks.ts";
 import { fetchData } from "../request/origins.ts";
 import { pinProgram } from "../request/pin-program.ts";
 import { parseCommitWindow } from "../request/request.ts";
 import { saveFiles } from "../result/save-result.ts";
+import { identifyWork } from "./identify-work.ts";
 import { readLatest, requireUnchanged, saveLatest } from "./latest-map.ts";
 import { describeChecks, explainProblem } from "./map-events.ts";
 import {
   deleteTaskResults,
-  hashWork,
   type MapState,
   readMap,
   readProgramId,
   readTaskResults,
+  readWorkHashes,
   saveTaskResult,
   writeMap,
 } from "./map-folder.ts";
@@ -48,7 +49,7 @@ const MAX_WALL_TIME_S = 600;
  */
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   const options = findFiles(typed);
-  const { work, pkg, programId } = await loadWork(context, program, options);
+  const { work, pkg, programId, inputs } = await loadWork(context, program, options);
   const token = await chooseToken(context, options.token);
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
@@ -61,8 +62,11 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   try {
     const { chainId, market } = context.network().network;
     // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
-    const fingerprint = hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : "");
-    const identity = { chainId, market, token: token.address, programId, work: fingerprint };
+    const suffix = isRetry ? `/${options.perJob ?? ""}` : "";
+    const hashes = await identifyWork({ pkg, work, inputs, suffix }, readWorkHashes(folder), (text) =>
+      context.output.warn(text),
+    );
+    const identity = { chainId, market, token: token.address, programId, ...hashes };
     const map = { options, work, pkg, token, folder, identity, sampleRate, isInteractive, isRetry };
     await runMap(context, program, map, () => saveLatest(context.home, program, typed));
   } finally {
@@ -75,7 +79,7 @@ async function loadWork(
   context: Context,
   program: string,
   options: MapOptions,
-): Promise<{ readonly work: Tasks; readonly pkg: LoadedPackage; readonly programId: MapState["programId"] }> {
+): Promise<Pick<MapCommand, "work" | "pkg"> & { readonly programId: string; readonly inputs: Inputs }> {
   const { output } = context;
   const ask = createAsk(context, options);
   const read = (header = options.header) =>
@@ -98,18 +102,13 @@ async function loadWork(
   const setsArguments = work.args.length > 0 || project !== undefined;
 
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
-  const inputs = { ...timed, origins: await fetchData(context, options, "job map") };
-  const pkg = await loadAndConfirm(
-    context,
-    pinned,
-    setsArguments ? { ...inputs, arg: work.args } : inputs,
-    false,
-    work.tasks,
-  );
+  const origins = await fetchData(context, options, "job map");
+  const given = { ...timed, origins, ...(setsArguments && { arg: work.args }) };
+  const { pkg, inputs } = await loadWithInputs(context, pinned, given, false, work.tasks);
   for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
   const versions = describeVersions(pkg);
   if (versions !== undefined) output.step(`it runs on ${versions}`);
-  return { work, pkg, programId };
+  return { work, pkg, programId, inputs };
 }
 
 /**

@@ -9,10 +9,11 @@ import { findRunWarnings } from "@quorate/sdk/internal/node";
 import type { JobRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
-import { loadAndConfirm } from "../../package/confirm-mapping.ts";
+import { loadWithInputs } from "../../package/confirm-mapping.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import { checkStartup, getShortResult, getStartupWarning, preview, requireResult } from "../../package/preview.ts";
+import type { Inputs } from "../../package/track-inputs.ts";
 import { requireDestination } from "../result/save-result.ts";
 import { checkDrawOptions, toDrawRequest } from "./draw.ts";
 import { fetchRunData, readRecipes } from "./origins.ts";
@@ -24,6 +25,7 @@ import { typedSeedWarnings } from "./typed-seed.ts";
 export type LoadedJob = {
   readonly program: string;
   readonly options: RequestOptions;
+  readonly inputs: Inputs;
   readonly work: LoadedWork & { readonly pkg: LoadedPackage };
 };
 
@@ -37,7 +39,7 @@ export async function loadJob(context: Context, program: string, options: Reques
   checkFlags(options);
 
   const { origins, snapshot } = (await fetchRunData(context, options)) ?? {};
-  const pkg = await loadAndConfirm(context, program, { ...options, origins }, true);
+  const { pkg, inputs } = await loadWithInputs(context, program, { ...options, origins }, true);
   if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);
@@ -45,7 +47,7 @@ export async function loadJob(context: Context, program: string, options: Reques
   if (versions !== undefined) output.step(`it runs on ${versions}`);
 
   const work = { pkg, autoLimits: pkg.autoLimits, snapshot };
-  if (options.preview === true || pkg.isRehearsal) return { program, options, work };
+  if (options.preview === true || pkg.isRehearsal) return { program, options, inputs, work };
 
   const seen = await checkStartup(pkg, signal);
   const failure = getStartupWarning(pkg, seen);
@@ -54,7 +56,7 @@ export async function loadJob(context: Context, program: string, options: Reques
 
   // `job request` has no preview, but still compares the result of a short program.
   const result = options.preview === undefined ? await getShortResult(pkg, seen, signal) : undefined;
-  return { program, options, work: { ...work, localRun: result ?? false } };
+  return { program, options, inputs, work: { ...work, localRun: result ?? false } };
 }
 
 /** @param confirmLock - Called before a draw is locked on chain, which can't be undone. It may throw. */
@@ -68,6 +70,8 @@ export function toJobRequest(
   const { program, options, work } = job;
 
   const frontEnd: FrontEnd = {
+    ...job.inputs,
+    defaultTerms: options.defaultTerms,
     defaultLabel: getLabel(program, options),
     async load(wanted) {
       if (wanted === program) return work;

@@ -116,3 +116,10 @@ export function withDrawOptions(command: Command): Command {
       ).choices(["beacon", "block"]),
     );
 }
+
+/** Sets the option `defaultTerms`. A release may change these defaults, so a repeated command doesn't depend on them. */
+export function noteDefaultTerms(command: Command): void {
+  const flags = Object.entries({ seats: "seats", spares: "spares", shadows: "shadows", standbyBps: "standby" });
+  const terms = flags.filter(([, flag]) => command.getOptionValueSource(flag) === "default").map(([term]) => term);
+  command.setOptionValue("defaultTerms", terms);
+}

@@ -36,6 +36,8 @@ export type RequestOptions = ProgramOptions &
     readonly via?: string;
     readonly label?: string;
     readonly public?: boolean;
+    /** The terms that no flag set, by their names in the SDK. */
+    readonly defaultTerms?: readonly string[];
     /** Whether to run the program locally first. Only `job run` does. */
     readonly preview?: boolean;
   };
