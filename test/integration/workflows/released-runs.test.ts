@@ -1,0 +1,94 @@
+// 0.4.0 pays for a script that it loads differently than today's code does. The upgrade scenario covers `runJob`.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, it, type TestContext } from "node:test";
+import { jobMarketAbi } from "@quorate/abi";
+import * as today from "@quorate/sdk/node";
+import { checkOutRelease, importReleased } from "../../../scripts/lib/releases.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { joinMarket, PASSPHRASE } from "../cli/scripted-market.ts";
+import { temporaryFolder } from "../sdk/fixture.ts";
+import { type RelayMarket, startRelayMarket } from "../sdk/relay-market.ts";
+
+/** The comment made 0.4.0 keep one file's space, so that the script missed that file. */
+const FILES = {
+  "join.js": `// Such as part 2.txt
+import fs from "node:fs";
+print(fs.readdirSync(".").filter((name) => /^part_/.test(name)).map((name) => fs.readFileSync(name, "utf8")).join("+"));`,
+  "part 1.txt": "first",
+  "part 2.txt": "second",
+};
+
+let market: RelayMarket;
+before(async () => {
+  market = await startRelayMarket();
+});
+after(() => market.stop());
+
+async function countPaid(): Promise<number> {
+  const { public: client, domain } = market.chain;
+  const opened = { address: domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
+  return (await client.getContractEvents(opened)).length;
+}
+
+/** Kills a command of 0.4.0 once it has paid, and repeats it with today's code. */
+async function repeatCommand(t: TestContext, command: readonly string[]) {
+  const home = await temporaryFolder(t);
+  await joinMarket(market, home);
+  for (const [name, text] of Object.entries({ ...FILES, passphrase: PASSPHRASE, "tasks.csv": "name\nAda\n" }))
+    writeFileSync(join(home, name), text, { mode: 0o600 });
+
+  const flags = ["--home", home, "--passphrase-file", "passphrase", "--yes", "--price", "1", "--spares", "0"];
+  const run = async (entry: string, killsAt?: RegExp) => {
+    const args = [entry, "job", ...command, ...flags, "--data", "part 1.txt", "part 2.txt"];
+    const child = spawn(process.execPath, args, { cwd: home, signal: t.signal });
+    const output = { stdout: "", stderr: "" };
+    for (const stream of ["stdout", "stderr"] as const)
+      child[stream].on("data", (chunk) => {
+        output[stream] += chunk;
+        if (killsAt?.test(output.stderr)) child.kill("SIGKILL");
+      });
+
+    assert.deepEqual(await once(child, "close"), killsAt ? [null, "SIGKILL"] : [0, null], output.stderr);
+    return output;
+  };
+
+  const earlier = await countPaid();
+  await run(join(checkOutRelease("0.4.0"), "packages/cli/src/main.ts"), /contract holds/);
+  const { stdout, stderr } = await run(join(root, "scripts/quorate.ts"));
+
+  assert.equal(await countPaid(), earlier + 1);
+  assert.match(stderr, /read differently/);
+  return { stdout, home };
+}
+
+it("job run finishes the job that 0.4.0 paid for, with a warning", async (t) => {
+  assert.equal((await repeatCommand(t, ["run", "join.js"])).stdout, "first\n");
+});
+
+it("job map finishes the batch that 0.4.0 paid for, with a warning", async (t) => {
+  const { home } = await repeatCommand(t, ["map", "join.js", "--each", "tasks.csv", "--out", "results"]);
+  assert.match(readFileSync(join(home, "results/results.csv"), "utf8"), /first(?!\+)/);
+});
+
+it("runBatch returns what 0.4.0 paid for with a warning, and the corrected result under a new id", async (t) => {
+  const options = { network: market.network, wallet: market.chain.account(1), home: await temporaryFolder(t) };
+  const runBatch = async ({ connect }: typeof today, id?: string) => {
+    const quorate = await connect({ ...options, onWarning() {} });
+    const { results, warnings } = await quorate.runBatch({
+      program: "join.js",
+      files: FILES,
+      tasks: [{}],
+      maxPrice: "1",
+      id,
+    });
+    return { text: results[0]?.text, warns: /read differently/.test(warnings.join()), paid: await countPaid() };
+  };
+
+  const { paid } = await runBatch(await importReleased("0.4.0", "packages/sdk/src/node.ts"));
+  assert.deepEqual(await runBatch(today), { text: "first\n", warns: true, paid });
+  assert.deepEqual(await runBatch(today, "again"), { text: "first+second\n", warns: false, paid: paid + 1 });
+});
