@@ -1,10 +1,11 @@
-import { isUtf8 } from "node:buffer";
-import { McpServer } from "@modelcontextprotocol/server";
+import { createHash } from "node:crypto";
+import { McpServer, type ServerContext } from "@modelcontextprotocol/server";
 import { newestPrograms } from "quorate/programs";
-import { type Connection, checkCertificate, encodeCertificate, type JobRequest, readProgramResult } from "quorate/sdk";
-import type { Hex } from "viem";
+import { type Connection, checkCertificate, encodeCertificate, type JobRequest } from "quorate/sdk";
+import { type Hex, parseUnits } from "viem";
 import * as z from "zod";
-import { toToolCall } from "./tool-call.ts";
+import { showContent, showMessage, showResult } from "./replies.ts";
+import { Tasks } from "./tasks.ts";
 
 export type Settings = {
   /** The most that one provider may charge, in whole tokens. */
@@ -12,6 +13,8 @@ export type Settings = {
   /** How long a call waits before it says "running". Clients usually give up after a minute. */
   readonly waitMs?: number;
 };
+
+const CLEANUP_TIMEOUT_MS = 30_000;
 
 const texts = z.record(z.string(), z.string());
 
@@ -26,10 +29,18 @@ const jobInput = z.strictObject({
     .describe("How a ready program reads its table, such as { mapping } from a preview"),
 });
 
-const runInput = jobInput.extend({
-  id: z.string().min(1).max(100).describe("Your name for this job. Calls with one id share one job and one payment"),
-  drawName: z.string().optional().describe("For a draw: its public name. This locks the list on chain, for good"),
-});
+const runInput = jobInput
+  .extend({
+    id: z.string().min(1).max(100).describe("Your name for this job. Calls with one id share one job and one payment"),
+    draw: z
+      .strictObject({ name: z.string().describe("The public name that participants were told") })
+      .optional()
+      .describe("For a draw, instead of a seed. This locks the list on chain, for good"),
+    drawName: z.string().optional().describe("Deprecated: use draw"),
+  })
+  .refine(({ draw, drawName }) => draw === undefined || drawName === undefined, "Pass only draw, without drawName");
+
+const pollInput = z.strictObject({ id: z.string().min(1).describe("The id of a job, or of a call that is running") });
 
 const certifyInput = z.strictObject({
   jobId: z.string().regex(/^0x[0-9a-f]{64}$/),
@@ -44,61 +55,107 @@ const checkInput = z.strictObject({
 
 export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }: Settings): McpServer {
   const server = new McpServer({ name: "quorate", version: "1.0.0" });
+  const tasks = new Tasks(waitMs);
+  server.server.onclose = () => tasks.stop();
+
   const toRequest = (job: z.infer<typeof jobInput>): JobRequest => ({ ...job, maxPrice, localFiles: false });
 
   async function listPrograms(): Promise<object> {
-    const programs = newestPrograms.map(({ name, about, columns, options, example }) => ({
-      name,
-      about,
-      columns,
-      settings: options,
-      example,
-    }));
+    const programs = newestPrograms.map(({ name, about, columns, options, example }) => {
+      // Nobody can verify a draw whose seed was typed.
+      const drawn = options.filter(({ comesLater }) => comesLater).map((option) => option.name);
+      const typed = Object.entries(example.options).filter(([setting]) => !drawn.includes(setting));
+      const draw = drawn.length > 0 ? { name: "May raffle" } : undefined;
+      return {
+        name,
+        about,
+        columns,
+        settings: options,
+        example: { ...example, options: Object.fromEntries(typed), draw },
+      };
+    });
     return { programs };
   }
 
-  async function previewJob(job: z.infer<typeof jobInput>): Promise<object> {
-    const { text, likelyCost, maxTotal, providers, warnings, tables } = await quorate.estimateJob(toRequest(job));
+  async function previewJob(job: z.infer<typeof jobInput>, signal: AbortSignal): Promise<object> {
+    const estimate = await quorate.estimateJob(toRequest(job), { signal });
+
+    const { text, likelyCost, maxTotal, providers, warnings, tables } = estimate;
     return {
-      text,
+      ...(text !== undefined && showContent(Buffer.from(text))),
       likelyCost: likelyCost === undefined ? "unknown" : quorate.formatAmount(likelyCost),
       maxTotal: quorate.formatAmount(maxTotal),
       declines: providers.reasons,
-      warnings,
-      tables: tables.map(({ description, mapping }) => ({ description, mapping })),
+      warnings: warnings.map(showMessage),
+      tables: tables.map(({ description, mapping }) => ({ description: showMessage(description), mapping })),
     };
   }
 
-  async function runJob({ id, drawName, ...job }: z.infer<typeof runInput>): Promise<object> {
-    const draw = drawName === undefined ? undefined : { name: drawName };
-    const output = await quorate.runJob({ ...toRequest(job), id, draw });
+  function runJob({ id, drawName, ...job }: z.infer<typeof runInput>, { mcpReq }: ServerContext) {
+    const input = { ...toRequest(job), id, draw: drawName === undefined ? job.draw : { name: drawName } };
+    const run = (signal: AbortSignal) => quorate.runJob(input, { signal }).then(showOutput);
+    return tasks.call({ id, input, run, onCanceled: () => cancelUnpaid(id) }, mcpReq.signal);
+  }
 
+  function waitForResult({ id }: z.infer<typeof pollInput>, { mcpReq }: ServerContext) {
+    const run = (signal: AbortSignal) => quorate.resumeRun(id, { signal, confirm: isWithinMaxPrice }).then(showOutput);
+    return tasks.call({ id, run, onCanceled: () => cancelUnpaid(id) }, mcpReq.signal);
+  }
+
+  /** A request from before a restart may have had a higher limit. */
+  function isWithinMaxPrice({ request }: { readonly request: { readonly priceCeiling: bigint } }): boolean {
+    return request.priceCeiling <= parseUnits(maxPrice, quorate.token?.decimals ?? 0);
+  }
+
+  /** Providers then release their offers, and no later poll pays for the job. */
+  async function cancelUnpaid(id: string): Promise<void> {
+    const options = { signal: AbortSignal.timeout(CLEANUP_TIMEOUT_MS) };
+    if ((await quorate.getRun(id, options))?.status === "unpaid") await quorate.cancelRun(id, options);
+  }
+
+  function showOutput(output: Awaited<ReturnType<Connection["runJob"]>>): object {
     const { jobId, bytes, cost, verified, confirmed, recomputed, dishonest, warnings, tables } = output;
     return {
       jobId,
-      ...decodeResult(bytes),
+      ...showResult(bytes),
       cost: quorate.formatAmount(cost),
       verified,
       confirmed,
       recomputed,
       dishonest,
-      warnings,
-      tables: tables.map(({ description }) => description),
+      warnings: warnings.map(showMessage),
+      tables: tables.map(({ description }) => showMessage(description)),
     };
   }
 
-  async function certifyJob({ jobId, shows }: z.infer<typeof certifyInput>): Promise<object> {
-    return { certificate: encodeCertificate(await quorate.certify(jobId as Hex, { shows })) };
+  async function certifyJob({ jobId, shows }: z.infer<typeof certifyInput>, signal: AbortSignal): Promise<object> {
+    return { certificate: encodeCertificate(await quorate.certify(jobId as Hex, { shows, signal })) };
   }
 
-  async function check({ certificate: text, ...required }: z.infer<typeof checkInput>): Promise<object> {
+  async function check(
+    { certificate: text, ...required }: z.infer<typeof checkInput>,
+    signal: AbortSignal,
+  ): Promise<object> {
     const { chainId, market, rpc } = quorate.network;
     const knownProviders = quorate.client.trustPolicy.allow.map(({ provider }) => provider);
-    const checked = await checkCertificate(text, { accepts: { ...required, chainId, market }, rpc, knownProviders });
+    const checked = await checkCertificate(text, {
+      accepts: { ...required, chainId, market },
+      rpc,
+      knownProviders,
+      signal,
+    });
 
     const { verdict, sentence, explanation, facts, ruleFacts = [], certificate } = checked;
-    const result = verdict === "accepted" && certificate ? decodeResult(certificate.result) : undefined;
+    const result = verdict === "accepted" && certificate ? showResult(certificate.result) : undefined;
     return { verdict, sentence, explanation, facts: [...facts, ...ruleFacts], result };
+  }
+
+  /** A call that pays nothing has no ID of its own, so it gets one from its arguments. */
+  function toFreeCall<Input extends object>(work: (input: Input, signal: AbortSignal) => Promise<object>) {
+    return (input: Input, { mcpReq }: ServerContext) => {
+      const id = `call-${createHash("sha256").update(JSON.stringify(input)).digest("hex").slice(0, 16)}`;
+      return tasks.call({ id, input, run: (signal) => work(input, signal) }, mcpReq.signal);
+    };
   }
 
   const readOnly = { readOnlyHint: true };
@@ -109,7 +166,7 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
       inputSchema: z.strictObject({}),
       annotations: readOnly,
     },
-    toToolCall(waitMs, listPrograms),
+    toFreeCall(listPrograms),
   );
   server.registerTool(
     "preview_job",
@@ -118,7 +175,7 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
       inputSchema: jobInput,
       annotations: readOnly,
     },
-    toToolCall(waitMs, previewJob),
+    toFreeCall(previewJob),
   );
   server.registerTool(
     "run_job",
@@ -129,7 +186,18 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
       inputSchema: runInput,
       annotations: { idempotentHint: true },
     },
-    toToolCall(waitMs, runJob),
+    runJob,
+  );
+  server.registerTool(
+    "wait_for_result",
+    {
+      description:
+        "Waits for a call that is running. It also continues a job that was interrupted, and returns a finished one " +
+        "again. It pays for no job twice.",
+      inputSchema: pollInput,
+      annotations: { idempotentHint: true },
+    },
+    waitForResult,
   );
   server.registerTool(
     "certify_job",
@@ -138,7 +206,7 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
       inputSchema: certifyInput,
       annotations: readOnly,
     },
-    toToolCall(waitMs, certifyJob),
+    toFreeCall(certifyJob),
   );
   server.registerTool(
     "check_certificate",
@@ -147,18 +215,7 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
       inputSchema: checkInput,
       annotations: readOnly,
     },
-    toToolCall(waitMs, check),
+    toFreeCall(check),
   );
   return server;
-}
-
-/** What a program printed, and the files that it wrote. */
-function decodeResult(bytes: Uint8Array): object {
-  const { output, files } = readProgramResult(bytes);
-  return { ...decode(output), files: [...files].map(([name, content]) => ({ name, ...decode(content) })) };
-}
-
-function decode(bytes: Uint8Array): object {
-  const buffer = Buffer.from(bytes);
-  return isUtf8(buffer) ? { text: buffer.toString() } : { base64: buffer.toString("base64") };
 }

@@ -5,6 +5,7 @@ import { StdioClientTransport, type StdioServerParameters } from "@modelcontextp
 import type { User } from "../support/user.ts";
 import { createProject } from "./projects.ts";
 
+const IDS = ["may", "june"];
 const JOB = { program: "totals", files: { "hours.csv": "group,amount\nAda,7.5\nAda,6.25\n" } };
 
 async function startServer(parameters: StdioServerParameters) {
@@ -12,10 +13,11 @@ async function startServer(parameters: StdioServerParameters) {
   await client.connect(new StdioClientTransport({ ...parameters, stderr: "ignore" }), { timeout: 300_000 });
 
   async function call(name: string, input: Record<string, unknown>) {
-    for (;;) {
-      const { content } = await client.callTool({ name, arguments: input }, { timeout: 300_000 });
+    for (let next = { name, arguments: input }; ; ) {
+      const { content } = await client.callTool(next, { timeout: 300_000 });
       const reply = JSON.parse((content[0] as { text: string }).text);
       if (reply.status !== "running") return reply;
+      next = { name: "wait_for_result", arguments: { id: reply.id } };
     }
   }
   return { call, [Symbol.asyncDispose]: () => client.close() };
@@ -40,16 +42,25 @@ export async function runMcpServer(user: User): Promise<void> {
   assert.match(preview.likelyCost, /^0\.\d+ tUSD$/);
   assert.equal((await server.call("preview_job", { program: "key.js=.env", files: {} })).code, "USAGE_FILE");
 
-  const runBoth = ({ call }: typeof server) =>
-    Promise.all(["may", "june"].map((id) => call("run_job", { ...JOB, id })));
+  const long = await server.call("preview_job", { program: "a.js", files: { "a.js": 'print("x".repeat(30000))' } });
+  assert.deepEqual([long.text.length, /of 30001 bytes/.test(long.cut)], [20_000, true]);
+
+  const empty = await server.call("run_job", { id: "empty", program: "a.js", files: { "a.js": "1" } });
+  assert.match(empty.message, /result is empty.+Nothing was requested or paid\.$/);
+
+  const runBoth = ({ call }: typeof server) => Promise.all(IDS.map((id) => call("run_job", { ...JOB, id })));
   const replies = await runBoth(server);
   const outcomes = replies.map(({ code, status }) => code ?? status);
   assert.deepEqual(outcomes.toSorted(), ["DAILY_BUDGET_SPENT", "done"], JSON.stringify(replies));
-  const { jobId, text } = replies[outcomes.indexOf("done")];
+  const { jobId, text, tables } = replies[outcomes.indexOf("done")];
   assert.equal(text, preview.text);
 
   // A new process has only what was stored.
   await using restarted = await startServer(parameters);
+  const polled = await restarted.call("wait_for_result", { id: IDS[outcomes.indexOf("done")] });
+  assert.deepEqual([polled.jobId, polled.text, polled.tables], [jobId, text, tables]);
+  assert.equal((await restarted.call("wait_for_result", { id: "july" })).code, "RUN_UNKNOWN");
+
   const summarize = (all: typeof replies) => all.map(({ code, jobId }) => code ?? jobId);
   assert.deepEqual(summarize(await runBoth(restarted)), summarize(replies));
 
