@@ -123,7 +123,19 @@ describe("connect", () => {
     await assert.rejects(quorate.runJob(draw), { code: "USAGE_DRAW" });
     await assert.rejects(quorate.runJob({ ...job, draw: {} }), { code: "USAGE_DRAW" });
     await assert.rejects(quorate.runJob({ ...draw, draw: { confirm: () => false } }), { code: "RUN_DECLINED" });
+
+    // An abort at the last moment leaves the name free for the corrected list.
+    const stop = new AbortController();
+    const wallet = privateKeyToAccount(market.privateKey);
+    const signTransaction: typeof wallet.signTransaction = (transaction) => {
+      stop.abort();
+      return wallet.signTransaction(transaction);
+    };
+    const aborting = await open(t, { wallet: { ...wallet, signTransaction } });
+    const incomplete = { ...draw, files: { "names.csv": "name\nAda\nBen\n" }, draw: { name: "Test raffle" } };
+    await assert.rejects(aborting.runJob(incomplete, { signal: stop.signal }), { name: "AbortError" });
     assert.equal(await nonce(), sent);
+
     const onProgress = ({ step }: { step: string }): void =>
       void (step === "waiting" && market.chain.test.mine({ blocks: 1 }));
     const { text, tables } = await quorate.runJob({
