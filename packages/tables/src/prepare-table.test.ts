@@ -556,6 +556,7 @@ it("years, months and order numbers aren't proposed as amounts, but amounts for 
     "Order No:,17,4711,380",
     "Order no. (SAP),17,4711,380",
     "No. Facture,10041,10057,10102",
+    "Order number:,17,4711,380",
     "Order #,10041,10057,10102",
   ])
     assert.equal(await isAmount(column), false, column);
@@ -568,6 +569,9 @@ it("years, months and order numbers aren't proposed as amounts, but amounts for 
     "Full year sales,520,18400,7300",
     "Sales this month,1,7,12",
     "Rent/month,1800,1950,2000",
+    "Quarter sales,1898,1954,2001",
+    "Visits each month,1,7,12",
+    "Month,5200,18400,7300",
     "Months,1,7,12",
     "No. of orders,101,105,103",
     "No shows,3,12,7",

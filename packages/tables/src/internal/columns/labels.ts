@@ -1,7 +1,7 @@
 // Tells numbers that name something from amounts. A word such as "year" or "no" can say what a column holds ("Year
 // built"), or only qualify an amount ("Sales this year"). Where the heading leaves that open, the cells decide.
 
-const LABEL = /(?<!\p{L})(?:id|nr|zip|plz|phone|telefon|age|alter|row|index)(?!\p{L})|nummer$|number$|^#$/iu;
+const LABEL = /(?<!\p{L})(?:id|nr|zip|plz|phone|telefon|age|alter|row|index)(?!\p{L})|(?:nummer|number):?$|^#$/iu;
 /** As in `tokenId`. */
 const ID_SUFFIX = /\p{Ll}I[dD]$/u;
 const WORD_BREAK = /(?<=\p{Ll})(?=\p{Lu})/gu;
@@ -18,7 +18,8 @@ const SPAN = new RegExp(
 const AMOUNT = /\p{Sc}|\b(?:amount|total|sum|eur|usd|betrag|summe)\b/u;
 /** A year, alone or with a month, week, day or second year: 1898, 202401, 2024.1, 012024, 20242025. */
 const CALENDAR_NUMBER = /^(?:(?:1\d|2[0-5])\d\d(?:\.0)?|(?:19|20)\d\d(?:\.\d\d?|\d{1,4})|[01]?\d\.?(?:19|20)\d\d)$/;
-const YEAR_OR_MONTH = /^(?:1[6-9]|20)\d\d(?:0[1-9]|1[0-2])?$/;
+const YEAR = /^(?:1[6-9]|20)\d\d$/;
+const YEAR_AND_MONTH = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])$/;
 const MONTH = /^(?:0?[1-9]|1[0-2])$/;
 
 /** Whether a column's numbers aren't meant to be summed. */
@@ -35,15 +36,18 @@ function holdsPeriods(heading: string, words: string, cells: readonly string[]):
   // "School year" and "Grade this year" have grades.
   if (namesYear && cells.every((cell) => /^(?:(?:19|20)\d\d|.{1,2})$/.test(cell))) return true;
   if (!HAS_PERIOD.test(words) || SPAN.test(words) || AMOUNT.test(words)) return false;
-  if (ONLY_PERIODS.test(words.replaceAll("/ ", ""))) return true;
 
   if (namesYear) {
+    if (ONLY_PERIODS.test(words.replaceAll("/ ", ""))) return true;
+
     const dated = cells.filter((cell) => CALENDAR_NUMBER.test(cell.replace(/^\D+|\D+$/g, "")));
     return dated.length > cells.filter((cell) => /[1-9]/.test(cell)).length / 2;
   }
 
-  const namesMonth = /(?:month|monat)$|^month (?:of|\w+ed)\b/.test(words);
-  return cells.every((cell) => YEAR_OR_MONTH.test(cell) || (namesMonth && MONTH.test(cell)));
+  // Other headings need every cell to agree: "Baujahr", "Billing month".
+  const areAll = (pattern: RegExp): boolean => cells.every((cell) => pattern.test(cell));
+  const namesMonth = /^(?:\S+ ?)?(?:month|monat)$|^month (?:of|\w+ed)\b/.test(words);
+  return areAll(YEAR_AND_MONTH) || (/year|jahr/.test(words) && areAll(YEAR)) || (namesMonth && areAll(MONTH));
 }
 
 function holdsSerialNumbers(heading: string, words: string, cells: readonly string[]): boolean {
