@@ -1,7 +1,9 @@
-import { isSafeFileName, type Package } from "@quorate/core";
+import { isSafeFileName, type Package, stripComments } from "@quorate/core";
 import { EXTENDED_ENGINES } from "./internal/engines.ts";
 
-const COMMENT_LINE = /^[ \t]*(\/\/.*|\/?\*(?!.*\*\/[ \t]*\S).*)/gm;
+/** Strings that can be part of a use: a module's name, or a key as in `fs["createReadStream"]`. */
+const NAME_STRING = /^["'`][\w:/]+["'`]$/;
+const KEY = /(?<=[\w$)\].])\[["'`](\w+)["'`]\]/g;
 const EXTENDED_MODULE = /(from|import|require)[\s(]*["'`](node:)?(stream|readline|string_decoder)(\/promises)?["'`]/;
 const EXTENDED_NAME =
   /\b(create(Read|Write)Stream|fileURLToPath|pathToFileURL|process\.stdin|import\.meta\.(url|dirname|filename))\b/;
@@ -23,9 +25,12 @@ function usesExtendedApi({ manifest, files }: Package): boolean {
     const isProgram = name === manifest.program;
     if (!isProgram && !/\.[cm]?js$/.test(name)) return false;
 
-    const code = new TextDecoder().decode(bytes).replace(COMMENT_LINE, "");
+    const source = new TextDecoder().decode(bytes);
+    const code = stripComments(source, "js", (literal) => (NAME_STRING.test(literal) ? literal : '""'));
+    const names = code.replace(KEY, " $1 ").replace(/(["'`])[\w:/]*\1/g, '""');
+
     // Required modules have these two on every version.
-    const usesOwnPath = isProgram && /\b__(dir|file)name\b/.test(code);
-    return usesOwnPath || EXTENDED_MODULE.test(code) || EXTENDED_NAME.test(code);
+    const usesOwnPath = isProgram && /\b__(dir|file)name\b/.test(names);
+    return usesOwnPath || EXTENDED_MODULE.test(code) || EXTENDED_NAME.test(names);
   });
 }

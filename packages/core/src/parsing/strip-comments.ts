@@ -1,10 +1,12 @@
 const { raw } = String;
 
-const QUOTED = raw`"(?:[^"\\\n]|\\\r?[^])*"|'(?:[^'\\\n]|\\\r?[^])*'`;
+/** Up to an unescaped delimiter. A repeated group would overflow the stack on megabytes of embedded data. */
+const TEXT = raw`[^]*?(?<!\\)(?:\\\\)*`;
+const QUOTED = raw`(?<quote>["'])${TEXT}(?:\k<quote>|(?<!\\\r)\n)`;
 const BLOCK_COMMENT = raw`/\*[^]*?\*/`;
 /** A slash divides if it follows a value. */
 const REGEX = raw`/(?<=(?:^|[(,=:[!&|?{;>]|\breturn)\s*/)(?:[^/\\[\n]|\\.|\[(?:[^\]\\\n]|\\.)*\])+/`;
-const TEMPLATE_TEXT = /(?:[^`\\$]|\\.|\$(?!\{))*(?:`|\$\{)?/sy;
+const TEMPLATE_TEXT = new RegExp(raw`${TEXT}(?:\x60|\$\{)`, "y");
 
 /** By file extension. */
 const SYNTAX = {
