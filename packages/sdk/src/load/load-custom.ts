@@ -1,5 +1,6 @@
 import type { Package } from "@quorate/core";
-import { chooseFileNames, type NameChoice, renameFiles, type SpacedNames } from "./file-names.ts";
+import { chooseFileNames, type NameChoice } from "./choose-file-names.ts";
+import { renameFiles, type SpacedNames } from "./file-names.ts";
 import { packageFiles } from "./package-files.ts";
 import { previewOwn } from "./preview.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";

@@ -1,6 +1,5 @@
 import { type Package, ReportCode } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import type { PackageRunner } from "@quorate/sdk/steps";
 import { askWorker } from "./ask-worker.ts";
 
 /** How a run in the browser ended: as a provider would see it, or here alone. */
@@ -43,13 +42,19 @@ export async function run(pkg: Package, signal: AbortSignal, onStart: () => void
 }
 
 /** {@link run} for the SDK's workflows. A timeout is a report, so it says nothing about the providers' result. */
-export const runInWorker: PackageRunner = async (pkg, { signal = new AbortController().signal } = {}) => {
-  const result = await run(pkg, signal);
+export async function runInWorker(
+  pkg: Package,
+  {
+    signal = new AbortController().signal,
+    onStart,
+  }: { readonly signal?: AbortSignal; readonly onStart?: () => void } = {},
+): Promise<RunResult> {
+  const result = await run(pkg, signal, onStart);
   if (result.kind === "stopped") throw signal.reason;
   if (result.kind !== "out-of-time") return result;
   const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: pkg.manifest.limits.wallTimeMs };
   return { kind: "report", code: ReportCode.WallTime, detail: "it ran out of time in this browser", usage };
-};
+}
 
 function takeWorker(): Worker {
   if (resting === undefined)

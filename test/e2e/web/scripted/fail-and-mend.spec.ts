@@ -72,6 +72,28 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await expect(page.getByText("Your program gets may.csv exactly as it is.")).toBeVisible();
 });
 
+test("providers get a file under the name that its program opens, and an unclear name has a warning", async ({
+  visit,
+}) => {
+  const { page, open, connect } = await visit({ wallet: "funded" });
+  await open(linkTo("sum.js", 'print(quorate.files.names().includes("May sales.json"))'));
+  await connect();
+  const file = { name: "May sales.json", mimeType: "application/json", buffer: Buffer.from("350") };
+  await page.locator("input[type=file]").setInputFiles(file);
+  const warning = page.getByText("It isn't clear which name your program expects for May sales.json");
+  await expect(warning).toBeVisible();
+
+  await page.getByRole("textbox", { name: "Source of sum.js" }).press("ControlOrMeta+a");
+  await page.keyboard.insertText('print("Sold: " + quorate.files.text(["May", "sales.json"].join(" ")))');
+  await expect(page.getByText("Sold: 350").first()).toBeVisible();
+  await expect(warning).toBeHidden();
+
+  await selectProviders(page);
+  await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();
+  await expect(page.getByRole("textbox", { name: "Source of sum.js" })).toBeHidden();
+  await expect(page.getByText("Sold: 350").first()).toBeVisible();
+});
+
 async function download(page: Page, name: string): Promise<Buffer> {
   const [file] = await Promise.all([
     page.waitForEvent("download"),

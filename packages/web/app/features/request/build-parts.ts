@@ -1,8 +1,9 @@
 import { type Manifest, utf8, withDataNote } from "@quorate/core";
 import { withRequiredEngine } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
+import type { SpacedNames } from "@quorate/sdk/internal";
 import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
-import { findProgramProblem, getEngineName, nameFiles } from "./files.ts";
+import { findProgramProblem, getEngineName } from "./files.ts";
 import { getListSettings, withTableArgs } from "./fixed-list.ts";
 import { type LimitProblems, parseLimits } from "./limits.ts";
 
@@ -18,7 +19,7 @@ const MAX_ARGUMENT_LENGTH = 4_096;
 const MAX_ARGUMENTS = 256;
 
 /**
- * Builds the manifest and the files of a package from the form.
+ * Builds the manifest and the files of a package from the form. `nameParts` then gives files their spaces back.
  *
  * @param engines - The exact versions that this build can run.
  */
@@ -58,13 +59,17 @@ export function buildParts(
   if (program === undefined || engine === undefined || firstProblem !== undefined) return { problems };
   const parts: Parts = {
     manifest: { version: 1, engine, program: program.name, args, env: {}, ...(stdin !== "" && { stdin }), limits },
-    files: nameFiles(program, files.data, args, stdin),
+    files: new Map([program, ...files.data].map(({ name, bytes }) => [name, bytes])),
   };
   return withDataNote(withRequiredEngine(parts), files.note);
 }
 
 /** Hashes the form's content, to check that the preview ran exactly what would be sent. */
-export async function getContentKey(parts: Parts, tasks: readonly MapTask[] = []): Promise<string> {
+export async function getContentKey(
+  parts: Parts,
+  tasks: readonly MapTask[] = [],
+  names: SpacedNames = new Map(),
+): Promise<string> {
   const hash = async (bytes: Uint8Array): Promise<string> => {
     const digest = await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>);
     return [...new Uint8Array(digest).subarray(0, 12)].join(".");
@@ -72,5 +77,5 @@ export async function getContentKey(parts: Parts, tasks: readonly MapTask[] = []
   const own = tasks.flatMap(({ files = {} }) => Object.entries(files as Readonly<Record<string, Uint8Array>>));
   const digests = await Promise.all([...parts.files, ...own].map(async ([name, bytes]) => [name, await hash(bytes)]));
   const all = await hash(utf8(JSON.stringify(tasks.map(({ args }) => args))));
-  return JSON.stringify([parts.manifest, digests, ...(tasks.length === 0 ? [] : [all])]);
+  return JSON.stringify([parts.manifest, digests, ...(tasks.length === 0 ? [] : [all]), ...names]);
 }

@@ -5,6 +5,7 @@ import { engines } from "@quorate/sandbox";
 import { buildParts, getContentKey } from "./build-parts.ts";
 import { type DraftFile, emptyDraft, readDraft } from "./draft.ts";
 import { addFiles, findProgramProblem, getEngineName } from "./files.ts";
+import { listSpacedNames, nameParts } from "./name-parts.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const program: DraftFile = { name: "sum.js", bytes: utf8("export default 1") };
@@ -87,11 +88,15 @@ it("a stored draft is read with defaults, and one of another version is not", ()
   assert.equal(read.terms.seats, "5");
 });
 
-it("keeps the spaces in a dropped file's name for a program that opens it that way", () => {
+it("names a dropped file as the preview found, and guesses without one", () => {
   const program = { name: "a.py", bytes: utf8('open("May sales.csv")') };
   const added = addFiles({ program, data: [] }, [{ name: "May sales.csv", bytes: utf8("n") }]);
   const parts = buildParts(emptyDraft, added.files, engines);
+  const names = listSpacedNames({ source: "file", stdin: "" }, added.files);
+  assert.ok(parts.problems === undefined);
 
-  assert.ok(parts.problems === undefined && parts.files.has("May sales.csv"));
-  assert.deepEqual([parts.manifest.engine.version, added.notices], ["1.5.0", []]);
+  const guessed = nameParts(parts, names, undefined);
+  assert.ok(guessed.files.has("May sales.csv"));
+  assert.deepEqual([guessed.manifest.engine.version, added.notices], ["1.5.0", []]);
+  assert.ok(nameParts(parts, names, { key: "", kept: [], isGuess: false }).files.has("May_sales.csv"));
 });

@@ -11,7 +11,7 @@ import type { LaterSettings } from "./fixed-list.ts";
 export type DraftFile = {
   readonly name: string;
   readonly bytes: Uint8Array;
-  /** Its name before spaces became underscores. A program that spells it this way gets it under this name. */
+  /** Its name before spaces became underscores. A program that opens it this way gets it under this name. */
   readonly givenName?: string;
   /** Answers to its doubts, for a table of tasks or one of two lists. */
   readonly reading?: RequestDraft["reading"];
@@ -96,6 +96,10 @@ export type RequestDraft = {
   /** The content that passed the preview, or is sent without one. A batch also gets its estimate. */
   readonly tried?:
     | { readonly key: string; readonly how: "ran" | "skipped"; readonly plan?: Plan | undefined }
+    | undefined;
+  /** The files that keep their spaces, as the preview of this content found. */
+  readonly fileNames?:
+    | { readonly key: string; readonly kept: readonly string[]; readonly isGuess: boolean }
     | undefined;
   /** Whether a second panel follows a job without a result. Default: as in the SDK. */
   readonly secondPanel?: boolean | undefined;

@@ -1,4 +1,4 @@
-import { engineOf, findSpacedNamesInUse, isSpacedFileName, type Manifest, safeFileNames } from "@quorate/core";
+import { engineOf, isSpacedFileName, type Manifest, safeFileNames } from "@quorate/core";
 import { languages, runtimeOf } from "@quorate/runtimes";
 import type { DraftFile, DraftFiles } from "./draft.ts";
 
@@ -96,34 +96,17 @@ export function addFiles(
   const found = files.program ?? named.find((file) => findProgramProblem(file) === undefined);
   const data = named.filter(({ name }) => name !== found?.name);
   const taken = new Set([...names, ...given.map(({ name }) => name), found?.name]);
-  const packed = found && nameFiles(found, data);
   return {
     files: { ...files, program: found, data: [...files.data.filter(({ name }) => !taken.has(name)), ...data] },
     notices: [
       ...(found === undefined ? named.flatMap((file) => findProgramProblem(file) ?? []) : []),
       ...given.flatMap(({ name }, index) =>
-        name === names[index] || names[index] === found?.name || packed?.has(name)
+        name === names[index] || names[index] === found?.name || isSpacedFileName(name)
           ? []
           : [`${name} is called ${names[index]} here. Your program has to open it by that name.`],
       ),
     ],
   };
-}
-
-/** The files of a package, by the names that its program finds them under. */
-export function nameFiles(
-  program: DraftFile,
-  data: readonly DraftFile[],
-  args: readonly string[] = [],
-  stdin = "",
-): ReadonlyMap<string, Uint8Array> {
-  const all = [program, ...data];
-  const files = new Map(all.map(({ name, bytes }) => [name, bytes]));
-
-  const givenNames = data.flatMap(({ name, givenName }) => (name === stdin ? [] : (givenName ?? [])));
-  const unique = givenNames.filter((name) => all.filter((file) => (file.givenName ?? file.name) === name).length === 1);
-  const inUse = findSpacedNamesInUse(unique, { program: program.name, files, args });
-  return new Map(all.map(({ name, givenName = name, bytes }) => [inUse.includes(givenName) ? givenName : name, bytes]));
 }
 
 /** The text of a file, with normalized line endings. */

@@ -8,6 +8,8 @@ import { Checkout } from "./checkout/checkout.tsx";
 import type { Order } from "./checkout/order.ts";
 import { useSubmission } from "./checkout/use-submission.ts";
 import { getHeadings, isEmptyForm } from "./draft.ts";
+import { FileNameNotes } from "./file-name-notes.tsx";
+import { listSpacedNames, nameParts } from "./name-parts.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
 import { ResultPane } from "./result-pane.tsx";
@@ -23,7 +25,7 @@ import { useReady } from "./use-ready.ts";
 /** Data, program and preview, with the checkout card beside them. */
 export function RequestForm({ stored }: { readonly stored: StoredDraft }): ReactNode {
   const { draft, change } = stored;
-  const { stdin, limits } = draft;
+  const { source, stdin, limits } = draft;
   const known = useTasks(stored);
   const tasks = known.kind === "many" ? known.tasks : undefined;
   const prepared = usePrepared(stored);
@@ -37,8 +39,16 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   );
   const hasTasks = known.kind === "once" || known.kind === "many";
   const hasTable = draft.source !== "ready" || stored.files.data.length > 0 || ready?.program.columns.length === 0;
-  const parts = built?.problems === undefined && hasTasks && hasTable ? built : undefined;
-  const key = useContentKey(parts, tasks);
+  const content = built?.problems === undefined && hasTasks && hasTable ? built : undefined;
+
+  const names = useMemo(() => listSpacedNames({ source, stdin }, prepared.files), [source, stdin, prepared.files]);
+  const key = useContentKey(content, tasks, names);
+  const found = draft.fileNames?.key === key ? draft.fileNames : undefined;
+  const parts = useMemo(
+    () => content && nameParts(content, names, found, tasks?.tasks),
+    [content, names, found, tasks],
+  );
+
   const trial = key !== undefined && draft.tried?.key === key ? draft.tried : undefined;
   const tried = trial?.how;
   const perJob = trial?.plan?.perJob ?? DEFAULT_TASKS_PER_JOB;
@@ -58,9 +68,17 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   };
   const waitsFor = describeMissing();
 
-  const live = useLiveRun(waitsFor === undefined && key !== undefined ? parts : undefined, tasks, (plan) => {
-    if (key !== undefined) change({ tried: { key, how: "ran", plan } });
-  });
+  const live = useLiveRun(
+    waitsFor === undefined && key !== undefined ? content : undefined,
+    tasks,
+    names,
+    ({ kept, isGuess }) => {
+      if (key !== undefined) change({ fileNames: { key, kept: [...kept.keys()], isGuess } });
+    },
+    (plan) => {
+      if (key !== undefined) change({ tried: { key, how: "ran", plan } });
+    },
+  );
   const terms = useTerms(stored, parts);
   const paying = useSubmission();
   const hasProgram = stored.files.program !== undefined;
@@ -78,11 +96,12 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     ready,
     batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: trial?.plan?.seconds },
     obstacle: getObstacle(),
-    live,
+    live: { ...live, getResult: (wanted) => (wanted === parts ? content && live.getResult(content) : undefined) },
     tried,
     setSkipped: (isSkipped) => change({ tried: isSkipped && key !== undefined ? { key, how: "skipped" } : undefined }),
     paying,
   };
+  const areNamesGuessed = found?.isGuess ?? tried !== undefined;
   const isEditing = draft.source === "editor";
   const preview = hasProgram && (
     <ResultPane
@@ -111,6 +130,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
           preview={isEditing && preview}
         />
         {!isEditing && preview}
+        {areNamesGuessed && parts !== undefined ? <FileNameNotes parts={parts} names={names} /> : undefined}
         {hasProgram && terms !== undefined ? (
           <Advanced key={terms.context.token} order={order} terms={terms} />
         ) : undefined}

@@ -1,9 +1,17 @@
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
-import { buildTrialPackage, fitTasks, readTrialResults, sampleTasks } from "@quorate/sdk/internal";
+import {
+  buildTrialPackage,
+  fitTasks,
+  type NameChoice,
+  readTrialResults,
+  renameFiles,
+  type SpacedNames,
+  sampleTasks,
+} from "@quorate/sdk/internal";
 import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
-import { run, type TriedRun } from "../../workers/run.ts";
+import { run, runInWorker, type TriedRun } from "../../workers/run.ts";
 import type { Parts, Plan } from "./draft.ts";
 
 /** A run in this browser. */
@@ -24,11 +32,14 @@ const PAUSE_MS = 400;
  * Runs a program in this browser after each change. Languages other than JavaScript wait for a press the first time,
  * because their interpreters are large downloads.
  *
+ * @param onNamed - Gets the spelling under which the program opens `names`.
  * @param onRan - It ran to its end; some tasks foretell all of them.
  */
 export function useLiveRun(
   parts: Parts | undefined,
   tasks: Tasks | undefined,
+  names: SpacedNames,
+  onNamed: (choice: NameChoice) => void,
   onRan: (plan?: Plan) => void,
 ): {
   readonly state: LiveRun;
@@ -44,8 +55,8 @@ export function useLiveRun(
     readonly state: LiveRun;
   }>();
   const stopper = useRef<AbortController>(undefined);
-  const report = useRef(onRan);
-  report.current = onRan;
+  const report = useRef({ onNamed, onRan });
+  report.current = { onNamed, onRan };
   const wasAsked = parts !== undefined && shown?.parts.manifest.program === parts.manifest.program;
   const isAutomatic = tasks === undefined && (parts?.manifest.engine.name === "quickjs" || wasAsked);
   const isShown = shown !== undefined && shown.parts === parts && shown.tasks === tasks;
@@ -64,9 +75,22 @@ export function useLiveRun(
     const numbers = tasks && sampleTasks(tasks.tasks);
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
-      const ended = await run(some === undefined ? parts : buildTrialPackage(parts, some), signal, () =>
-        show({ kind: "running" }),
-      );
+      const onStart = (): void => show({ kind: "running" });
+      let named = parts;
+      if (names.size > 0) {
+        const { chooseFileNames } = await import("./choose-file-names.ts");
+        const choice = await chooseFileNames(
+          parts,
+          names,
+          (pkg) => runInWorker(pkg, { signal, onStart }),
+          tasks?.tasks,
+        );
+        signal.throwIfAborted();
+        report.current.onNamed(choice);
+        named = renameFiles(parts, choice.kept);
+      }
+
+      const ended = await run(some === undefined ? named : buildTrialPackage(named, some), signal, onStart);
       const tried = numbers !== undefined && ended.kind === "ok" ? readTrialResults(ended, numbers) : undefined;
       show({ kind: "done", run: ended, tried });
       if (
@@ -76,13 +100,13 @@ export function useLiveRun(
         tried?.some(({ result }) => result.kind === "failed")
       )
         return;
-      report.current(
+      report.current.onRan(
         tasks && fitTasks({ ...parts, tasks: tasks.tasks }, { tried: numbers?.length ?? 1, usage: ended.usage }),
       );
     } catch (error) {
-      show({ kind: "failed", error });
+      show(signal.aborted ? { kind: "done", run: { kind: "stopped" } } : { kind: "failed", error });
     }
-  }, [parts, tasks]);
+  }, [parts, tasks, names]);
 
   useEffect(() => {
     if (!isAutomatic || isShown) return;

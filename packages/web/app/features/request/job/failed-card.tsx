@@ -4,8 +4,9 @@ import type { ReactNode } from "react";
 import type { Hex } from "viem";
 import { Card, Note, Wait } from "../../../ui/index.ts";
 import { run } from "../../../workers/run.ts";
-import { buildParts } from "../build-parts.ts";
+import { buildParts, getContentKey } from "../build-parts.ts";
 import { Logs } from "../logs.tsx";
+import { listSpacedNames, nameParts } from "../name-parts.ts";
 import { prepareFiles } from "../table/prepare.ts";
 import { describeCause } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
@@ -21,9 +22,16 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
     queryFn: async ({ signal }) => {
       const form = await findForm(jobId);
       if (form === undefined || form.draft.each !== undefined) return null;
-      const built = buildParts(form.draft, await prepareFiles(form), engines);
-      const ended = built.problems === undefined ? await run(built, signal) : undefined;
-      return ended?.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
+
+      const { draft } = form;
+      const files = await prepareFiles(form);
+      const built = buildParts(draft, files, engines);
+      if (built.problems !== undefined) return null;
+
+      const names = listSpacedNames(draft, files);
+      const wasPreviewed = draft.fileNames?.key === (await getContentKey(built, [], names));
+      const ended = await run(nameParts(built, names, wasPreviewed ? draft.fileNames : undefined), signal);
+      return ended.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });
   return (

@@ -1,0 +1,134 @@
+// A data file such as `May sales.csv` can reach a program under that name, or as `May_sales.csv`. Programs exist for
+// both spellings, so previews show which one a program needs. This file also runs in browsers.
+import { equalBytes, FailureCause, type Package, readTaskResults } from "@quorate/core";
+import type { RunResult } from "@quorate/sandbox";
+import { guessSpacedNames, searchSpacedNames } from "../legacy/spaced-names.ts";
+import type { MapTask } from "../tasks/package-tasks.ts";
+import { buildTrialPackage, sampleTasks } from "../tasks/trial.ts";
+import { renameFiles, type SpacedNames } from "./file-names.ts";
+
+/** The files that keep their spaces. */
+export type NameChoice = { readonly kept: SpacedNames; readonly isGuess: boolean };
+
+type Run = (pkg: Package) => Promise<RunResult>;
+
+/** A run with some files renamed. `opened` has their names with underscores. */
+type Trial = { readonly kept: SpacedNames; readonly result: RunResult; readonly opened: ReadonlySet<string> };
+
+/**
+ * Finds the spelling under which a program opens its files, or else the one under which it succeeds.
+ *
+ * @param pkg Has the files under their names with underscores.
+ * @param run Without it, the choice is a guess.
+ * @param tasks A batch's tasks, of which a few are run.
+ */
+export async function chooseFileNames(
+  pkg: Package,
+  names: SpacedNames,
+  run: Run | undefined,
+  tasks: readonly MapTask[] = [],
+): Promise<NameChoice> {
+  if (names.size === 0) return { kept: names, isGuess: false };
+
+  const guess = guessSpacedNames(pkg, names, tasks);
+  if (run === undefined) return { kept: guess, isGuess: true };
+
+  const sample = tasks.length === 0 ? [] : sampleTasks(tasks).map((number) => tasks[number] as MapTask);
+  const attempt = (kept: SpacedNames): Promise<Trial> => runRenamed(pkg, kept, run, sample);
+  const opensAll = ({ opened }: Trial): boolean => [...names.keys()].every((name) => opened.has(name));
+
+  const plain = await attempt(new Map());
+  const released = searchSpacedNames(pkg, names);
+  const isUndisputed = released.size + guess.size === 0 && plain.result.kind === "ok" && opensAll(plain);
+  if (isUndisputed) return { kept: plain.kept, isGuess: false };
+
+  // Of equally good spellings the first wins, so those whose rules hashes may be published come first.
+  const trials = [plain];
+  const isNew = (kept: SpacedNames): boolean => !trials.some((trial) => isSame(trial.kept, kept));
+  for (const kept of [released, guess, names]) if (isNew(kept)) trials.push(await attempt(kept));
+  while (!trials.some(opensAll) && isNew(mixSpellings(names, trials)))
+    trials.push(await attempt(mixSpellings(names, trials)));
+
+  const finders = await dropThoseMissingFiles(trials, () => attempt(toDecoys(pkg, names)));
+  const best = finders.every(hasCrashed) ? finders : finders.filter((trial) => !hasCrashed(trial));
+  const [first = plain] = best;
+  if (best.length === 1 && first.result.kind !== "report") return { kept: first.kept, isGuess: false };
+
+  // Equal results prove nothing about the data that replaces an empty file, or about the other tasks.
+  const hasPlaceholder = [...names.keys()].some((name) => pkg.files.get(name)?.length === 0);
+  const isPartial = hasPlaceholder || (sample.length < tasks.length && !opensAll(first));
+  const matchesFirst = ({ result }: Trial, read = (output: Uint8Array) => output): boolean =>
+    !isPartial && hasSameOutput(first.result, result, read);
+  if (best.every((trial) => matchesFirst(trial))) return { kept: first.kept, isGuess: false };
+
+  const onlyPrintsNames = best.some((trial) => isSame(trial.kept, names) && matchesFirst(trial, withUnderscores));
+  const guessed = onlyPrintsNames ? undefined : best.find(({ kept }) => isSame(kept, guess));
+  return { kept: (guessed ?? first).kept, isGuess: true };
+}
+
+async function runRenamed(pkg: Package, kept: SpacedNames, run: Run, sample: readonly MapTask[]): Promise<Trial> {
+  const renamed = renameFiles(pkg, kept);
+  const result = await run(sample.length === 0 ? renamed : buildTrialPackage(renamed, sample));
+
+  const seen = new Set(result.kind === "report" ? [] : result.openedFiles);
+  const opened = new Set([...pkg.files.keys()].filter((name) => seen.has(kept.get(name) ?? name)));
+  return { kept, opened, result: sample.length === 0 ? result : failIfAllTasksFail(result) };
+}
+
+function failIfAllTasksFail(result: RunResult): RunResult {
+  if (result.kind !== "ok") return result;
+
+  const allFail = readTaskResults(result.output).every(
+    (task) => task.kind === "failed" && task.cause === "NonZeroExit",
+  );
+  return allFail ? { ...result, kind: "failed", cause: FailureCause.NonZeroExit, exitCode: 1 } : result;
+}
+
+/** Keeps the spaces of the files that were only opened with them, for a program that uses both spellings. */
+function mixSpellings(names: SpacedNames, trials: readonly Trial[]): SpacedNames {
+  const needsSpaces = (name: string): boolean => {
+    const finders = trials.filter(({ opened }) => opened.has(name));
+    return finders.length > 0 && finders.every(({ kept }) => kept.has(name));
+  };
+  return new Map([...names].filter(([name]) => needsSpaces(name)));
+}
+
+/**
+ * Drops each trial that opened only some of another's files. A file that's also opened under a made-up name doesn't
+ * count: the program takes whatever it finds, so it may have skipped that file on purpose.
+ */
+async function dropThoseMissingFiles(
+  trials: readonly Trial[],
+  runDecoy: () => Promise<Trial>,
+): Promise<readonly Trial[]> {
+  const listMissed = ({ opened, result }: Trial): readonly string[] =>
+    trials
+      .filter((other) => result.kind !== "report" && [...opened].every((name) => other.opened.has(name)))
+      .flatMap((other) => [...other.opened].filter((name) => !opened.has(name)));
+
+  const mayHaveSkipped = trials.some((trial) => !hasCrashed(trial) && listMissed(trial).length > 0);
+  const decoy = mayHaveSkipped ? await runDecoy() : undefined;
+  return trials.filter((trial) => listMissed(trial).every((name) => decoy?.opened.has(name)));
+}
+
+function toDecoys({ files }: Package, names: SpacedNames): SpacedNames {
+  const decoys = [...names].map(([name, spaced]) => [name, spaced.replaceAll(/[ ()]/g, "-")] as const);
+  return new Map(decoys.filter(([, decoy]) => !files.has(decoy)));
+}
+
+/** A run that hit a limit may still succeed with a higher one. */
+function hasCrashed({ result }: Trial): boolean {
+  return result.kind === "failed" && (result.cause === FailureCause.NonZeroExit || result.cause === FailureCause.Trap);
+}
+
+function hasSameOutput(one: RunResult, other: RunResult, read: (output: Uint8Array) => Uint8Array): boolean {
+  return one.kind === "ok" && other.kind === "ok" && equalBytes(read(one.output), read(other.output));
+}
+
+function withUnderscores(output: Uint8Array): Uint8Array {
+  return output.map((byte) => (" ()".includes(String.fromCharCode(byte)) ? "_".charCodeAt(0) : byte));
+}
+
+function isSame(one: SpacedNames, other: SpacedNames): boolean {
+  return one.size === other.size && [...one.keys()].every((name) => other.has(name));
+}
