@@ -13,6 +13,7 @@ type LoginOptions = {
   readonly claim: string;
   readonly scope: string;
   readonly url?: string;
+  readonly allowStaleLogin?: boolean;
 };
 
 /** Registers `data-provider login`. */
@@ -25,12 +26,16 @@ export function loginCommand(command: Command): void {
     .option("--claim <name>", "the claim that holds a person's reference", "sub")
     .option("--scope <scopes>", "the scopes that release that claim", "openid")
     .option("--url <url>", "your server's public URL (default: the one you joined with)")
+    .option(
+      "--allow-stale-login",
+      "accept an open session, if the issuer can't prove a fresh login. Unsafe on shared devices",
+    )
     .action(action(connectLogin));
 }
 
 async function connectLogin(context: Context, issuer: string, options: LoginOptions): Promise<void> {
   const { home, output } = context;
-  const { clientId, clientSecretFile, claim, scope } = options;
+  const { clientId, clientSecretFile, claim, scope, allowStaleLogin } = options;
   const settings = readDataProviderSettings(home);
 
   const url = options.url ?? (hasJoined(home) ? readMembership(context).dataProviderUrl : undefined);
@@ -38,10 +43,12 @@ async function connectLogin(context: Context, issuer: string, options: LoginOpti
 
   const redirectUri = `${url.replace(/\/$/, "")}/consent/callback`;
   const clientSecret = clientSecretFile && readTextFile(clientSecretFile, "client secret").trim();
-  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope };
+  const login = { issuer, clientId, clientSecret, redirectUri, claim, scope, allowStaleLogin };
   (await loadDataProvider()).parseDomainConfig({ ...buildDataProviderConfig(context), login });
 
   const file = writeDataProviderSettings(home, { ...settings, login });
+  if (allowStaleLogin)
+    output.warn("On a shared device, the next user can now read the last person's record, and agree for them.");
   output.result({ redirectUri, settings: file }, [
     `Saved in ${file}. At the issuer, allow this redirect URI: ${redirectUri}`,
     "Then restart your server, and try a check about yourself.",

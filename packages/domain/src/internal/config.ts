@@ -67,6 +67,11 @@ export type LoginConfig = {
   readonly claim: string;
   /** The scopes that release that claim, separated by spaces. */
   readonly scope: string;
+  /**
+   * Accepts a session that is already open at the issuer, for one that can't prove a fresh login. The next user of a
+   * shared device can then read the last person's record, and agree for them.
+   */
+  readonly allowStaleLogin?: boolean | undefined;
 };
 
 /** Where a domain provider's agent lives and what it does. */
@@ -237,6 +242,7 @@ const loginSchema = z.strictObject({
     .string()
     .regex(/(^| )openid( |$)/, "must include openid")
     .default("openid"),
+  allowStaleLogin: z.boolean().optional(),
 });
 
 /** Schema of the agent's configuration. Unknown members are refused. */

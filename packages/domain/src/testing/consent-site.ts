@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
-import { FatalError, RetryableError, silentLogger } from "@quorate/core";
+import { FatalError, type Logger, RetryableError, silentLogger } from "@quorate/core";
 import {
   generateAnswerKey,
   generateNonce,
@@ -39,9 +39,13 @@ export class ConsentSite {
   readonly checks: Map<string, Check> = new Map();
   #url = "";
 
-  static async start(t: TestContext, settings: Record<string, unknown> = {}): Promise<ConsentSite> {
+  static async start(
+    t: TestContext,
+    settings: Record<string, unknown> = {},
+    logger: Logger = silentLogger,
+  ): Promise<ConsentSite> {
     const site = new ConsentSite();
-    const world = await World.start({ config: settings, mailbox: site.#createMailbox() });
+    const world = await World.start({ config: settings, logger, mailbox: site.#createMailbox() });
     const config = { ...world.config(), listen: { host: "127.0.0.1", port: 0 } };
     const unused = (): never => assert.fail();
     const ports = {

@@ -31,12 +31,18 @@ export const english: Words = {
     getCode: "No code? Ask us for one. Never give it to the asker. It works once.",
     ownKey:
       "If you enrolled with your own key, you can instead paste this page's address into the Quorate app that you trust. Never type that key here.",
-    loginFailed: "The sign-in didn't work. Try again, or contact us.",
     recordChanged: "Your record has just changed, so nothing was sent. Please look again.",
     closingIn: "Careful: questions are closing in on your exact number.",
     together: "Anyone with all your answers will know:",
     forever: "Agree only if your record is right. They can prove the answer to anyone, and you can't take it back.",
     noReason: "If you decline, they stop waiting. They don't learn why.",
+  },
+  loginProblems: {
+    setup:
+      "Our sign-in isn't set up correctly. Nothing is wrong with your account. Please tell us, and ask for a code.",
+    stale:
+      "You have to sign in again for each question, but an earlier sign-in was reused. Sign out of your account with us, and try again.",
+    other: "The sign-in didn't work. Try again, or contact us.",
   },
   codeProblems: {
     codeMalformed: "A code has 16 letters and digits. Compare it with the one that we gave you.",

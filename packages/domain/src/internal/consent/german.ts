@@ -31,13 +31,19 @@ export const german: Words = {
     getCode: "Einen Code bekommen Sie bei uns. Geben Sie ihn nie weiter. Er gilt einmal.",
     ownKey:
       "Mit einem eigenen Schlüssel können Sie stattdessen die Adresse dieser Seite in der Quorate-App Ihres Vertrauens einfügen. Geben Sie den Schlüssel nie hier ein.",
-    loginFailed: "Die Anmeldung hat nicht geklappt. Versuchen Sie es erneut, oder wenden Sie sich an uns.",
     recordChanged: "Ihr Eintrag hat sich gerade geändert, daher wurde nichts gesendet. Bitte prüfen Sie ihn erneut.",
     closingIn: "Vorsicht: Die Fragen grenzen Ihren genauen Wert ein.",
     together: "Wer alle Ihre Antworten kennt, weiß dann:",
     forever:
       "Willigen Sie nur ein, wenn Ihr Eintrag stimmt. Die Antwort lässt sich jedem beweisen und nicht zurücknehmen.",
     noReason: "Wenn Sie ablehnen, endet die Anfrage. Den Grund geben wir nicht weiter.",
+  },
+  loginProblems: {
+    setup:
+      "Unsere Anmeldung ist nicht richtig eingerichtet. An Ihrem Konto liegt es nicht. Bitte sagen Sie uns Bescheid, und lassen Sie sich einen Code geben.",
+    stale:
+      "Sie müssen sich für jede Frage neu anmelden, aber eine frühere Anmeldung wurde übernommen. Melden Sie sich von Ihrem Konto bei uns ab, und versuchen Sie es erneut.",
+    other: "Die Anmeldung hat nicht geklappt. Versuchen Sie es erneut, oder wenden Sie sich an uns.",
   },
   codeProblems: {
     codeMalformed: "Ein Code hat 16 Buchstaben und Ziffern. Vergleichen Sie ihn mit dem, den Sie von uns haben.",

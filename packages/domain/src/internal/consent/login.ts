@@ -1,3 +1,4 @@
+import { type Clock, systemClock, unixSeconds } from "@quorate/core";
 import * as oidc from "openid-client";
 import type { LoginConfig } from "../config.ts";
 
@@ -6,30 +7,70 @@ export type LoginChecks = {
   readonly pkceCodeVerifier: string;
   readonly expectedState: string;
   readonly expectedNonce: string;
+  /** In Unix seconds. */
+  readonly startedAt: number;
 };
 
 /** The data provider's own login, through OpenID Connect's authorization code flow with PKCE. */
 export type Login = {
-  /** @param isSwitching Asks for a new login, even if the person is signed in at the issuer. */
+  /** @param isSwitching Asks for a new login even with `allowStaleLogin`. */
   start(isSwitching: boolean): Promise<{ readonly url: string; readonly checks: LoginChecks }>;
   /** Redeems the callback's query string, and returns the person's reference. */
   finish(search: string, checks: LoginChecks): Promise<string>;
 };
 
+/** One for each way of sending the secret, with the likelier one first. */
+type Clients = readonly [oidc.Configuration, oidc.Configuration?];
+
+type Tokens = Awaited<ReturnType<typeof oidc.authorizationCodeGrant>>;
+
+/** Why a sign-in failed. Only the operator can mend a `setup`, and a `stale` login reused an open session. */
+export const LOGIN_PROBLEMS = ["setup", "stale", "other"] as const;
+
+export type LoginProblem = (typeof LOGIN_PROBLEMS)[number];
+
+/** A sign-in that the issuer would allow, but this server doesn't. */
+class LoginRefused extends Error {
+  readonly kind: LoginProblem;
+
+  constructor(kind: LoginProblem, message: string) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
 const TIMEOUT_S = 15;
 
+/** Both sides round their times, and an issuer's servers may differ a little. */
+const TOLERANCE_S = 5;
+
+const OPT_OUT =
+  "If the issuer can't do that, set login.allowStaleLogin. The next user of a shared device can then read a record.";
+
 /** Creates the client. It first contacts the issuer for a sign-in, so that an outage there stops nothing else. */
-export function createLogin(config: LoginConfig): Login {
-  const { redirectUri, scope, claim } = config;
-  let client: oidc.Configuration | undefined;
+export function createLogin(config: LoginConfig, clock: Clock = systemClock): Login {
+  const { redirectUri, scope, claim, allowStaleLogin = false } = config;
+  let clients: Clients | undefined;
+
+  // The issuer doesn't publish which way of sending the secret this client is registered for.
+  const redeem = async ([first, other]: Clients, url: URL, checks: LoginChecks): Promise<Tokens> => {
+    try {
+      return await oidc.authorizationCodeGrant(first, url, checks);
+    } catch (error) {
+      if (other === undefined || !isClientRefused(error)) throw error;
+      clients = [other, first];
+      return await oidc.authorizationCodeGrant(other, url, checks);
+    }
+  };
 
   return {
     async start(isSwitching) {
-      client ??= await discover(config);
+      clients ??= await discover(config);
       const checks = {
         pkceCodeVerifier: oidc.randomPKCECodeVerifier(),
         expectedState: oidc.randomState(),
         expectedNonce: oidc.randomNonce(),
+        startedAt: unixSeconds(clock),
       };
       const parameters = new URLSearchParams([
         ["redirect_uri", redirectUri],
@@ -39,32 +80,75 @@ export function createLogin(config: LoginConfig): Login {
         ["state", checks.expectedState],
         ["nonce", checks.expectedNonce],
       ]);
-      if (isSwitching) parameters.set("prompt", "login");
-      return { url: oidc.buildAuthorizationUrl(client, parameters).href, checks };
+      if (isSwitching || !allowStaleLogin) parameters.set("prompt", "login");
+      if (!allowStaleLogin) parameters.set("max_age", "0");
+      return { url: oidc.buildAuthorizationUrl(clients[0], parameters).href, checks };
     },
 
     async finish(search, checks) {
-      client ??= await discover(config);
-      const tokens = await oidc.authorizationCodeGrant(client, new URL(search, redirectUri), checks);
+      clients ??= await discover(config);
+      const tokens = await redeem(clients, new URL(search, redirectUri), checks);
 
       // Expecting a nonce requires an ID token.
       const idToken = tokens.claims() as oidc.IDToken;
+      if (!allowStaleLogin) requireFresh(idToken, unixSeconds(clock) - checks.startedAt);
+
+      const [client] = clients;
       const claims = claim in idToken ? idToken : await oidc.fetchUserInfo(client, tokens.access_token, idToken.sub);
       return readReference(claims, claim);
     },
   };
 }
 
-function discover({ issuer, clientId, clientSecret }: LoginConfig): Promise<oidc.Configuration> {
-  const authenticate: oidc.ClientAuth = (server, ...rest) => {
-    const takesPost = server.token_endpoint_auth_methods_supported?.includes("client_secret_post");
-    const method = takesPost ? oidc.ClientSecretPost : oidc.ClientSecretBasic;
-    return (clientSecret === undefined ? oidc.None() : method(clientSecret))(server, ...rest);
-  };
-
+async function discover({ issuer, clientId, clientSecret }: LoginConfig): Promise<Clients> {
   // The configuration allows HTTP only on loopback.
   const execute = issuer.startsWith("http:") ? [oidc.allowInsecureRequests] : [];
-  return oidc.discovery(new URL(issuer), clientId, undefined, authenticate, { execute, timeout: TIMEOUT_S });
+  const connect = (method: oidc.ClientAuth): Promise<oidc.Configuration> =>
+    oidc.discovery(new URL(issuer), clientId, undefined, method, { execute, timeout: TIMEOUT_S });
+
+  const client = await connect(clientSecret === undefined ? oidc.None() : oidc.ClientSecretBasic(clientSecret));
+  const server = client.serverMetadata();
+  if (server.issuer.includes("{")) {
+    throw new LoginRefused(
+      "setup",
+      "login.issuer stands for many tenants, and each of them could claim anyone's reference. Use your own tenant's URL.",
+    );
+  }
+  if (clientSecret === undefined) return [client];
+
+  const post = await connect(oidc.ClientSecretPost(clientSecret));
+  return server.token_endpoint_auth_methods_supported?.includes("client_secret_post") ? [post, client] : [client, post];
+}
+
+/** A browser can strip the request for a new login. Only durations are compared, so the issuer's clock may be off. */
+function requireFresh({ iat: issuedAt, auth_time: loggedInAt }: oidc.IDToken, elapsedS: number): void {
+  if (typeof loggedInAt !== "number")
+    throw new LoginRefused("setup", `The ID token has no auth_time, which has to prove a fresh login. ${OPT_OUT}`);
+
+  const isFresh = issuedAt - loggedInAt <= elapsedS + TOLERANCE_S;
+  if (!isFresh)
+    throw new LoginRefused("stale", `The issuer has to ask for a new login, but reused a session. ${OPT_OUT}`);
+}
+
+export function classifyLoginError(error: unknown): LoginProblem {
+  if (error instanceof LoginRefused) return error.kind;
+  return isClientRefused(error) ? "setup" : "other";
+}
+
+/** Whether the token endpoint rejected the client, and not the person's code. */
+function isClientRefused(error: unknown): boolean {
+  if (error instanceof oidc.WWWAuthenticateChallengeError) return error.cause.some(({ scheme }) => scheme === "basic");
+  return error instanceof oidc.ResponseBodyError && ["invalid_client", "unauthorized_client"].includes(error.error);
+}
+
+/** The issuer's own words for a refusal. The rest of an error's cause may hold tokens. */
+export async function readRefusal(error: unknown): Promise<Record<"code" | "description", string | undefined>> {
+  const isChallenge = error instanceof oidc.WWWAuthenticateChallengeError;
+  const body = isChallenge ? await error.response.json().catch(() => error.cause[0]?.parameters) : error;
+
+  const { error: code, error_description: description } = Object(body) as Record<string, unknown>;
+  const shorten = (text: unknown): string | undefined => (typeof text === "string" ? text.slice(0, 300) : undefined);
+  return { code: shorten(code), description: shorten(description) };
 }
 
 /** Reads a person's reference from their claims, in the form that imports store. */

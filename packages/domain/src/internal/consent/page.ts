@@ -30,7 +30,7 @@ const REFRESH_S = 2;
 /** Creates the routes of the consent page. */
 export function createConsentPage(context: ConsentContext): Router {
   const { config, logger } = context;
-  const login = config.login && createLogin(config.login);
+  const login = config.login && createLogin(config.login, context.clock);
   const findLink = createLinks(context);
   const getSource = createSourceResolver(randomBytes(32));
   const reads = createRateLimiter(config.limits.readsPerMinute);

@@ -3,13 +3,14 @@ import type { DomainConfig } from "../config.ts";
 import { formatIntervals, formatName, formatStatement, formatValue } from "./format.ts";
 import { type Content, type Html, html, renderPage } from "./layout.ts";
 import type { Link } from "./links.ts";
+import type { LoginProblem } from "./login.ts";
 import type { Obstacle, Review } from "./review.ts";
 import type { CodeProblem } from "./sign-in.ts";
 import type { Ending, Words } from "./words.ts";
 
 /** What the consent page shows. */
 export type Screen =
-  | { readonly kind: "start"; readonly link: Link; readonly hasFailed: boolean }
+  | { readonly kind: "start"; readonly link: Link; readonly problem: LoginProblem | undefined }
   | { readonly kind: "code"; readonly link: Link; readonly problem?: CodeProblem }
   | { readonly kind: "review"; readonly link: Link; readonly review: Review; readonly hasChanged: boolean }
   | { readonly kind: "obstacle"; readonly link: Link; readonly obstacle: Obstacle }
@@ -38,11 +39,11 @@ function getContent(screen: Screen, site: Site): Content {
   }
 }
 
-function showStart({ link, hasFailed }: ScreenOfKind<"start">, { words }: Site): Content {
+function showStart({ link, problem }: ScreenOfKind<"start">, { words }: Site): Content {
   const { labels, sentences } = words;
   return {
     title: labels.startTitle,
-    body: html`${hasFailed && showAlert(sentences.loginFailed)}${showQuestion(link, words)}
+    body: html`${problem && showAlert(words.loginProblems[problem])}${showQuestion(link, words)}
       <p>${sentences.seeFirst}</p>
       <small>${sentences.checkAddress}</small>`,
     actions: [

@@ -4,7 +4,7 @@ import type { ConsentContext } from "./context.ts";
 import type { Cookies } from "./cookies.ts";
 import { agree, decline } from "./decide.ts";
 import { findLinkKey, type Link } from "./links.ts";
-import type { Login } from "./login.ts";
+import { classifyLoginError, LOGIN_PROBLEMS, type Login, readRefusal } from "./login.ts";
 import { reviewLink } from "./review.ts";
 import type { Screen } from "./screens.ts";
 import { findSession, redeemCode, signOut } from "./sign-in.ts";
@@ -33,7 +33,7 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
 
   if (session === undefined) {
     if (visit.login === undefined || query.has("code")) return { kind: "code", link };
-    return { kind: "start", link, hasFailed: query.has("failed") };
+    return { kind: "start", link, problem: LOGIN_PROBLEMS.find((problem) => problem === query.get("failed")) };
   }
 
   const review = await reviewLink(visit, link, session.subject);
@@ -98,11 +98,9 @@ async function startLogin(visit: Visit, link: Link, isSwitching: boolean): Promi
   }
 }
 
-/** The error's cause may hold tokens, so it isn't logged. */
-function failLogin({ logger }: Visit, link: Pick<Link, "secret">, error: unknown): Step {
-  const { message, error: code } = error as Error & { readonly error?: string };
-  logger.info("login_failed", { reason: message, code: code?.slice(0, 64) });
-  return reload(link, "?failed");
+async function failLogin({ logger }: Visit, link: Pick<Link, "secret">, error: unknown): Promise<Step> {
+  logger.info("login_failed", { reason: (error as Error).message, ...(await readRefusal(error)) });
+  return reload(link, `?failed=${classifyLoginError(error)}`);
 }
 
 function isOpen(visit: Visit, link: Link): boolean {

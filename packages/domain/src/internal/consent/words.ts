@@ -1,4 +1,5 @@
 import type { RangeRelation, Relation } from "@quorate/proofs";
+import type { LoginProblem } from "./login.ts";
 import type { Obstacle } from "./review.ts";
 import type { CodeProblem } from "./sign-in.ts";
 
@@ -13,7 +14,6 @@ type Sentence =
   | "checkAddress"
   | "getCode"
   | "ownKey"
-  | "loginFailed"
   | "recordChanged"
   | "closingIn"
   | "together"
@@ -26,6 +26,7 @@ export type Words = {
   readonly locale: string;
   readonly labels: Readonly<Record<Title | Field | Action, string>>;
   readonly sentences: Readonly<Record<Sentence, string>>;
+  readonly loginProblems: Readonly<Record<LoginProblem, string>>;
   readonly codeProblems: Readonly<Record<CodeProblem, string>>;
   readonly obstacles: Readonly<Record<Obstacle, Message>>;
   readonly endings: Readonly<Record<Ending, Message>>;
