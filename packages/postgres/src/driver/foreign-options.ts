@@ -17,7 +17,7 @@ const IGNORED = [
 ];
 
 /** Drops such options, or replaces them with libpq's. It refuses those that it can't honor. */
-export function translateOptions(given: Readonly<Record<string, string>>): Record<string, string> {
+export function translateOptions(given: Record<string, string>): Record<string, string> {
   const { schema = "public", sslidentity, sslaccept, ...options } = given;
   for (const name of IGNORED) delete options[name];
 
