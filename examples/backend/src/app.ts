@@ -4,9 +4,7 @@ import type { Hex } from "viem";
 
 /** What this service needs from a connection. */
 export type Jobs = Pick<Connection, "certify"> & {
-  runJob(
-    request: JobRequest,
-  ): Promise<{
+  runJob(request: JobRequest): Promise<{
     readonly jobId: Hex;
     readonly text: string;
     readonly warnings: readonly string[];
