@@ -36,7 +36,7 @@ function listCalls(checker: ts.TypeChecker, connect: ts.Symbol): ReadonlyMap<str
 
 function getResult(checker: ts.TypeChecker, signature: ts.Signature): ts.Type {
   const type = signature.getReturnType();
-  return checker.getAwaitedType(type) ?? type;
+  return (checker.getAwaitedType(type) ?? type).getNonNullableType();
 }
 
 function compareSection(section: string, name: string, checker: ts.TypeChecker, signature: ts.Signature): string[] {
