@@ -544,6 +544,8 @@ it("years, months and order numbers aren't proposed as amounts, but amounts for 
   for (const column of [
     "Year built,1898,1954,2001",
     "Year built,0,1754,1801",
+    "Year founded,1209,1386,1861",
+    "Birth month,1,7,12",
     "YearBuilt,1898,1954,2001",
     "Baujahr,1898,1954,2001",
     "Year,800,1066,476",
@@ -567,6 +569,9 @@ it("years, months and order numbers aren't proposed as amounts, but amounts for 
     "Year to date,1200,1500,2400",
     "Year total,1200,1500,2400",
     "Full year sales,520,18400,7300",
+    "Full year sales,1200,2400,900",
+    "Fiscal year revenue,1200,1500,2400",
+    "Hours month,8,12,5",
     "Sales this month,1,7,12",
     "Rent/month,1800,1950,2000",
     "Quarter sales,1898,1954,2001",

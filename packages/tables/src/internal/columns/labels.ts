@@ -12,15 +12,18 @@ const ONLY_PERIODS = new RegExp(`^(?:${PERIOD} ?)+$`);
 const HAS_PERIOD = new RegExp(`${PERIOD}\\b`);
 /** The span that an amount is for: "per year", "rent/month", "year to date", "year 2". */
 const SPAN = new RegExp(
-  `(?:\\b(?:this|last|next|prior|previous|current|per|a|pro|dieses|letztes) |\\bvor|(?<!${PERIOD}) / )${PERIOD}|${PERIOD} (?:to date|end \\p{L}|\\d)`,
+  `(?:\\b(?:this|last|next|prior|previous|current|full|each|per|a|pro|dieses|letztes) |\\bvor|(?<!${PERIOD}) / )${PERIOD}|${PERIOD} (?:to date|end \\p{L}|\\d)`,
   "u",
 );
 const AMOUNT = /\p{Sc}|\b(?:amount|total|sum|eur|usd|betrag|summe)\b/u;
 /** A year, alone or with a month, week, day or second year: 1898, 202401, 2024.1, 012024, 20242025. */
 const CALENDAR_NUMBER = /^(?:(?:1\d|2[0-5])\d\d(?:\.0)?|(?:19|20)\d\d(?:\.\d\d?|\d{1,4})|[01]?\d\.?(?:19|20)\d\d)$/;
 const YEAR = /^(?:1[6-9]|20)\d\d$/;
+const DISTANT_YEAR = /^(?:1[0-7]|2[1-5])\d\d(?:\.0)?$/;
 const YEAR_AND_MONTH = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])$/;
 const MONTH = /^(?:0?[1-9]|1[0-2])$/;
+/** Small amounts look like months, so "Hours month" isn't enough. */
+const MONTH_HEADING = /^(?:\S*|(?:billing|birth|calendar|end|fiscal|start) )(?:month|monat)$|^month (?:of|\w+ed)\b/;
 
 /** Whether a column's numbers aren't meant to be summed. */
 export function holdsLabels(heading: string, cells: readonly string[]): boolean {
@@ -40,13 +43,16 @@ function holdsPeriods(heading: string, words: string, cells: readonly string[]):
   if (namesYear) {
     if (ONLY_PERIODS.test(words.replaceAll("/ ", ""))) return true;
 
-    const dated = cells.filter((cell) => CALENDAR_NUMBER.test(cell.replace(/^\D+|\D+$/g, "")));
+    // Before a noun, as in "Fiscal year sales", only recent years rule out an amount.
+    const isSubject = /(?:year|jahr)(?:$| (?:of|built|\w+ed)\b)/.test(words);
+    const numbers = cells.map((cell) => cell.replace(/^\D+|\D+$/g, ""));
+    const dated = numbers.filter((text) => CALENDAR_NUMBER.test(text) && (isSubject || !DISTANT_YEAR.test(text)));
     return dated.length > cells.filter((cell) => /[1-9]/.test(cell)).length / 2;
   }
 
   // Other headings need every cell to agree: "Baujahr", "Billing month".
   const areAll = (pattern: RegExp): boolean => cells.every((cell) => pattern.test(cell));
-  const namesMonth = /^(?:\S+ ?)?(?:month|monat)$|^month (?:of|\w+ed)\b/.test(words);
+  const namesMonth = MONTH_HEADING.test(words);
   return areAll(YEAR_AND_MONTH) || (/year|jahr/.test(words) && areAll(YEAR)) || (namesMonth && areAll(MONTH));
 }
 
