@@ -49,7 +49,7 @@ export async function chooseFileNames(
   while (!trials.some(opensAll) && isNew(mixSpellings(names, trials)))
     trials.push(await attempt(mixSpellings(names, trials)));
 
-  const finders = await dropThoseMissingFiles(trials, () => attempt(toDecoys(pkg, names)));
+  const finders = await dropThoseMissingFiles(trials, () => findOpenedByPattern(pkg, names, attempt));
   const best = finders.every(hasCrashed) ? finders : finders.filter((trial) => !hasCrashed(trial));
   const [first = plain] = best;
   if (best.length === 1 && first.result.kind !== "report") return { kept: first.kept, isGuess: false };
@@ -99,7 +99,7 @@ function mixSpellings(names: SpacedNames, trials: readonly Trial[]): SpacedNames
  */
 async function dropThoseMissingFiles(
   trials: readonly Trial[],
-  runDecoy: () => Promise<Trial>,
+  findSkippable: () => Promise<readonly string[]>,
 ): Promise<readonly Trial[]> {
   const listMissed = ({ opened, result }: Trial): readonly string[] =>
     trials
@@ -107,13 +107,36 @@ async function dropThoseMissingFiles(
       .flatMap((other) => [...other.opened].filter((name) => !opened.has(name)));
 
   const mayHaveSkipped = trials.some((trial) => !hasCrashed(trial) && listMissed(trial).length > 0);
-  const decoy = mayHaveSkipped ? await runDecoy() : undefined;
-  return trials.filter((trial) => listMissed(trial).every((name) => decoy?.opened.has(name)));
+  const skippable = mayHaveSkipped ? await findSkippable() : [];
+  return trials.filter((trial) => listMissed(trial).every((name) => skippable.includes(name)));
 }
 
-function toDecoys({ files }: Package, names: SpacedNames): SpacedNames {
-  const decoys = [...names].map(([name, spaced]) => [name, spaced.replaceAll(/[ ()]/g, "-")] as const);
-  return new Map(decoys.filter(([, decoy]) => !files.has(decoy)));
+/** The files that a program also opens under a made-up name: without any separator, or with either. */
+async function findOpenedByPattern(
+  { files }: Package,
+  names: SpacedNames,
+  attempt: (names: SpacedNames) => Promise<Trial>,
+): Promise<readonly string[]> {
+  const listOpened = async (toDecoy: (name: string, spaced: string) => string): Promise<string[]> => {
+    const decoys = [...names].map(([name, spaced]) => [name, toDecoy(name, spaced)] as const);
+    const { kept, opened } = await attempt(new Map(decoys.filter(([, decoy]) => !files.has(decoy))));
+    return [...kept.keys()].filter((name) => opened.has(name));
+  };
+
+  const joined = await listOpened((_, spaced) => spaced.replaceAll(/[ ()]/g, "x"));
+  if (joined.length === names.size) return joined;
+
+  const withSpaces = await listOpened((_, spaced) => misspell(spaced));
+  const withoutSpaces = withSpaces.length === 0 ? [] : await listOpened(misspell);
+  return [...joined, ...withSpaces.filter((name) => withoutSpaces.includes(name))];
+}
+
+/** Swaps the last letter or digit before the extension for another of its kind. Different names stay different. */
+function misspell(name: string): string {
+  return name.replace(/[a-z\d](?=[ ()_-]*(?:\.\w+)?$)/i, (character) => {
+    if (/\d/.test(character)) return String((Number(character) + 5) % 10);
+    return String.fromCharCode(character.charCodeAt(0) + (/[a-m]/i.test(character) ? 13 : -13));
+  });
 }
 
 /** A run that hit a limit may still succeed with a higher one. */

@@ -71,6 +71,8 @@ test("warns if both spellings work with different results, and a skipped file st
   for (const [code, expected] of [
     ['sum((name) => name !== "Sales 2026.csv")', "100"],
     ['sum((name) => name !== "Sales_2026.csv")', "100"],
+    ['sum((name) => /^Sales[ _]\\d{4}\\.csv$/.test(name) && name !== "Sales 2026.csv")', "100"],
+    ['sum((name) => /^Sales[ _]\\d{4}\\.csv$/.test(name) && name !== "Sales_2026.csv")', "100"],
     ['print(names.join()); void "Sales 2026.csv"', UNDERSCORES.join()],
   ] as const) {
     const pkg = await load(code);
