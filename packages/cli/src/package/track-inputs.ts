@@ -33,8 +33,7 @@ export async function loadAndTrack(
   onInputs({
     inputsHash: isUnchanged ? createHash("sha256").update(given).digest("hex") : undefined,
     async loadReleased() {
-      // What a release guessed is no match for what the user has chosen.
-      const packages = answers.length === 0 ? await loadReleasedPackages(source, options) : [];
+      const packages = await loadReleasedPackages(source, options);
       return packages.map((each) => ({ pkg: each, autoLimits: getAutoLimits(source.limits, each.manifest.limits) }));
     },
   });
