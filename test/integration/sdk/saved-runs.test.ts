@@ -181,6 +181,21 @@ describe("a run's id", () => {
     assert.equal(await countPaid(), 0);
   });
 
+  it("cancels the request that replaces a canceled one", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await assert.rejects(quorate.runJob(invoice, DECLINE), { code: "RUN_DECLINED" });
+    await quorate.cancelRun("invoice");
+
+    let canceling: Promise<unknown> | undefined;
+    const onEvent = () => {
+      canceling ??= quorate.cancelRun("invoice");
+    };
+    const confirm = async () => Boolean(await canceling);
+    await assert.rejects(quorate.runJob(invoice, { onEvent, confirm }), { code: "JOB_CANCELED" });
+    await canceling;
+    assert.equal(await countPaid(), 0);
+  });
+
   it("erases all of a run's jobs, also after an interruption, and never pays again", async (t) => {
     const { quorate, store, values, countPaid } = await setUp(t);
     await assert.rejects(quorate.runJob(invoice, DECLINE), { code: "RUN_DECLINED" });

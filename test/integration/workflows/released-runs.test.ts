@@ -92,3 +92,15 @@ it("runBatch returns what 0.4.0 paid for with a warning, and the corrected resul
   assert.deepEqual(await runBatch(today), { text: "first\n", warns: true, paid });
   assert.deepEqual(await runBatch(today, "again"), { text: "first+second\n", warns: false, paid: paid + 1 });
 });
+
+it("a request that 0.4.0 left unpaid is replaced by its call, and not paid for by its id", async (t) => {
+  const home = await temporaryFolder(t);
+  const options = { network: market.network, wallet: market.chain.account(1), home, onWarning() {} };
+  const request = { id: "parts", program: "join.js", files: FILES, maxPrice: "1", spares: 0 };
+  const released = await (await importReleased<typeof today>("0.4.0", "packages/sdk/src/node.ts")).connect(options);
+  await assert.rejects(released.runJob(request, { confirm: () => false }), { code: "RUN_DECLINED" });
+
+  const quorate = await today.connect(options);
+  await assert.rejects(quorate.resumeRun("parts"), { code: "REQUEST_EXPIRED", message: /earlier release/ });
+  assert.equal((await quorate.runJob(request)).text, "first+second\n");
+});

@@ -3,7 +3,7 @@ import type { JobClient } from "../jobs/client.ts";
 import { claim } from "../jobs/engine/claim.ts";
 import { getRunKey } from "../jobs/engine/identity.ts";
 import { finishJob } from "../jobs/finish-job.ts";
-import { cancelRun, eraseRun, getRun, type RunStatus, requireRun } from "../jobs/manage-run.ts";
+import { cancelRun, eraseRun, getRun, type RunStatus, requirePayable, requireRun } from "../jobs/manage-run.ts";
 import { resumeSession } from "../jobs/resume-session.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
@@ -22,7 +22,7 @@ export type RunCalls = {
    * Continues a run without its program and data, and returns what `runJob` does, also after it has finished. It pays
    * for an unpaid request, and waits while another call has the run.
    *
-   * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`, `JOB_CANCELED`; what `runJob` throws.
+   * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`, `JOB_CANCELED`, `REQUEST_EXPIRED`; what `runJob` throws.
    */
   resumeRun(id: string, options?: RunOptions): Promise<RunOutput & WithWarnings & WithTables>;
   /**
@@ -63,6 +63,8 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
       const { saved, unlock } = await claim(client, getRunKey(client, id), options.signal);
       try {
         const run = requireRun(saved);
+        await requirePayable(client, run, options.signal);
+
         const notes = await readNotes(client, run);
         for (const warning of notes.warnings) context.warn(warning);
 

@@ -1,11 +1,11 @@
 // Reads, cancels and erases the run of a job by its idempotency key.
-import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core";
 import type { Hex } from "viem";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
 import { endCanceledRun } from "./cancel-job.ts";
 import type { JobClient } from "./client.ts";
-import { claim, requireLock } from "./engine/claim.ts";
+import { requireLock } from "./engine/claim.ts";
 import { getRunKey } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
 import { loadState, toRun } from "./engine/saved-state.ts";
@@ -14,6 +14,8 @@ import { getRuntime } from "./runtime.ts";
 import { unindexJob } from "./storage/run-index.ts";
 import { parseTombstone, saveTombstone } from "./storage/tombstone.ts";
 import type { Run } from "./types.ts";
+
+const POLL_MS = 50;
 
 /** Where a run stands. */
 export type RunStatus = {
@@ -48,10 +50,14 @@ export async function cancelRun(client: JobClient, id: string, signal?: AbortSig
   const wasCanceled = (await client.keyStore.get(jobId))?.canceledAt !== undefined;
   const canceled = await getRuntime(client).opener.cancel(jobId, signal);
 
-  // A repeated call cancels the request in order to replace it. Then it's the next one that counts.
-  if (wasCanceled) await (await claim(client, key, signal)).unlock();
-  const isReplaced = getLatest(requireRun(await loadState(client.runStore, key))).jobId !== jobId;
-  if (isReplaced) return await cancelRun(client, id, signal);
+  // A repeated call may be about to replace a request that was canceled before. Then it's the next one that counts.
+  const checkReplaced = async (): Promise<boolean | undefined> => {
+    const unlock = await client.runStore.lock(key);
+    const latest = getLatest(requireRun(await loadState(client.runStore, key).finally(unlock)));
+    if (latest.jobId !== jobId) return true;
+    return wasCanceled && unlock === undefined ? undefined : false;
+  };
+  if (await waitForLock(checkReplaced, POLL_MS, signal)) return await cancelRun(client, id, signal);
 
   await endCanceledRun(client, key, jobId);
   return canceled;
@@ -86,6 +92,24 @@ export function requireRun(state: RunState | undefined): RunState {
     "RUN_UNKNOWN",
     "No job was requested with this id, by this account and in this store. Check the id. " +
       "A runJob that hasn't published its request yet isn't found, and neither is a batch or a series.",
+  );
+}
+
+/**
+ * Refuses an unpaid request that only its call can renew: one that has expired, or that an earlier release loaded.
+ *
+ * @throws FatalError `REQUEST_EXPIRED`
+ */
+export async function requirePayable(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<void> {
+  const isFirst = getLatest(run).panel === "first";
+  const payment = isFirst ? await readPartStatus(getRuntime(client), run, 0, signal) : undefined;
+  if (payment?.isUnpaid !== true || payment.record.canceledAt !== undefined) return;
+  if (payment.isLive && run.callHash !== undefined) return;
+
+  throw new FatalError(
+    "REQUEST_EXPIRED",
+    `This run's request ${payment.isLive ? "is from an earlier release" : "has expired"}, and you haven't paid. ` +
+      "Repeat its runJob with the same id.",
   );
 }
 

@@ -3,12 +3,13 @@ import { type Call, type Job, type Reloaded, toPackagedDraft, withWork } from ".
 import type { LoadedWork } from "../connect/front-end.ts";
 import { describeTables } from "../connect/load-work.ts";
 import type { JobClient } from "../jobs/client.ts";
-import { claimPaid, type PaidClaim } from "../jobs/engine/claim.ts";
+import { claim, claimPaid, hasPaid, type PaidClaim } from "../jobs/engine/claim.ts";
 import { getRunKey } from "../jobs/engine/identity.ts";
 import { findRunsOfPackage, type JobCall } from "../jobs/engine/match-run.ts";
 import { loadState } from "../jobs/engine/saved-state.ts";
-import type { RunState } from "../jobs/engine/state.ts";
+import { getFirstJob, type RunState } from "../jobs/engine/state.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
+import { getRuntime } from "../jobs/runtime.ts";
 import { readOpenRuns } from "../jobs/storage/open-runs.ts";
 import { listUnindexedKeys } from "../jobs/storage/run-index.ts";
 import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
@@ -37,6 +38,8 @@ export async function claimReleasedRun(
     const paid = await claimPaid(client, runs, signal);
     const released = { draft, warnings: work.pkg.notes ?? [], tables: describeTables(work.pkg) };
     if (paid !== undefined) return { ...paid, released };
+
+    if (job.id !== undefined) for (const { key } of runs) await freeId(call, key);
   }
   return undefined;
 }
@@ -53,6 +56,17 @@ export async function loadReleasedWork(
   const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal }));
   const packages = await loadReleasedPackages(request, { rehearse, origins: fetched?.origins });
   return packages.map((pkg) => ({ pkg, autoLimits: getAutoLimits(limits, pkg.manifest.limits) }));
+}
+
+/** Cancels a release's unpaid request, so that today's package can take its place even if it's another one. */
+async function freeId({ client, signal }: Call, key: string): Promise<void> {
+  const { saved, unlock } = await claim(client, key, signal);
+  try {
+    const isUnpaid = saved !== undefined && isReleased(saved) && !(await hasPaid(client, saved, signal));
+    if (isUnpaid) await getRuntime(client).opener.cancel(getFirstJob(saved), signal);
+  } finally {
+    await unlock();
+  }
 }
 
 async function mayHaveReleasedRun(client: JobClient, { id }: JobCall): Promise<boolean> {
