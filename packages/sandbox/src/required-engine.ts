@@ -7,6 +7,9 @@ const KEY = /(?<=[\w$)\].])\[["'`](\w+)["'`]\]/g;
 const EXTENDED_MODULE = /(from|import|require)[\s(]*["'`](node:)?(stream|readline|string_decoder)(\/promises)?["'`]/;
 const EXTENDED_NAME =
   /\b(create(Read|Write)Stream|fileURLToPath|pathToFileURL|process\.stdin|import\.meta\.(url|dirname|filename))\b/;
+/** As in `const { stdin } = process`, if the name is then used. */
+const DESTRUCTURED =
+  /\b(stdin(?=[\w\s,]*\}\s*=\s*process\b)|(?:url|dirname|filename)(?=[\w\s,]*\}\s*=\s*import\.meta\b))\b.*?\b\1\b/s;
 
 /**
  * Moves a package to its engine's extended version if it needs that: for a file name with a space, or for JavaScript
@@ -31,6 +34,6 @@ function usesExtendedApi({ manifest, files }: Package): boolean {
 
     // Required modules have these two on every version.
     const usesOwnPath = isProgram && /\b__(dir|file)name\b/.test(names);
-    return usesOwnPath || EXTENDED_MODULE.test(code) || EXTENDED_NAME.test(names);
+    return usesOwnPath || EXTENDED_MODULE.test(code) || EXTENDED_NAME.test(names) || DESTRUCTURED.test(names);
   });
 }

@@ -32,4 +32,8 @@ test("only code moves a script to the engine with streams", async () => {
     assert.equal(await isMoved(script), true, script);
   for (const script of ['f(["__dirname"])', "/*\nprocess.stdin\n*/", "`\nprocess.stdin`", "f(/createReadStream/)"])
     assert.equal(await isMoved(script), false, script);
+
+  assert.equal(await isMoved('const { stdin, stdout } = process; stdin.on("data", print)'), true);
+  assert.equal(await isMoved("const { dirname } = import.meta; print(dirname)"), true);
+  assert.equal(await isMoved('const { stdin, stdout } = process; stdout.write("1")'), false);
 });
