@@ -11,8 +11,14 @@ export const RELEASE_COMMITS = { "0.3.0": "9c138307", "0.4.0": "f63ebccb" } as c
 /** A version in {@link RELEASE_COMMITS}. */
 export type Release = keyof typeof RELEASE_COMMITS;
 
+/** Oldest first. */
+export const RELEASE_VERSIONS = Object.keys(RELEASE_COMMITS) as readonly Release[];
+
+/** The release that users upgrade from. */
+export const LAST_RELEASE = RELEASE_VERSIONS.at(-1) as Release;
+
 /** Writes a release's files into an existing folder. */
-function extractRelease(release: Release, folder: string): void {
+export function extractRelease(release: Release, folder: string): void {
   const commit = RELEASE_COMMITS[release];
   const isInHistory = spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status === 0;
   if (!isInHistory)

@@ -266,6 +266,15 @@ describe("packed packages", () => {
     });
   });
 
+  it("run a program that was built against release f63ebccb", async (t) => {
+    // As it printed with that release.
+    assert.deepEqual(await runOnMarket(t, "f63ebccb", "backend"), {
+      job: { total: "60", isAsPreviewed: true, isPaidOnce: true, rows: 3 },
+      refusals: ["USAGE_FILE", "DAILY_BUDGET_SPENT"],
+      checks: { finished: ["agreed: yes", "withdrawn: expired"], kept: ["withdrawn"] },
+    });
+  });
+
   for (const name of ISOMORPHIC) {
     it(`@quorate/${name} bundles for the browser without Node modules`, async () => {
       const result = await build({

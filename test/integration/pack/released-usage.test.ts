@@ -1,18 +1,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createProgram } from "../../../packages/cli/src/program.ts";
+import { checkOutRelease, RELEASE_VERSIONS, type Release } from "../../../scripts/lib/releases.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { run } from "./install.ts";
-import { listRouteParts } from "./released-usage.ts";
+import { listCommands, listRouteParts } from "./released-usage.ts";
 
 type Usage = { readonly commands: Record<string, readonly string[]>; readonly routes: readonly string[] };
 type Command = Awaited<ReturnType<typeof createProgram>>;
 
 /** Earlier releases had no generated references. */
-const RELEASES = ["c8374195", "9c138307"];
+const RELEASES = ["c8374195", ...RELEASE_VERSIONS] as const;
 
-function readUsage(release: string): Usage {
-  return JSON.parse(run("tar", ["xzOf", `released/${release}.tgz`, "./usage.json"], import.meta.dirname));
+function readUsage(release: Release | "c8374195"): Usage {
+  if (release === "c8374195")
+    return JSON.parse(run("tar", ["xzOf", `released/${release}.tgz`, "./usage.json"], import.meta.dirname));
+
+  const sources = checkOutRelease(release);
+  return { commands: listCommands(sources), routes: listRouteParts(sources) };
 }
 
 function findCommand(parent: Command | undefined, [word, ...rest]: readonly string[]): Command | undefined {

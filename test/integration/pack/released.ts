@@ -1,12 +1,15 @@
 // What each release promised to programs: its declarations, and programs that were written against them.
-// record-release.ts makes the files in released/, so the tests need no git history.
+// The declarations up to 0.2.0 are archives in released/. Later ones come from the git history.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { TSC } from "../../../scripts/lib/compile.ts";
-import { writeFiles } from "../../../scripts/lib/emit.ts";
-import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
+import { compilePackage, writeFiles } from "../../../scripts/lib/emit.ts";
+import { collectInterfaces } from "../../../scripts/lib/interfaces.ts";
+import { checkOutRelease, RELEASE_COMMITS, RELEASE_VERSIONS, type Release } from "../../../scripts/lib/releases.ts";
+import { entriesOf, packageNames, readManifest, root } from "../../../scripts/lib/workspace.ts";
+import { packedManifest } from "../../../scripts/pack.ts";
 import { run } from "./install.ts";
 
 const stored = join(import.meta.dirname, "released");
@@ -40,11 +43,11 @@ export const RELEASES: Readonly<Record<string, Exceptions>> = {
   },
   "01d8f3d9": { changed: {}, takeMore: [] },
   c8374195: { changed: {}, takeMore: [] },
-  "9c138307": { changed: {}, takeMore: [] },
+  ...Object.fromEntries(Object.values(RELEASE_COMMITS).map((commit) => [commit, { changed: {}, takeMore: [] }])),
 };
 
 /** The names that a Solidity source declares. */
-export function listSolidityNames(text: string): readonly string[] {
+function listSolidityNames(text: string): readonly string[] {
   const declarations = /^\s*(?:function|event|error|struct|enum|type|interface|library|\w+ constant) (\w+)/gm;
   return [...new Set(Array.from(text.matchAll(declarations), ([, name = ""]) => name))].sort();
 }
@@ -71,8 +74,33 @@ function compile(folder: string, files: readonly string[], more: object = {}): s
 function unpackRelease(project: string, release: string): string {
   const packages = join(project, release, "node_modules/@quorate");
   mkdirSync(packages, { recursive: true });
-  run("tar", ["xzf", join(stored, `${release}.tgz`), "-C", packages], project);
+
+  const version = RELEASE_VERSIONS.find((each) => RELEASE_COMMITS[each] === release);
+  if (version === undefined) run("tar", ["xzf", join(stored, `${release}.tgz`), "-C", packages], project);
+  else writeDeclarations(version, packages);
   return join(project, release);
+}
+
+/** Writes each package's declarations, and the names that it exports, as the archives have them. */
+function writeDeclarations(release: Release, target: string): void {
+  const sources = checkOutRelease(release);
+  const solidity = [...collectInterfaces(sources)].map(([file, text]) => [file, listSolidityNames(text)]);
+  writeFiles(target, [["exports/contracts.json", JSON.stringify(Object.fromEntries(solidity))]]);
+
+  for (const name of packageNames(sources)) {
+    const surface = join(sources, "test/vectors/exports", `${name}.json`);
+    // The command line is private in the workspace, but it's packed with its exit codes.
+    const isCli = name === "cli";
+    if (!existsSync(surface) && !isCli) continue;
+
+    const folder = join(sources, "packages", name);
+    const manifest = { ...packedManifest(readManifest(folder)), version: `${release}-released` };
+    const declarations = [...compilePackage(folder)].filter(([path]) =>
+      isCli ? /^dist\/(index|framework\/exit-codes)\.d\.ts$/.test(path) : path.endsWith(".d.ts"),
+    );
+    writeFiles(join(target, name), [...declarations, ["package.json", JSON.stringify(manifest)]]);
+    writeFiles(target, [[`exports/${name}.json`, isCli ? '{".":["ExitCode"]}' : readFileSync(surface, "utf8")]]);
+  }
 }
 
 /** Copies the declarations of packages without private members, with which a class equals no copy of itself. */
