@@ -1,7 +1,7 @@
 // Data that releases stored. All keys are throwaway keys, and all people are made up. Their markets are gone, and
 // something else may have their ports by now. Brotli stores a database and its copies only once, which gzip can't.
 //
-// Every archive has:
+// c8374195 and 9c138307 have:
 // - `requester`, `data-provider`: state folders, each with its `passphrase`.
 // - `work`: that requester's programs, results and certificates.
 // - `commands.txt`: on each line, a file in `expected` and the arguments that printed it.
@@ -19,6 +19,13 @@
 // - `browser`: what the web app's storage code wrote for those jobs and queries under Node.js, and a backup of it.
 // - `ceremony`: a closed ceremony for a tiny circuit, without its phase 1 file and witness calculators.
 // - in `expected`: the records and keys that this release read from those folders, and hashes of the relay's answers.
+//
+// f63ebccb has:
+// - `market`: a launcher with its relay, a founder that has voted, and a requester with two jobs and a certificate.
+// - `consent`: a data provider with a login, a saved mapping and a hosted consent, and the asker's receipt.
+// - in both: `commands.txt` and `expected`, as above.
+// - `backend`: a dump of a PostgreSQL store, a `directory` with a daily budget, a table mapping, and in `rpc.json` what
+//   their chain answered.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,11 +33,11 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { brotliDecompressSync } from "node:zlib";
 
-/** The releases that have an archive here. */
+/** The releases whose archives have the same layout. */
 export const STORED_RELEASES = ["c8374195", "9c138307"] as const;
 
-/** One of {@link STORED_RELEASES}. */
-export type StoredRelease = (typeof STORED_RELEASES)[number];
+/** A release that has an archive here. */
+export type StoredRelease = (typeof STORED_RELEASES)[number] | "f63ebccb";
 
 /**
  * Unpacks data that a release stored.

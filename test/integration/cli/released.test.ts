@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describe, test } from "node:test";
+import { describe, type TestContext, test } from "node:test";
 import { deserialize } from "node:v8";
 import { poseidon2Artifact } from "@quorate/abi/artifacts";
 import { createVoteGuard, policySchema, readAgentAddresses, readOpenWork } from "@quorate/agent";
@@ -69,34 +69,39 @@ async function runJson(args: readonly string[]): Promise<unknown> {
   return JSON.parse(printed);
 }
 
+/** Runs the commands of a sample, and compares their output with the release's. */
+async function assertPrinted(t: TestContext, folder: string, commandCount: number): Promise<void> {
+  // Their market is gone, and something else may have its ports by now.
+  const gone = await startLimitedNode({}, () => Promise.reject({ code: -32_000, message: "no chain" }));
+  t.after(() => gone.close());
+
+  // A directory takes only bare origins. Elsewhere, the old port stays as a path.
+  const redirect = (file: string): string =>
+    read(folder, file).replaceAll(
+      /http:\/\/127\.0\.0\.1:(\d+)/g,
+      file.includes("markets") ? gone.url : `${gone.url}/$1`,
+    );
+  for (const file of globSync(["*/config.json", "*/markets/*/*.json", "expected/*.json"], { cwd: folder }))
+    writeFileSync(join(folder, file), redirect(file));
+
+  // The commands have relative paths.
+  const cwd = process.cwd();
+  process.chdir(folder);
+  t.after(() => process.chdir(cwd));
+
+  const commands = read(folder, "commands.txt").trim().split("\n");
+  assert.equal(commands.length, commandCount);
+  for (const command of commands) {
+    const [name, ...args] = Array.from(command.matchAll(/"(.*?)"|\S+/g), ([word, quoted]) => quoted ?? word);
+    assert.partialDeepStrictEqual(await runJson(args), readJson(folder, `expected/${name}.json`));
+  }
+}
+
 for (const release of STORED_RELEASES)
   describe(`state folders of release ${release}`, () => {
     const { commandCount, keyName, jobCount, certificates } = SAMPLES[release];
 
-    test("give everything that its commands printed", async (t) => {
-      const folder = unpackForTest(t, release);
-      // Their market is gone, and something else may have its ports by now.
-      const gone = await startLimitedNode({}, () => Promise.reject({ code: -32_000, message: "no chain" }));
-      t.after(() => gone.close());
-
-      // A directory takes only bare origins. Elsewhere, the old port stays as a path.
-      const redirect = (file: string): string =>
-        read(folder, file).replaceAll(
-          /http:\/\/127\.0\.0\.1:(\d+)/g,
-          file.includes("markets") ? gone.url : `${gone.url}/$1`,
-        );
-      for (const file of globSync(["*/config.json", "*/markets/*/*.json", "expected/*.json"], { cwd: folder }))
-        writeFileSync(join(folder, file), redirect(file));
-
-      const commands = read(folder, "commands.txt").trim().split("\n");
-      assert.equal(commands.length, commandCount);
-      for (const command of commands) {
-        const [name, ...words] = command.split(" ");
-        // Each option takes a path.
-        const args = words.map((word, index) => (words[index - 1]?.startsWith("--") ? join(folder, word) : word));
-        assert.partialDeepStrictEqual(await runJson(args), readJson(folder, `expected/${name}.json`));
-      }
-    });
+    test("give everything that its commands printed", (t) => assertPrinted(t, unpackForTest(t, release), commandCount));
 
     test("keep every job's keys and every run", async (t) => {
       const home = join(unpackForTest(t, release), "requester");
@@ -269,5 +274,24 @@ describe("what release 9c138307 stored", () => {
     const description = (await describeKeys(keys)).join("\n");
     assert.match(description, /"Fennel Farm"/);
     assert.doesNotMatch(description, /can't rebuild/);
+  });
+});
+
+describe("what release f63ebccb stored", () => {
+  for (const [sample, commandCount] of Object.entries({ market: 9, consent: 4 }))
+    test(`gives everything that its commands printed: ${sample}`, (t) =>
+      assertPrinted(t, join(unpackForTest(t, "f63ebccb", sample), sample), commandCount));
+
+  test("has the requester's runs, and the keys of their jobs", async (t) => {
+    const context = openHome(unpackForTest(t, "f63ebccb", "market/requester"), "market/requester");
+    const runs = await listRuns(fileRunStore({ directory: join(context.home, "workflows") }));
+    const jobIds = runs.flatMap(({ attempts }) => attempts.map(({ jobId }) => jobId)).sort();
+    assert.deepEqual(
+      jobIds.map((jobId) => jobId.slice(0, 10)),
+      ["0x15b181e7", "0x3364bdbb"],
+    );
+
+    for (const jobId of jobIds)
+      assert.match((await jobStore(context).get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
   });
 });

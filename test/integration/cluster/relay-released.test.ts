@@ -21,6 +21,7 @@ for (const archive of ["released.tgz", "relay-released.tgz"])
   execFileSync("tar", ["-xzf", join(import.meta.dirname, archive), "--no-same-owner", "-C", samples]);
 unpackReleasedData("c8374195", samples, "sqlite-4", "sqlite-4.json", "postgres-4", "postgres-4.sql");
 unpackReleasedData("9c138307", samples, "launcher/relay", "expected");
+unpackReleasedData("f63ebccb", samples, "market/launcher/relay", "market/expected");
 
 /** Each sample's folder, and the file with its answers. */
 const SAMPLES = {
@@ -29,6 +30,7 @@ const SAMPLES = {
   "sqlite-4": { folder: "sqlite-4", recorded: "sqlite-4.json" },
   postgres: { folder: "postgres", recorded: "postgres.json" },
   "9c138307": { folder: "launcher/relay", recorded: "expected/launcher-relay.json" },
+  f63ebccb: { folder: "market/launcher/relay", recorded: "market/expected/launcher-relay.json" },
 };
 
 type Sample = keyof typeof SAMPLES;
@@ -106,7 +108,7 @@ async function restorePostgres(bucket?: Bucket): Promise<{ url: string; folder: 
 }
 
 describe("a released relay's data in SQLite", { timeout: 300_000 }, () => {
-  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4", "9c138307"] as const) {
+  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4", "9c138307", "f63ebccb"] as const) {
     it(`opens whole: ${name}`, (t) => assertWhole(t, copySample(name), name));
 
     it(`moves to PostgreSQL, serves from a restored backup, and moves back whole: ${name}`, async (t) => {

@@ -12,10 +12,11 @@ import { dumpSqlite } from "@quorate/testkit";
 import { type StoredRelease, unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder } from "./servers.ts";
 
-const released = { a7a4c89: newFolder(), c8374195: newFolder(), "9c138307": newFolder() };
+const released = { a7a4c89: newFolder(), c8374195: newFolder(), "9c138307": newFolder(), f63ebccb: newFolder() };
 execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released.a7a4c89]);
 unpackReleasedData("c8374195", released.c8374195, "agent", "data-provider");
 unpackReleasedData("9c138307", released["9c138307"], "launcher", "data-provider");
+unpackReleasedData("f63ebccb", released.f63ebccb, "market/provider", "consent/data-provider");
 
 const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
 const contents = ({ folder, files }: StorageLayout): unknown => [
@@ -31,12 +32,14 @@ describe("folders of earlier releases", () => {
     ["c8374195", "domain", "data-provider/domain/data", getDomainStorage],
     ["9c138307", "provider", "launcher/provider/data", getAgentStorage],
     ["9c138307", "domain", "data-provider/domain/data", getDomainStorage],
+    ["f63ebccb", "provider", "market/provider/provider/data", getAgentStorage],
+    ["f63ebccb", "domain", "consent/data-provider/domain/data", getDomainStorage],
   ] as const)
     it(`move to PostgreSQL and back, and are equal: ${name} of ${release}`, async () => {
       const holdings = holdingsOf(newFolder(join(released[release], folder)));
       const before = contents(holdings);
       const moved = await moveToPostgres(holdings, { url: await newDatabase(), name });
-      assert.ok((moved?.rows ?? 0) > 500);
+      assert.ok((moved?.rows ?? 0) > (release === "f63ebccb" ? 150 : 500));
       // All has to come from there.
       assert.deepEqual(listBlocks(holdings.folder), []);
       for (const file of holdings.files) rmSync(join(holdings.folder, file));

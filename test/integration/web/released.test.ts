@@ -19,6 +19,7 @@ import { queryStore, subjectStore } from "../../../packages/web/app/data/query-s
 import { decodeRecoveryRecord } from "../../../packages/web/app/data/recovery-keys.ts";
 import { readSetting } from "../../../packages/web/app/data/settings.ts";
 import { jobStore, runStore } from "../../../packages/web/app/data/stores.ts";
+import { importReleased, LAST_RELEASE } from "../../../scripts/lib/releases.ts";
 import { unpackForTest } from "../../support/released.ts";
 
 type Dump = { name: string; version: number; stores: Record<string, [key: IDBValidKey, value: unknown][]> };
@@ -105,5 +106,16 @@ test("an empty browser imports the whole backup that 9c138307 exported", async (
   const { add, same, damaged } = planImport(await openBackup(backup, expected.passphrase), await readRecords());
   assert.deepEqual([same, damaged], [[], []]);
   await importRecords(add);
+  await assertRecords(expected);
+});
+
+test(`a browser keeps the records that the app of ${LAST_RELEASE} writes`, async (t) => {
+  type Backup = typeof import("../../../packages/web/app/data/backup.ts");
+  const released = await importReleased<Backup>(LAST_RELEASE, "packages/web/app/data/backup.ts");
+  const { backup, expected } = readSample(t);
+  await clearBrowser();
+
+  const { add } = released.planImport(await openBackup(backup, expected.passphrase), await released.readRecords());
+  await released.importRecords(add);
   await assertRecords(expected);
 });
