@@ -27,7 +27,7 @@ jobs:
           commands=$(
             basename -s .ts bench/*.ts | sed 's/^/bench -- /'
             echo chaos
-            printf 'chaos -- %s\n' nodes idle presets cluster standby 'upgrade --from /opt/released/bin/quorate'
+            printf 'chaos -- %s\n' nodes idle presets cluster standby upgrade
           )
           echo "commands=$(jq -Rnc '[inputs]' <<<"$commands")" >>"$GITHUB_OUTPUT"
 
@@ -56,10 +56,6 @@ jobs:
           generate-run-shell: false
       # Without it, providers would be measured with the weaker isolation.
       - run: apt-get update -qq && apt-get install -y -qq bubblewrap
-      - name: Install the last release
-        if: contains(matrix.command, 'upgrade')
-        run: npm install --global --allow-git=root --prefix /opt/released "git+file://$GITHUB_WORKSPACE#9c138307"
-        working-directory: /tmp
       - name: npm run ${{ matrix.command }}
         env:
           COMMAND: ${{ matrix.command }}

@@ -24,7 +24,7 @@ const USAGE = `usage: npm run chaos [-- [faults] options]
        npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
        npm run chaos -- succession [--json]                 newcomers take over a market from all its founders
-       npm run chaos -- upgrade --from <quorate>            an earlier version is replaced while jobs are under way
+       npm run chaos -- upgrade [--from <quorate>]          each release is replaced while jobs are under way
 
   --seed <number>   plans the faults; random when absent, printed in any case
   --jobs <number>   jobs of a run (default: enough for every kind of fault)

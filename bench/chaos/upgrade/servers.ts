@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type CliOptions, ok, type Running, startCommand } from "../../test/e2e/cli/quorate.ts";
-import { type HonestMarket, withHonestMarket } from "../lib/honest-market.ts";
+import { type CliOptions, ok, type Running, startCommand } from "../../../test/e2e/cli/quorate.ts";
+import type { HonestMarket } from "../../lib/honest-market.ts";
 
 /** What to upgrade from. */
 export type UpgradeOptions = {
-  /** The command `quorate` of a version with the same contracts. Defaults to this checkout's. */
-  readonly from: string | undefined;
+  /** The command `quorate` of a version with the same contracts. */
+  readonly from: string;
   /** Waits long enough for offers on a busy machine. */
   readonly isSmoke: boolean;
 };
@@ -21,16 +21,14 @@ export type Upgrade = { readonly jobs: number; readonly paid: number; readonly s
  *
  * @throws AssertionError when a result, a payment or a bond is missing afterwards.
  */
-export async function runUpgradeTrial(options: UpgradeOptions): Promise<Upgrade> {
-  return withHonestMarket(async (site) => {
-    const servers: Running[] = [];
-    try {
-      return await upgrade(site, options, servers);
-    } finally {
-      for (const { child } of servers) child.kill("SIGTERM");
-      await Promise.allSettled(servers.map((server) => server.ended()));
-    }
-  });
+export async function upgradeServers(site: HonestMarket, options: UpgradeOptions): Promise<Upgrade> {
+  const servers: Running[] = [];
+  try {
+    return await upgrade(site, options, servers);
+  } finally {
+    for (const { child } of servers) child.kill("SIGTERM");
+    await Promise.allSettled(servers.map((server) => server.ended()));
+  }
 }
 
 async function upgrade(
@@ -38,7 +36,7 @@ async function upgrade(
   { from, isSmoke }: UpgradeOptions,
   servers: Running[],
 ): Promise<Upgrade> {
-  const old: CliOptions = from === undefined ? {} : { program: resolve(from), cwd: market.folder };
+  const old: CliOptions = { program: resolve(from), cwd: market.folder };
   const party = (name: string) => ({ home: join(market.folder, name), env: { QUORATE_PASSPHRASE: "correct horse" } });
   const [provider, customer] = [party("upgraded"), party("customer")];
   const earlier = (words: string, who: CliOptions, ...paths: readonly string[]) =>

@@ -1,0 +1,94 @@
+// A release pays for jobs and is killed. This version gets the same calls, on the same state folder.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { jobMarketAbi } from "@quorate/abi";
+import type { JobRequest } from "@quorate/sdk";
+import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
+import { createFaucet } from "../../../packages/devnet/src/faucet.ts";
+import { dollars } from "../../../packages/devnet/src/organizations.ts";
+import type { Release } from "../../../scripts/lib/releases.ts";
+import { quorate } from "../../../test/e2e/cli/quorate.ts";
+import type { HonestMarket } from "../../lib/honest-market.ts";
+import type { JobReport, RequesterSettings } from "./requester-process.ts";
+import type { Version } from "./versions.ts";
+
+const SUM = `// Adds up files like Sales 2026.csv
+import fs from "node:fs";
+const exports = fs.readdirSync(".").filter((name) => name.startsWith("Sales_"));
+print(exports.reduce((sum, name) => sum + Number(fs.readFileSync(name, "utf8")), 0));`;
+
+const MONTHLY = `import pandas as pd
+days = pd.to_datetime(["2026-01-05", "2026-01-20", "2026-02-03"])
+sales = pd.DataFrame({"state": ["ME", "NH", "ME"], "amount": [1, 2, 4]}, days)
+period = "MS"
+print(sales[sales.state == "ME"].amount.resample(period).sum().tolist())`;
+
+type Case = { readonly job: JobRequest; readonly result: RegExp };
+
+/** 0.3.0 and 0.4.0 make different packages of each call. A paid job keeps its result, even one that was corrected. */
+function listCases(release: Release, hasId: boolean): readonly Case[] {
+  const toJob = (program: string, files: Record<string, string>): JobRequest => ({
+    program,
+    files,
+    maxPrice: "150",
+    id: hasId ? program : undefined,
+  });
+  const guests = toJob("draw", { "guests.csv": "Full name,Table\nAda Lund,4\nBen Roth,4\nChloe Obi,7\n" });
+
+  return [
+    {
+      job: toJob("sum.js", { "sum.js": SUM, "Sales 2025.csv": "100", "Sales 2026.csv": "250" }),
+      result: release === "0.4.0" ? /^100\n$/ : /^350\n$/,
+    },
+    { job: toJob("monthly.py", { "monthly.py": MONTHLY }), result: /^\[1, 4\]\n$/ },
+    {
+      job: toJob("totals", { "homes.csv": "District,Year built\nNorth,1898\nSouth,1954\nNorth,2001\n" }),
+      result: release === "0.4.0" ? /"total": "5853"/ : /^(?!.*5853).*"lines": 3/s,
+    },
+    { job: { ...guests, draw: { name: hasId ? "First prize" : "Second prize" } }, result: /"(Ada|Ben|Chloe) / },
+  ];
+}
+
+/**
+ * Interrupts a script, a pandas script, a table and a draw, each with and without an `id`.
+ *
+ * @returns How many runs were finished.
+ * @throws AssertionError if a call pays again, or doesn't return the verified result of its paid job.
+ */
+export async function finishPaidRuns(
+  { market }: HonestMarket,
+  { release, earlier, today }: { readonly release: Release; readonly earlier: Version; readonly today: Version },
+): Promise<number> {
+  const { client, deployment, folder } = market;
+  const privateKey = generatePrivateKey();
+  const account = privateKeyToAddress(privateKey);
+  await createFaucet(client, deployment.token).fund([{ account, ether: "10", tokens: dollars(100_000) }]);
+
+  const cases = [...listCases(release, true), ...listCases(release, false)];
+  const jobs = cases.map(({ job }) => job);
+  const shared = { network: join(folder, "network.json"), home: join(folder, `backend-${release}`), privateKey, jobs };
+
+  const start = async ({ requester: [program, ...args] }: Version, crashes: boolean): Promise<readonly JobReport[]> => {
+    const settings = JSON.stringify({ ...shared, crashes } satisfies RequesterSettings);
+    const { code, stdout, stderr } = await quorate([...args, settings], { program, cwd: folder });
+    assert.ok(code === (crashes ? 137 : 0) && stdout.length > 0, `The requester ended with ${code}: ${stderr}`);
+    return JSON.parse(stdout.toString());
+  };
+
+  const paid = await start(earlier, true);
+  const finished = await start(today, false);
+  for (const [index, { result }] of cases.entries()) {
+    assert.partialDeepStrictEqual(finished[index], { jobId: paid[index]?.jobId, verified: true });
+    assert.match(finished[index]?.text ?? "", result);
+  }
+
+  const payments = await client.getContractEvents({
+    address: deployment.market,
+    abi: jobMarketAbi,
+    eventName: "JobOpened",
+    args: { requester: account },
+    fromBlock: 0n,
+  });
+  assert.equal(payments.length, cases.length, "each call is paid for once");
+  return finished.length;
+}
