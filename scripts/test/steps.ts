@@ -22,9 +22,11 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration sdk/run-job": { tier: "quick" },
   "integration sdk/run-batch": { tier: "quick" },
 
+  "integration sdk/saved-runs": { tier: "core" },
   "e2e tutorials": { tier: "core", after: ["packed"] },
   // Every file with "released" in its name, from any folder.
   released: { tier: "core", after: ["compile", "web build"], isolation: "process" },
+  "integration releases/compare": { tier: "core" },
   // These two build and run the programs of each release.
   "integration pack/pack": { tier: "core", after: ["packed"] },
   "integration pack/solidity": { tier: "core", after: ["packed", "compile"] },
@@ -49,8 +51,8 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration web": { after: ["web build"] },
 };
 
-/** Steps in which one test or suite walks through a whole guide or market. */
-const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|start|tutorials)$/;
+/** Steps in which one test or suite walks through a whole guide or market, or through every call of a release. */
+const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|start|tutorials)$|^integration releases/;
 
 /** The packages whose unit tests are light enough for `npm test`. The others are in the core tier. */
 const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", "relay", "sdk", "tables", "wire"];
