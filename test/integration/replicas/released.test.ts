@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { jobMarketAbi } from "@quorate/abi";
 import { postgresStore } from "@quorate/postgres";
 import type { Connection } from "@quorate/sdk";
 import { listRuns } from "@quorate/sdk/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { fakeClock, startLimitedNode } from "@quorate/testkit";
-import type { Hex } from "viem";
+import { encodeFunctionData, type Hex, pad } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { reserveDailyBudget } from "../../../packages/sdk/src/jobs/pricing/daily-budget.ts";
 import { unpackForTest } from "../../support/released.ts";
@@ -16,19 +17,27 @@ import { newDatabase, sql } from "../cluster/servers.ts";
 
 const RESERVATION = { at: 1_798_846_553_334, escrow: 385_500n };
 
+/** The 16 words of a `JobState`, with only its phase set. */
+const ACCEPTED_JOB = pad(pad("0x02"), { dir: "right", size: 16 * 32 });
+
 async function openSample(t: TestContext) {
   const folder = join(unpackForTest(t, "f63ebccb", "backend"), "backend");
   const readJson = (name: string) => JSON.parse(readFileSync(join(folder, name), "utf8"));
+  const expected = readJson("expected.json");
 
-  // A store on a local chain belongs to that chain's first block.
-  const answers = readJson("rpc.json");
+  // A store on a local chain belongs to that chain's first block. The budget also asks whether its job was paid for.
+  const readJobState = encodeFunctionData({
+    abi: jobMarketAbi,
+    functionName: "jobState",
+    args: [expected.files.jobId],
+  });
+  const answers = { ...readJson("rpc.json"), [readJobState]: ACCEPTED_JOB };
   const chain = await startLimitedNode({}, async (method, [call]) => {
     const answer = answers[method === "eth_call" ? (call as { data: Hex }).data : method];
     return answer ?? Promise.reject({ code: -32_601, message: `${method} wasn't recorded` });
   });
   t.after(() => chain.close());
 
-  const expected = readJson("expected.json");
   const network = { ...readJson("network.json"), rpc: [chain.url], relays: [chain.url] };
   return { folder, expected, options: { network, wallet: privateKeyToAccount(expected.privateKey), home: folder } };
 }
