@@ -15,7 +15,7 @@ const listFaults = (differences: readonly Difference[]): readonly string[] =>
 
 test("every call keeps its result, its rules hash and its run, except for the corrected results", async (t) => {
   t.diagnostic(`SEED=${SEED}: ${calls.size} calls`);
-  const differences = await Array.fromAsync(compareCalls(root, calls));
+  const differences = await compareCalls(root, calls);
   assert.deepEqual(listFaults(differences), []);
 
   const unused = CORRECTIONS.filter((each) => !differences.some(({ correction }) => correction === each));
@@ -44,7 +44,7 @@ for (const [mistake, text, change] of [
         .join()
         .startsWith(text);
     const chosen = new Map([...calls].filter(([, call]) => hasText(call)));
-    const faults = listFaults(await Array.fromAsync(compareCalls(checkOutRelease("0.4.0"), chosen))).join("\n");
+    const faults = listFaults(await compareCalls(checkOutRelease("0.4.0"), chosen)).join("\n");
 
     assert.match(faults, change);
     assert.match(faults, /since 0\.3\.0, its run isn't found/);

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { after, before, describe, test } from "node:test";
 import { until } from "@quorate/testkit";
 import { checkOutRelease, importReleased, LAST_RELEASE } from "../../../scripts/lib/releases.ts";
@@ -51,7 +52,7 @@ describe(`a market and a checker of ${LAST_RELEASE}`, () => {
     const { runDevnet } = await bundledDevnet();
 
     let printed = "";
-    const out = { write: (text: string) => (printed += text) };
+    const out = new PassThrough().on("data", (text) => (printed += text));
     const options = { folder, port: await freePorts(6), blockTimeMs: 1_000, once: false, withStories: false, out };
     running = runDevnet(options, stop.signal).finally(() => stop.abort());
     const isOver = (): boolean => printed.includes("the market stays up") || stop.signal.aborted;

@@ -24,10 +24,12 @@ export function listCalls(): ReadonlyMap<string, Call> {
 }
 
 /** Gives calls to the version in a folder, and compares each result, rules hash and run with every release's. */
-export async function* compareCalls(folder: string, calls: ReadonlyMap<string, Call>): AsyncGenerator<Difference> {
+export async function compareCalls(folder: string, calls: ReadonlyMap<string, Call>): Promise<Difference[]> {
   const version = await loadVersion(folder);
+  const differences: Difference[] = [];
   for (const [key, released] of await getReleasedOutcomes(calls))
-    yield* await compareCall(version, calls.get(key) as Call, released);
+    differences.push(...(await compareCall(version, calls.get(key) as Call, released)));
+  return differences;
 }
 
 async function compareCall(version: Version, call: Call, released: ReleasedOutcomes): Promise<Difference[]> {

@@ -20,7 +20,7 @@ console.log(`${calls.size} calls`);
 if (options.write) {
   writeRecorded(await getReleasedOutcomes(calls));
 } else {
-  for await (const difference of compareCalls(release === undefined ? root : checkOutRelease(release), calls)) {
+  for (const difference of await compareCalls(release === undefined ? root : checkOutRelease(release), calls)) {
     console.log(`[${difference.correction?.row ?? "FAULT"}] ${formatDifference(difference)}`);
     if (difference.correction === undefined) process.exitCode = 1;
   }
