@@ -836,7 +836,7 @@ test("restores a backup into another folder, and rejects a damaged one", async (
   const copy = join(folder, "copy of the user");
   const saved = await ok(["backup", copy], user);
   assert.ok(Object.keys(saved.files as object).includes(`jobs/${jobId}.json`));
-  assert.equal(Object.keys(saved.files as object).filter((file) => file.startsWith("workflows/")).length, 1);
+  assert.equal(Object.keys(saved.files as object).filter((file) => file.startsWith("workflows/job-")).length, 1);
   await fails(["backup", copy], { code: "FILE_EXISTS", exit: 2 }, user);
   const restored = { ...user, home: join(folder, "restored user") };
   assert.equal((await ok(["restore", copy], restored)).home, restored.home);

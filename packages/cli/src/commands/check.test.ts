@@ -150,7 +150,9 @@ test("a hash from before the data existed gives the job a green badge", async (t
   const hashes = [];
   for (const [program, options] of jobs) {
     const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value].flat());
-    hashes.push(JSON.parse((await quorate("--json", "job", "rules", program, ...flags)).text).rules);
+    const { text } = await quorate("--json", "job", "rules", program, ...flags);
+    // Progress and warnings come first, on standard error.
+    hashes.push(JSON.parse(text.trimEnd().split("\n").at(-1) ?? "").rules);
   }
   assert.match((await quorate("job", "rules", path("count.lua"), "--data", "lib.lua")).text, /lib\.lua could be code/);
 
