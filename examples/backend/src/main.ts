@@ -18,7 +18,7 @@ const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.spli
 const files = fileRunStore({ directory: "certificates" });
 for (const jobId of store ? await files.keys("0x") : []) await store?.put(jobId, (await files.get(jobId)) as string);
 
-const app = createApp(quorate, { certificates: store ?? files, maxPrice: MAX_PRICE ?? "150" });
+const app = createApp(quorate, { certificates: store ?? files, maxPrice: MAX_PRICE ?? "1" });
 app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
   console.log(`The service is at http://localhost:${PORT}`);

@@ -40,7 +40,9 @@ const runInput = jobInput
   })
   .refine(({ draw, drawName }) => draw === undefined || drawName === undefined, "Pass only draw, without drawName");
 
-const pollInput = z.strictObject({ id: z.string().min(1).describe("The id of a job, or of a call that is running") });
+const pollInput = z.strictObject({
+  id: z.string().min(1).describe("The id that you gave run_job, or that of a running call. Not a jobId"),
+});
 
 const certifyInput = z.strictObject({
   jobId: z.string().regex(/^0x[0-9a-f]{64}$/),
