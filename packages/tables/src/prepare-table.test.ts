@@ -559,7 +559,8 @@ it("years, months and order numbers aren't proposed as amounts, but amounts for 
     "Order no. (SAP),17,4711,380",
     "No. Facture,10041,10057,10102",
     "Order number:,17,4711,380",
-    "Order #,10041,10057,10102",
+    "Order #,17,4711,380",
+    "Ticket #,10041,10057,10102",
   ])
     assert.equal(await isAmount(column), false, column);
 
@@ -579,6 +580,7 @@ it("years, months and order numbers aren't proposed as amounts, but amounts for 
     "Month,5200,18400,7300",
     "Months,1,7,12",
     "No. of orders,101,105,103",
+    "Guests #,3,12,7",
     "No shows,3,12,7",
   ])
     assert.equal(await isAmount(column), true, column);

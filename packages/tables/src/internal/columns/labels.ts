@@ -62,6 +62,8 @@ function holdsSerialNumbers(heading: string, words: string, cells: readonly stri
 
   // "Order No:" and "Order no. (SAP)", but not "No shows" or "Price, no tax".
   if (/(?<!\p{L})no\P{L}*(?:$|[([])/iu.test(heading)) return true;
+  // After other words, as in "Guests #", the sign can mean a count.
+  if (/\b(?:order|invoice) #$/.test(words)) return true;
 
   // Serial numbers have one length, and share their first digits.
   const [first = ""] = cells;
