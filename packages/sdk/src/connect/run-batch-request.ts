@@ -13,7 +13,7 @@ import type { Notes } from "./run-notes.ts";
 /** The warning for a batch that is found by its call, and not by its package. */
 export const CHANGED_READING: string =
   "This batch began when its program or data was read differently, as by an earlier release. Jobs that were " +
-  "requested then keep their results, which may be among the corrected results in docs/upgrading.md. " +
+  "requested then keep their results, which may be among the corrected results on the upgrade page. " +
   "To pay for all tasks again, use a new id or output folder.";
 
 /** A connection's `runBatch`. Unlike a paid job, a batch has to load, because its remaining jobs need a package. */

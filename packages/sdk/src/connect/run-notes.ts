@@ -7,7 +7,7 @@ export type Notes = WithWarnings & WithTables;
 
 const NOT_SAVED =
   "The warnings of this run and the reading of its tables weren't saved. If an earlier release paid for it, its " +
-  "result may be one of the corrected results in docs/upgrading.md. To find out, repeat the call that started it.";
+  "result may be one of the corrected results on the upgrade page. To find out, repeat the call that started it.";
 
 /** Undefined if there's nothing to save. */
 export function encodeNotes({ warnings, tables }: Notes): string | undefined {

@@ -84,7 +84,7 @@ async function reload(call: Call, request: Job, saved: RunState): Promise<Reload
 function describeChange(saved: RunState, { id }: JobCall): string {
   return (
     `Job ${getFirstJob(saved)} was paid for when this call's program or data was read differently, as by an earlier ` +
-    "release. You get that job's result, which may be one of the corrected results in docs/upgrading.md. " +
+    "release. You get that job's result, which may be one of the corrected results on the upgrade page. " +
     `To pay for a new job, ${id === undefined ? "repeat the call once this one has finished" : "use a new id"}.`
   );
 }
