@@ -60,7 +60,13 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     row: "chose the newer JavaScript engine",
     wrongIn: ["0.4.0"],
-    covers: (call) => hasCode(call, STREAMS) && !usesStreams(call),
+    covers: (call) => call.source.program.endsWith("js") && hasCode(call, STREAMS) && !usesStreams(call),
+  },
+  {
+    row: "`const { dirname } = import.meta`",
+    wrongIn: ["0.3.0", "0.4.0"],
+    covers: (call) => hasCode(call, /\{ dirname \} = import\.meta/),
+    result: /^ok \/\n$/,
   },
   {
     row: "JavaScript had no streams",
