@@ -33,7 +33,9 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
 
   if (session === undefined) {
     if (visit.login === undefined || query.has("code")) return { kind: "code", link };
-    return { kind: "start", link, problem: LOGIN_PROBLEMS.find((problem) => problem === query.get("failed")) };
+
+    const problem = LOGIN_PROBLEMS.find((each) => each === query.get("failed")) ?? "other";
+    return { kind: "start", link, problem: query.has("failed") ? problem : undefined };
   }
 
   const review = await reviewLink(visit, link, session.subject);
@@ -100,7 +102,9 @@ async function startLogin(visit: Visit, link: Link, isSwitching: boolean): Promi
 
 async function failLogin({ logger }: Visit, link: Pick<Link, "secret">, error: unknown): Promise<Step> {
   logger.info("login_failed", { reason: (error as Error).message, ...(await readRefusal(error)) });
-  return reload(link, `?failed=${classifyLoginError(error)}`);
+
+  const problem = classifyLoginError(error);
+  return reload(link, problem === "other" ? "?failed" : `?failed=${problem}`);
 }
 
 function isOpen(visit: Visit, link: Link): boolean {
