@@ -1,3 +1,5 @@
+import type { Phrases } from "./internal/word-statement.ts";
+
 /** Explains a refusal: what's wrong, and what that means for the receipt's reader. */
 export type RefusalWords = { readonly title: string; readonly meaning: string };
 
@@ -121,3 +123,31 @@ export const signalWords: Readonly<
       "A fingerprint of the question: who asked, which provider, about which person, and what. Change a word in the receipt, and this number changes.",
   },
 };
+
+/** The parts of a question in English. */
+export const questionPhrases: Phrases = {
+  relations: (name, first, second) => ({
+    "at-least": `${name} is at least ${first}`,
+    "at-most": `${name} is at most ${first}`,
+    "less-than": `${name} is less than ${first}`,
+    "greater-than": `${name} is greater than ${first}`,
+    equal: `${name} is exactly ${first}`,
+    "not-equal": `${name} is not exactly ${first}`,
+    between: `${name} is at least ${first} and at most ${second}`,
+    outside: `${name} is less than ${first} or greater than ${second}`,
+  }),
+  anyValue: (name) => `${name} can be any value`,
+  asOf: (claim, day) => `${claim} as of ${day}`,
+  and: (first, second) => `${first} and ${second}`,
+  or: (first, second) => `${first}, or ${second}`,
+  plus: (first, second) => `${first} plus ${second}`,
+  percentOf: (percent, base) => `${percent}% of ${base}`,
+  allOf: (_, rules) => rules,
+  someOf: (scorecard, needed, rules) => `${scorecard} meets at least ${needed} of ${rules}`,
+  pointsFor: (points, rule) => `${countPoints(points)} if ${rule}`,
+  score: (scorecard, needed, points) => `${scorecard} scores at least ${countPoints(needed)}, with ${points}`,
+};
+
+function countPoints(points: number): string {
+  return points === 1 ? `${points} point` : `${points} points`;
+}

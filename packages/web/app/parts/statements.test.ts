@@ -41,7 +41,7 @@ test("spells out a scorecard's rules, factors and points", () => {
   const base = { kind: "scorecard", scorecard, asOf } as const;
   const first: Clause = { coefficients: { pay: "-0.360", constructor: "1.0" }, atLeast: "-1000", weight: 1 };
   const second: Clause = { coefficients: { pay: "1" }, atLeast: "7", weight: 1 };
-  const [a, b] = ["− 0.36 × pay (EUR) + constructor is at least −1,000", "pay is at least 7 EUR"];
+  const [a, b] = ["−0.36 × pay (EUR) + constructor is at least −1,000", "pay is at least 7 EUR"];
   assertSays({ ...base, clauses: [second], cutoff: 1 }, b);
   assertSays({ ...base, clauses: [first, second], cutoff: 2 }, `${a} and ${b}`);
   assertSays({ ...base, clauses: [first, second], cutoff: 1 }, `file meets at least 1 of (${a}), (${b})`);
@@ -79,7 +79,7 @@ test("has German for every part of a question, with the same values", () => {
   const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
   const german = new Map(PO.parse(read("../../languages/de.po")).items.map(({ msgid, msgstr }) => [msgid, msgstr[0]]));
   const listValues = (text = ""): readonly string[] => text.match(/\{#?\d+/g) ?? [];
-  const texts = findTexts("statements.ts", read("statements.ts"));
+  const texts = ["statements.ts", "../../../receipt-check/src/words.ts"].flatMap((path) => findTexts(path, read(path)));
   assert.ok(texts.length > 20);
   for (const { words } of texts) {
     assert.ok(german.get(words), words);

@@ -1,3 +1,4 @@
+import { questionPhrases } from "@quorate/receipt-check/internal";
 import type { Words } from "./words.ts";
 
 /** The consent page in English. */
@@ -94,18 +95,5 @@ export const english: Words = {
     failed: ["That didn't work", "We can't handle this right now. Try again in a minute."],
   },
   names: new Map(),
-  relations: (first, second) => ({
-    "at-least": `is at least ${first}`,
-    "at-most": `is at most ${first}`,
-    "less-than": `is less than ${first}`,
-    "greater-than": `is greater than ${first}`,
-    equal: `is exactly ${first}`,
-    "not-equal": `is not exactly ${first}`,
-    between: `is at least ${first} and at most ${second}`,
-    outside: `is less than ${first} or greater than ${second}`,
-  }),
-  asOf: (claim, day) => `${claim} as of ${day}`,
-  percentOf: (percent, base) => `${percent}% of ${base}`,
-  pointsFor: (points, condition) => `${points} if (${condition})`,
-  score: (cutoff, points) => `points add up to at least ${cutoff}, with ${points}`,
+  phrases: questionPhrases,
 };

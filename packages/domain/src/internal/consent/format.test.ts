@@ -15,18 +15,18 @@ test("a comparison keeps every digit, in the reader's notation", () => {
   );
 });
 
-test("a scorecard names each condition, and the points unless all are needed", () => {
+test("a scorecard names each condition, and how many are needed", () => {
   const clauses = [
     { coefficients: { "annual income": "0.36", "debt service": "-1" }, atLeast: "0", weight: 1 },
-    { coefficients: { "credit score": "2", "debt service": "-1" }, atLeast: "1400", weight: 1 },
+    { coefficients: { "annual income": "1", "debt service": "-1" }, atLeast: "30000", weight: 1 },
   ];
   const format = (cutoff: number) =>
     formatStatement({ kind: "scorecard", scorecard, clauses, cutoff, asOf: 0 } as Statement, english);
   const [ratio, sum] = [
     "debt service is at most 36% of annual income",
-    "-1 × debt service + 2 × credit score is at least 1,400",
+    "annual income (USD) − debt service (USD) is at least 30,000",
   ];
 
   assert.equal(format(2), `${ratio} and ${sum} as of Jan 1, 1970`);
-  assert.equal(format(1), `points add up to at least 1, with 1 if (${ratio}), 1 if (${sum}) as of Jan 1, 1970`);
+  assert.equal(format(1), `credit file meets at least 1 of (${ratio}), (${sum}) as of Jan 1, 1970`);
 });

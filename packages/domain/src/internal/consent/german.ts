@@ -107,23 +107,37 @@ export const german: Words = {
   names: new Map([
     ["income", "Einkommen"],
     ["annual income", "Jahreseinkommen"],
+    ["credit file", "Kreditakte"],
     ["credit score", "Bonitätswert"],
     ["debt service", "Schuldendienst"],
     ["tax number", "Steuernummer"],
     ["passport number", "Passnummer"],
   ]),
-  relations: (first, second) => ({
-    "at-least": `beträgt mindestens ${first}`,
-    "at-most": `beträgt höchstens ${first}`,
-    "less-than": `beträgt weniger als ${first}`,
-    "greater-than": `beträgt mehr als ${first}`,
-    equal: `beträgt genau ${first}`,
-    "not-equal": `beträgt nicht genau ${first}`,
-    between: `beträgt mindestens ${first} und höchstens ${second}`,
-    outside: `beträgt weniger als ${first} oder mehr als ${second}`,
-  }),
-  asOf: (claim, day) => `${claim}, Stand ${day}`,
-  percentOf: (percent, base) => `${percent} % von ${base}`,
-  pointsFor: (points, condition) => `${points} für (${condition})`,
-  score: (cutoff, points) => `Punktzahl beträgt mindestens ${cutoff}, mit ${points}`,
+  phrases: {
+    relations: (name, first, second) => ({
+      "at-least": `${name} beträgt mindestens ${first}`,
+      "at-most": `${name} beträgt höchstens ${first}`,
+      "less-than": `${name} beträgt weniger als ${first}`,
+      "greater-than": `${name} beträgt mehr als ${first}`,
+      equal: `${name} beträgt genau ${first}`,
+      "not-equal": `${name} beträgt nicht genau ${first}`,
+      between: `${name} beträgt mindestens ${first} und höchstens ${second}`,
+      outside: `${name} beträgt weniger als ${first} oder mehr als ${second}`,
+    }),
+    asOf: (claim, day) => `${claim}, Stand ${day}`,
+    anyValue: (name) => `${name} kann jeden Wert haben`,
+    and: (first, second) => `${first} und ${second}`,
+    or: (first, second) => `${first}, oder ${second}`,
+    plus: (first, second) => `${first} plus ${second}`,
+    percentOf: (percent, base) => `${percent} % von „${base}“`,
+    allOf: (_, rules) => rules,
+    someOf: (scorecard, needed, rules) => `${scorecard} erfüllt mindestens ${needed} von ${rules}`,
+    pointsFor: (points, rule) => `${countPoints(points)} für ${rule}`,
+    score: (scorecard, needed, points) =>
+      `${scorecard} erreicht mindestens ${countPoints(needed)}, gezählt werden ${points}`,
+  },
 };
+
+function countPoints(points: number): string {
+  return points === 1 ? "1 Punkt" : `${points} Punkte`;
+}

@@ -1,4 +1,4 @@
-import type { RangeRelation, Relation } from "@quorate/proofs";
+import type { Phrases } from "@quorate/receipt-check/internal";
 import type { LoginProblem } from "./login.ts";
 import type { Obstacle } from "./review.ts";
 import type { CodeProblem } from "./sign-in.ts";
@@ -32,9 +32,5 @@ export type Words = {
   readonly endings: Readonly<Record<Ending, Message>>;
   /** Translations of common attributes and identifiers. */
   readonly names: ReadonlyMap<string, string>;
-  relations(first: string, second: string): Readonly<Record<Relation | RangeRelation, string>>;
-  asOf(claim: string, day: string): string;
-  percentOf(percent: string, base: string): string;
-  pointsFor(points: number, condition: string): string;
-  score(cutoff: number, points: string): string;
+  readonly phrases: Phrases;
 };
