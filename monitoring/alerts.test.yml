@@ -25,13 +25,19 @@ tests:
       - { series: 'quorate_domain_questions{phase="answered",instance="well"}', values: 0+1x30 }
       - { series: 'quorate_domain_questions{phase="proven",instance="ill"}', values: 2x30 }
       - { series: 'quorate_domain_questions{phase="answered",instance="ill"}', values: 5x30 }
+      - { series: 'quorate_domain_people_missing{dataset="payroll",instance="well"}', values: 2x10 0x19 }
+      - { series: 'quorate_domain_people_missing{dataset="payroll",instance="ill"}', values: 2x30 }
+      - { series: 'quorate_domain_records_expiring{dataset="payroll",instance="well"}', values: 2x10 0x19 }
+      - { series: 'quorate_domain_records_expiring{dataset="payroll",instance="ill"}', values: 2x30 }
+      - { series: 'quorate_domain_records_expired{dataset="payroll",instance="well"}', values: 2x10 0x19 }
+      - { series: 'quorate_domain_records_expired{dataset="payroll",instance="ill"}', values: 2x30 }
       - { series: 'quorate_relay_requests_total{status="404",instance="well"}', values: 0+9x30 }
       - { series: 'quorate_relay_requests_total{status="507",instance="ill"}', values: 0+1x30 }
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
-          - { labels: '{instance="ill"}', value: 8 }
+          - { labels: '{instance="ill"}', value: 11 }
 
   - name: a leader and its standby raise no alert, even when they swap
     interval: 1m

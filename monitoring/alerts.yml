@@ -83,6 +83,30 @@ groups:
           summary: "{{ $labels.instance }} has open questions and answers none"
           description: "Look at its log for the prover and for transactions. Each question that expires costs its bond."
 
+      - alert: QuoratePeopleMissing
+        expr: quorate_domain_people_missing > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} still answers about {{ $value }} people who were missing from the last import of {{ $labels.dataset }}"
+          description: "Import once with --lists everyone to end their records, or with --lists changes to keep them."
+
+      - alert: QuorateRecordsExpiring
+        expr: quorate_domain_records_expiring > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} records in {{ $labels.dataset }} that expire soon"
+          description: "Import a current export of everyone. quorate data-provider status says by when."
+
+      - alert: QuorateRecordsExpired
+        expr: quorate_domain_records_expired > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} gives no answers from {{ $value }} expired records in {{ $labels.dataset }}"
+          description: "Import a current export with --lists everyone."
+
       - alert: QuorateRelayFailing
         expr: sum by (job, instance) (rate(quorate_relay_requests_total{status=~"5.."}[10m])) > 0
         for: 15m

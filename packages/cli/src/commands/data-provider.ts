@@ -4,6 +4,7 @@ import { numberToHex } from "viem";
 import { getDataAccess, loadDataProvider } from "../data-provider/access.ts";
 import { codesCommand } from "../data-provider/codes.ts";
 import { earnings } from "../data-provider/earnings.ts";
+import { describeUnconfirmed } from "../data-provider/freshness.ts";
 import { importCommand } from "../data-provider/import.ts";
 import { leaveQueryMarket } from "../data-provider/leave.ts";
 import { loginCommand } from "../data-provider/login.ts";
@@ -136,7 +137,8 @@ export function dataProviderCommand(command: Command): void {
     .action(
       action(async (context) => {
         const { domainStatus } = await loadDataProvider();
-        const status = await domainStatus(await getDataAccess(context));
+        const { maxRecordAgeS } = readDataProviderSettings(context.home);
+        const status = await domainStatus({ ...(await getDataAccess(context)), maxRecordAgeS });
         const { datasets, subjects, enrolled, sharing, severalRecords = [], toEnrol: toEnroll, questions } = status;
         context.output.result(status, [
           ...datasets.map(({ name, records, pending }) => `${name}: ${records} records, ${pending} not published yet`),
@@ -144,6 +146,7 @@ export function dataProviderCommand(command: Command): void {
           `Queries: ${Object.entries(questions)
             .map(([phase, count]) => `${count} ${phase}`)
             .join(", ")}`,
+          ...datasets.flatMap(describeUnconfirmed),
           ...(toEnroll.length === 0
             ? []
             : [

@@ -17,7 +17,14 @@ const HELP = [
   "  period: from, until, year, or times Monthly:12|Annual:1. For all rows: times=12, from=DATE, until=DATE",
   "  full-time pay: fte, for each person's share of it",
   "  leavers: last-day, rehire-date, or left A|B with the values that mark them",
+  "  missing people: lists=everyone ends their records, and lists=changes keeps them",
 ];
+
+const MISSING_PEOPLE = {
+  everyone: "each file lists everyone, so the records of people without a row or a value end",
+  changes: "a file lists only some people, so the others keep their records",
+  unsettled: "they keep their records, with a warning until you choose --lists everyone or --lists changes",
+} as const;
 
 /** Shows an import's mapping, and returns it as the user accepts it. */
 export async function confirmImport(context: Context, reader: Reader, proposal: ImportMapping): Promise<ImportMapping> {
@@ -87,6 +94,7 @@ export function describeMapping({
   columns = {},
   fte,
   year,
+  lists,
 }: ImportMapping): readonly string[] {
   const from = (where: string | { column: string } | { columns: readonly string[] }): string => {
     if (typeof where === "string") return where;
@@ -123,6 +131,7 @@ export function describeMapping({
     marks.size === 0
       ? "Leavers: no column marks them, so everyone counts as current"
       : `Leavers: marked by ${[...marks].join(" and ")}`,
+    `Missing people: ${MISSING_PEOPLE[lists ?? "unsettled"]}`,
   ];
 }
 

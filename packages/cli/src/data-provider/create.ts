@@ -132,7 +132,7 @@ export async function createDataProvider(
     output.warn("A Safe can't sign a profile, so people will see your address, not your name.");
 
   const settings: DataProviderSettings = {
-    ...(known ?? { thresholdsPerAsker: defaults.thresholdsPerAsker }),
+    ...(known ?? { thresholdsPerAsker: defaults.thresholdsPerAsker, maxRecordAgeS: defaults.maxRecordAgeS }),
     listen: resolveListenAddress(context, known?.listen, options),
     health: resolveHealthAddress(context, known?.health, options),
     prover: keepProvingKeys(dataProviderFolder(home), prover),

@@ -94,8 +94,10 @@ export function setRole(before: ImportMapping, reviewed: ReviewedColumn, typed: 
   }
 }
 
-/** Sets the multiplier or a fixed date. Undefined for anything else. */
+/** Sets the multiplier, a fixed date, or whom the file lists. Undefined for anything else. */
 export function setOption(mapping: ImportMapping, name: string, value: string): ImportMapping | undefined {
+  if (name === "lists" && (value === "everyone" || value === "changes")) return { ...mapping, lists: value };
+
   // A column may have the same name.
   if (!/^\d/.test(value)) return undefined;
 

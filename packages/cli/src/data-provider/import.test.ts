@@ -370,3 +370,34 @@ test("nothing is stored with a column that was neither used, confirmed as ignore
   }
   assert.equal(outcomes.size, 4);
 });
+
+test("saves the first choice of whom a file lists, and applies a later one to that file only", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  writeFileSync(file, "id,income\nE1,5\nE2,6\nE3,7\n");
+  await take({ yes: true });
+  writeFileSync(file, "id,income\nE1,5\n");
+  await take({ yes: true });
+  assert.match(printed.logged, /still get answers, although this file lacks them: 2\./);
+
+  await assert.rejects(take({ yes: true, lists: "everyone" }), /--allow-ending 2\./);
+  await assert.rejects(take({ yes: true, allowEnding: "all" }), { code: "USAGE_FORMAT" });
+  assert.match(await take({ yes: true, lists: "everyone", allowEnding: "2" }), /records end: E2, E3\./);
+
+  writeFileSync(file, "id,income\nE2,6\n");
+  assert.doesNotMatch(await take({ yes: true, lists: "changes" }), /E1/);
+  assert.match(await take({ yes: true }), /records end: E1\./);
+});
+
+test("the screen settles whom a file lists", async (t) => {
+  const lines = createFakeTerminal(t);
+  for (const typed of [[], ["lists=changes"]]) {
+    const { file, take } = await createDataProviderFixture(t);
+    writeFileSync(file, "id,income\nE1,5\nE2,6\n");
+    lines.push(...typed, "", "y");
+    await take();
+
+    writeFileSync(file, "id,income\nE1,5\n");
+    const [outcome] = /records (end|stay)/.exec(await take({ yes: true })) ?? [];
+    assert.equal(outcome, typed.length === 0 ? "records end" : undefined);
+  }
+});

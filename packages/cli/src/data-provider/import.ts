@@ -6,7 +6,7 @@ import { FatalError, isQuorateError, shellWord } from "@quorate/core";
 import type { ImportInspection, ImportMapping, ImportReport, StateSummary } from "@quorate/domain";
 import { setJsonMembers } from "@quorate/service";
 import { type Answers, describeReport, withAnswer } from "@quorate/tables";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { askTerminal } from "../account/passphrase.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
@@ -32,13 +32,21 @@ type ImportOptions = SourceOptions &
     readonly newPapers?: readonly string[];
     readonly new?: boolean | readonly string[];
     readonly leaveOut?: readonly string[];
+    readonly lists?: ImportMapping["lists"];
+    readonly allowEnding?: string;
     readonly dryRun?: boolean;
     readonly yes?: boolean;
   };
 
 /** Rows between progress updates. */
 const PROGRESS_ROWS = 10_000;
-const SOURCE_ERRORS: readonly string[] = ["IMPORT_REFUSED", "MAPPING_INVALID", "SOURCE_UNREADABLE", "USAGE_FORMAT"];
+const SOURCE_ERRORS: readonly string[] = [
+  "IMPORT_REFUSED",
+  "IMPORT_ENDS_MANY",
+  "MAPPING_INVALID",
+  "SOURCE_UNREADABLE",
+  "USAGE_FORMAT",
+];
 
 export function importCommand(command: Command): void {
   const take = command
@@ -61,6 +69,13 @@ export function importCommand(command: Command): void {
     )
     .option("--leave-out <reference...>", "store the others, and leave these people as they are")
     .option("--add-up", "add up a person's rows for the same period, as for two employment contracts")
+    .addOption(
+      new Option(
+        "--lists <whom>",
+        "whether the file lists everyone, so that missing people's records end. The first choice is saved",
+      ).choices(["everyone", "changes"]),
+    )
+    .option("--allow-ending <count>", "end the records of up to this many missing people, even if that's unusual")
     .option("--dry-run", "show what would be stored, and store nothing")
     .option("-y, --yes", "store without asking first")
     .action(action(importRecords));
@@ -89,6 +104,8 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   const proposal = PROPOSAL_OPTIONS.find((name) => options[name] !== undefined);
   if (own !== undefined && proposal !== undefined)
     throw new FatalError("USAGE_FORMAT", `--${proposal} is for a new mapping. Leave out either it or --mapping.`);
+  if (!/^\d+$/.test(options.allowEnding ?? "0"))
+    throw new FatalError("USAGE_FORMAT", `--allow-ending ${options.allowEnding} isn't valid. Use a number of people.`);
   let source = resolveSource(path, options);
   const domain = await loadDataProvider();
   if (options.timeZone !== undefined && !domain.isTimeZone(options.timeZone))
@@ -135,7 +152,12 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     written = domain.parseImportMapping(text);
   }
 
-  let chosen = applyRoleOptions(written, options);
+  // One file of corrections must not change what the scheduled import does.
+  const isException = written.lists !== undefined && options.lists !== undefined && options.lists !== written.lists;
+  if (isException)
+    output.step(`--lists ${options.lists} applies only to this file. To keep it, change "lists" in ${file}.`);
+
+  let chosen = applyRoleOptions({ ...written, lists: written.lists ?? options.lists }, options);
   const mapping = (base = chosen): ImportMapping => ({ ...base, ...answers }) as ImportMapping;
   // A database URL may contain a password.
   const name = source.format === "postgres" ? "query" : path;
@@ -146,7 +168,8 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   };
 
   const isGuess = own === undefined && chosen.ignore === undefined;
-  if (isGuess && isAsking) chosen = await confirmImport(context, reader, chosen);
+  if (isGuess && isAsking)
+    chosen = await confirmImport(context, reader, { ...chosen, lists: chosen.lists ?? "everyone" });
   else if (isGuess) {
     for (const line of describeMapping(chosen)) output.step(line);
     if (isProposed && options.yes !== true && options.dryRun !== true)
@@ -234,6 +257,11 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   // Signal handlers only run between turns of the event loop.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
+  if (report.missing !== undefined) {
+    const warning = `People who still get answers, although this file lacks them: ${report.missing}. Settle it with --lists.`;
+    output.warn(warning);
+    output.addToResult("warnings", warning);
+  }
   const learned = Object.entries(mapping()).filter(
     ([name, value]) => !isDeepStrictEqual(written[name as keyof ImportMapping], value),
   );
@@ -255,7 +283,9 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     // A saved mapping is reused for the same export every month.
     const mode = options.correct === true || own === undefined ? "correct" : "add";
     const { dataset, addUp, newPapers, new: isNew, leaveOut } = options;
-    return { ...access, dataset, source, mapping: mapping(), mode, addUp, newPapers, isNew, leaveOut };
+    const used = isException ? { ...mapping(), lists: options.lists } : mapping();
+    const allowEnding = Number(options.allowEnding ?? 0);
+    return { ...access, dataset, source, mapping: used, mode, addUp, newPapers, isNew, leaveOut, allowEnding };
   }
 }
 

@@ -37,6 +37,7 @@ export type DataProviderSettings = Readonly<Record<string, unknown>> & {
   readonly agentKey: string;
   readonly name: string;
   readonly offers: readonly OfferSettings[];
+  readonly maxRecordAgeS?: number | undefined;
   /** What one native coin is worth, in base units by token. Only `earnings` uses it. */
   readonly coinRates?: Readonly<Record<string, string>> | undefined;
 };
@@ -47,6 +48,7 @@ const settingsSchema = z.looseObject({
   agentKey: z.string().min(1),
   name: z.string().min(1),
   offers: z.array(z.looseObject({ dataset: z.string() })),
+  maxRecordAgeS: z.int().positive().optional(),
   coinRates: z.record(addressSetting, z.string().regex(/^\d+$/)).optional(),
 });
 

@@ -29,6 +29,7 @@ export const defaults = {
   host: "127.0.0.1",
   port: "7500",
   thresholdsPerAsker: 3,
+  maxRecordAgeS: 5_184_000, // 60 days
 } as const;
 
 export function withDataProviderOptions(command: Command): Command {

@@ -44,7 +44,7 @@ const recordGroups = {
   Source: "format query list",
   "Columns and amounts": "mapping preset where times times-for fte ignore-column confirm-amounts add-up",
   Dates: "from until pay-year last-day rehire-date current former timestamps time-zone",
-  "Changed records": "correct new-papers new leave-out",
+  "Changed records": "correct new-papers new leave-out lists allow-ending",
   "Reading tables": TABLES,
 };
 

@@ -77,9 +77,10 @@ describe("a running agent", () => {
         added: 2,
         corrected: 0,
         unchanged: 0,
+        missing: 1,
         notes: [
-          "These people aren't in this file, and their records stay valid: E1. " +
-            "If somebody has left, import their row with its last day and --correct.",
+          "1 person has no row or no current value in this file, and their records stay valid: E1. " +
+            "Import once with --lists everyone to end such records, or with --lists changes to keep them.",
         ],
       });
       const again = await importRecords({ ...access, source, mapping }).then(

@@ -169,6 +169,8 @@ export type DomainConfig = {
   };
   /** Different questions per asker about a person's attribute in 90 days. No limit if omitted. Setup sets 3. */
   readonly thresholdsPerAsker?: number | undefined;
+  /** A record gives no answers once no import has listed it for this many seconds. No limit if omitted. Setup sets 60 days. */
+  readonly maxRecordAgeS?: number | undefined;
   /** Quotas and rate limits. A source is a client's IP address. */
   readonly limits: DomainLimits;
   /** How changed records reach the chain. */
@@ -311,6 +313,7 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
     })
     .default({ mode: "any", allow: [], deny: [] }),
   thresholdsPerAsker: count.optional(),
+  maxRecordAgeS: count.min(3_600).optional(),
   limits: limitsSchema.default(defaultDomainLimits),
   publish: z
     .strictObject({

@@ -87,6 +87,7 @@ export type DomainPorts = {
     | "keyLifeS"
     | "askers"
     | "thresholdsPerAsker"
+    | "maxRecordAgeS"
     | "limits"
     | "publish"
     | "answer"
@@ -329,6 +330,7 @@ class DomainAgent implements Domain {
       agent: signer.address,
       ...(config.profile === undefined ? {} : { profile: config.profile }),
       ...(config.identifier === undefined ? {} : { identifier: config.identifier }),
+      ...(config.maxRecordAgeS === undefined ? {} : { maxRecordAgeS: config.maxRecordAgeS }),
       ...(mailbox === undefined ? {} : { consentPage: { url, relays: mailbox.listRelays() } }),
       datasets: this.datasets.map((dataset) => {
         const root = this.#publications.current(dataset.id)?.root;

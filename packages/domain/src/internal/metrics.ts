@@ -1,5 +1,9 @@
+import { type Clock, unixSeconds } from "@quorate/core";
 import type { Metrics } from "@quorate/service";
+import { readDatasets } from "./context.ts";
 import type { DomainStatus } from "./domain.ts";
+import { countUnconfirmed } from "./storage/freshness.ts";
+import type { State } from "./storage/state.ts";
 
 /** Metrics that are recorded as events happen. */
 export type DomainMeters = {
@@ -32,4 +36,26 @@ export function registerDomainMetrics(metrics: Metrics, status: () => DomainStat
     proved: (durationMs) => proofs.observe(durationMs / 1000),
     request: (route, code, seconds) => requests.observe({ route, status: String(code) }, seconds),
   };
+}
+
+/** Registers the counts of what imports no longer confirm. */
+export function registerFreshnessMetrics(
+  metrics: Metrics,
+  state: State,
+  maxAgeS: number | undefined,
+  clock: Clock,
+): void {
+  const datasets = readDatasets(state.db);
+  const register = (name: string, count: "missing" | "expiring" | "expired", help: string): void => {
+    metrics.labelled(name, `${help}, by dataset`, "dataset", () =>
+      datasets.map(
+        ({ id, definition }) =>
+          [definition.name, countUnconfirmed(state, id, maxAgeS, unixSeconds(clock))[count]] as const,
+      ),
+    );
+  };
+
+  register("domain_people_missing", "missing", "People who get answers, although the last import lacked them");
+  register("domain_records_expiring", "expiring", "Records that expire soon unless an import lists them");
+  register("domain_records_expired", "expired", "Records that give no answers until an import lists them");
 }

@@ -16,7 +16,7 @@ import { type KeyAccount, type OpenWork, type Outbox, type OutboxResult, parsePo
 import { type AdminCommand, callAdmin } from "./admin.ts";
 import { type DomainEarnings, listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { createChainReader, isZeroAddress } from "./chain/chain-reader.ts";
-import { parseDomainConfig } from "./config.ts";
+import { type DomainConfig, parseDomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, type Identity, openState, readDatasets } from "./context.ts";
 import { type ImportMapping, importMappingSchema } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
@@ -120,7 +120,7 @@ export type ImportRecordsOptions = StateAccess &
  * @param options `onProgress` isn't called if a running agent performs the import.
  * @param signal Aborting imports nothing.
  * @throws ImportError `IMPORT_REFUSED` naming rows and rules; FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`,
- *   `DATASET_UNKNOWN`, `ALREADY_RUNNING`.
+ *   `IMPORT_ENDS_MANY`, `DATASET_UNKNOWN`, `ALREADY_RUNNING`.
  */
 export async function importRecords(
   options: ImportRecordsOptions,
@@ -221,9 +221,9 @@ export async function auditLog(
   return withState(options, "audit", order, (state) => readAuditEntries(state, order));
 }
 
-/** Summarizes a data provider's state. */
-export async function domainStatus(access: StateAccess): Promise<StateSummary> {
-  return withState(access, "status", {}, summarizeState);
+/** Summarizes a data provider's state. A running agent counts expired records with its own `maxRecordAgeS`. */
+export async function domainStatus(access: StateAccess & Pick<DomainConfig, "maxRecordAgeS">): Promise<StateSummary> {
+  return withState(access, "status", {}, (state) => summarizeState(state, access.maxRecordAgeS));
 }
 
 /** Reads a data provider's income and costs by week, oldest first. */

@@ -8,6 +8,7 @@ import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
 import { listSeveralRecords } from "./several-records.ts";
+import { countUnconfirmed, type Unconfirmed } from "./storage/freshness.ts";
 import { getCurrentRoot } from "./storage/publications.ts";
 import { type AuditEntry, createQuestions, type QuestionPhase } from "./storage/questions.ts";
 import { createRecords } from "./storage/records.ts";
@@ -181,6 +182,7 @@ export type StateSummary = {
     readonly records: number;
     /** Records that aren't in a tree yet. */
     readonly pending: number;
+    readonly unconfirmed: Unconfirmed;
   }[];
   readonly subjects: number;
   readonly enrolled: number;
@@ -197,7 +199,7 @@ export type StateSummary = {
 };
 
 /** Summarizes an open state. */
-export function summarizeState(state: State): StateSummary {
+export function summarizeState(state: State, maxRecordAgeS?: number): StateSummary {
   const records = createRecords(state);
   const subjects = createSubjects(state);
   return {
@@ -208,6 +210,7 @@ export function summarizeState(state: State): StateSummary {
       root: getCurrentRoot(state.db, id),
       records: records.count(id),
       pending: records.pending(id),
+      unconfirmed: countUnconfirmed(state, id, maxRecordAgeS, unixSeconds(systemClock)),
     })),
     ...subjects.counts(),
     sharing: subjects.sharing().map((group) => group.map(({ reference }) => reference)),

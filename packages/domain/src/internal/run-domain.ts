@@ -28,7 +28,7 @@ import { createConsentPage } from "./consent/page.ts";
 import { openStateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createMaintenanceWindow } from "./import/maintenance-window.ts";
-import { registerDomainMetrics } from "./metrics.ts";
+import { registerDomainMetrics, registerFreshnessMetrics } from "./metrics.ts";
 import {
   type AuditCommand,
   applyImport,
@@ -166,6 +166,7 @@ async function lead(
       onCaughtUp,
     });
     const meters = registerDomainMetrics(metrics, () => domain.status());
+    registerFreshnessMetrics(metrics, state, config.maxRecordAgeS, clock);
     const imports = new Mutex();
     const maintenance = createMaintenanceWindow(domain, state, logger);
     const admin = await serveAdmin({
@@ -177,7 +178,7 @@ async function lead(
         codes: (order: CodesCommand) => createCodePage(state, order),
         rename: (order: RenameCommand) => applyRename(state, order),
         audit: (order: AuditCommand) => readAuditEntries(state, order),
-        status: () => summarizeState(state),
+        status: () => summarizeState(state, config.maxRecordAgeS),
         earnings: () => sumEarnings(state),
         work: () => listOpenWork(state),
       },

@@ -14,7 +14,7 @@ export type FetchDatasetParameters = {
 };
 
 /** A dataset as its provider describes it, with a definition that was verified against its ID. */
-export type FetchedDataset = Pick<DomainInfo, "identifier" | "consentPage"> & {
+export type FetchedDataset = Pick<DomainInfo, "identifier" | "maxRecordAgeS" | "consentPage"> & {
   readonly provider: Address;
   readonly dataset: Hex;
   readonly definition: DatasetDefinition;
@@ -65,8 +65,8 @@ export async function fetchDataset(
     );
   }
 
-  const { profile, identifier, consentPage } = info;
-  return { provider, dataset, definition, offers, profile, identifier, consentPage };
+  const { profile, identifier, maxRecordAgeS, consentPage } = info;
+  return { provider, dataset, definition, offers, profile, identifier, maxRecordAgeS, consentPage };
 }
 
 /**

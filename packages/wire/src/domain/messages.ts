@@ -72,6 +72,8 @@ export type DomainInfo = MarketDomain & {
   readonly profile?: Profile | undefined;
   /** The kind of number that it has as people's `documentNumber`, such as `tax number`. */
   readonly identifier?: string | undefined;
+  /** It gives no answer from a record that no import has confirmed for this many seconds. Absent if it has no limit. */
+  readonly maxRecordAgeS?: number | undefined;
   /** Where people answer checks. Absent if it hosts no such page. */
   readonly consentPage?:
     | {
@@ -94,6 +96,7 @@ export const domainInfoSchema: z.ZodType<DomainInfo, unknown> = z.object({
   agent: address,
   profile: profileSchema.optional(),
   identifier: line(80).optional(),
+  maxRecordAgeS: uint(32).optional(),
   consentPage: z.object({ url: line(512), relays: z.array(line(512)).max(16) }).optional(),
   datasets: z
     .array(

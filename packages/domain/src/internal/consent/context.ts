@@ -14,7 +14,10 @@ import type { Mailbox } from "./mailbox.ts";
 
 /** What the consent page's modules share. */
 export type ConsentContext = {
-  readonly config: Pick<DomainConfig, "name" | "identifier" | "login" | "limits" | "thresholdsPerAsker" | "keyLifeS">;
+  readonly config: Pick<
+    DomainConfig,
+    "name" | "identifier" | "login" | "limits" | "thresholdsPerAsker" | "maxRecordAgeS" | "keyLifeS"
+  >;
   readonly identity: Identity;
   readonly state: State;
   readonly datasets: readonly Dataset[];

@@ -9,6 +9,7 @@ import {
   valuesOf,
 } from "@quorate/proofs";
 import { findOnlyRecord } from "../several-records.ts";
+import { isExpired } from "../storage/freshness.ts";
 import type { HostedKey } from "../storage/hosted-keys.ts";
 import { type StoredRecord, toRecordData } from "../storage/records.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
@@ -64,6 +65,7 @@ export async function reviewLink(
   if (match === "other") return "otherPerson";
   if (stored === "several") return "severalRecords";
   if (stored === undefined) return "noRecord";
+  if (isExpired(stored, dataset, config.maxRecordAgeS, { asOf: statement.asOf, now: context.now() })) return "noRecord";
 
   // An import may have run during the comparison.
   if (!isDeepStrictEqual(stored, findOnlyRecord(context, dataset, signedIn, statement)))

@@ -438,7 +438,7 @@ it("warns about a wrong total, empty values, rows inside a cell and missing peop
     const damaged = 'A,,\nB,600,"left\nC,700,27"\nTotal,1800,';
     await assert.rejects(notesOf(damaged), /Is line 5 a total, or data\? .*--skip-lines 5 or --keep-lines 5/);
     const notes = await notesOf(damaged, { skipLines: [5] });
-    assert.match(notes, /total in line 5.*\n.*no value.*: 2\..*\n.*whole rows: 3\..*\n.*stay valid: C\./);
+    assert.match(notes, /total in line 5.*\n.*no value.*: 2\..*\n.*whole rows: 3\..*\n.*stay valid: A, C\./);
     assert.doesNotMatch(notes, /00/);
   });
 });

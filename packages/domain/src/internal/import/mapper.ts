@@ -1,6 +1,7 @@
 import { FatalError, isQuorateError, isSameUnit, shellWord } from "@quorate/core";
 import {
   type AttributeDefinition,
+  attributeOf,
   checkRecord,
   type DatasetDefinition,
   type IdentityDocument,
@@ -9,6 +10,7 @@ import {
   type RecordData,
   SCORECARD_FIELDS,
   type ScorecardDefinition,
+  schemaOf,
 } from "@quorate/proofs";
 import { type RecordBody, toStoredBody } from "../storage/records.ts";
 import {
@@ -97,19 +99,34 @@ type RecordBuilder = (facts: RowFacts) => RecordBody | undefined;
 type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone" | "fte" | "year">;
 type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, unknown>>;
 
-function createAttributeBuilder(
-  mapping: Of<"attribute">,
-  definition: DatasetDefinition,
-  specified: Notation,
-): RecordBuilder {
+/** The attributes and scorecards that a mapping imports. */
+export function listMappedTopics({ records }: ImportMapping, definition: DatasetDefinition): ReadonlySet<bigint> {
+  const topics = records.flatMap((record) =>
+    "attribute" in record
+      ? listAttributes(record, definition).map(attributeOf)
+      : definition.scorecards.filter(({ name }) => name === record.scorecard).map(schemaOf),
+  );
+  return new Set(topics);
+}
+
+function listAttributes(mapping: Of<"attribute">, { attributes }: DatasetDefinition): readonly AttributeDefinition[] {
   const { unit, scale, signed } = mapping;
-  const candidates = definition.attributes.filter(
+  return attributes.filter(
     (attribute) =>
       attribute.name === mapping.attribute &&
       (typeof unit !== "string" || attribute.unit === unit) &&
       (scale === undefined || attribute.scale === scale) &&
       (signed === undefined || attribute.signed === signed),
   );
+}
+
+function createAttributeBuilder(
+  mapping: Of<"attribute">,
+  definition: DatasetDefinition,
+  specified: Notation,
+): RecordBuilder {
+  const { unit } = mapping;
+  const candidates = listAttributes(mapping, definition);
   const units = typeof unit === "object" ? new Set(candidates.map((attribute) => attribute.unit)).size : 1;
   if (candidates.length === 0 || candidates.length !== units)
     throw invalid(

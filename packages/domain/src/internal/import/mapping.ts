@@ -76,6 +76,11 @@ export type ImportMapping = {
    * import. Without it, a warning names the columns that are ignored.
    */
   readonly ignore?: readonly string[] | undefined;
+  /**
+   * With `everyone`, the records of people without a row or a value end. With `changes`, they stay. Without it, they
+   * stay too, but a warning and a metric count those people.
+   */
+  readonly lists?: "everyone" | "changes" | undefined;
   /** Which rows count. */
   readonly where?: RowFilters | undefined;
   /** The values are full-time pay, and this column has each person's share of it, such as `0.5` or `50%`. */
@@ -138,6 +143,7 @@ export const importMappingSchema: z.ZodType<ImportMapping, unknown> = z.strictOb
   list: z.string().min(1).max(200).optional(),
   columns: z.record(z.string().min(1).max(200), role).optional(),
   ignore: labels,
+  lists: z.enum(["everyone", "changes"]).optional(),
   where: z.record(z.string().min(1).max(200), z.strictObject({ keep: z.array(z.string()), skip: labels })).optional(),
   fte: fromColumn.optional(),
   year: fromColumn.optional(),

@@ -110,8 +110,7 @@ export function createNotes(
           `A comma may have split an amount into two columns in these lines: ${listFirst(split.lines)}. ` +
             "Put it in quotes, or leave the comma out.",
         );
-      if (empty.length > 0)
-        notes.push(`These lines have no value, so they make no record and earlier ones stay: ${listFirst(empty)}.`);
+      if (empty.length > 0) notes.push(`These lines have no value, so they make no record: ${listFirst(empty)}.`);
       if (hidden.length > 0)
         notes.push(
           `The workbook hides the values in these lines, but they count: ${listFirst(hidden)}. ` +

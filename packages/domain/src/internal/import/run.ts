@@ -17,6 +17,7 @@ import type { MaintenanceWindow } from "./maintenance-window.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { assertSameMeasures } from "./measures.ts";
+import { settleMissingPeople } from "./missing-people.ts";
 import { createNotes, listFirst } from "./notes.ts";
 import { type ImportSource, readRows, type TableWatcher } from "./rows.ts";
 import { createSelection } from "./selection.ts";
@@ -33,6 +34,10 @@ export type ImportReport = {
   readonly corrected: number;
   /** Records that already existed unchanged. */
   readonly unchanged: number;
+  /** People whose records ended, because the source lists everyone but has no value for them. Omitted if there are none. */
+  readonly ended?: number;
+  /** Such people whose records stay, because the mapping has no `lists`. Omitted if there are none. */
+  readonly missing?: number;
   /** People whose identity document was replaced, with the changed parts. Omitted if there are none. */
   readonly newPapers?: readonly { readonly reference: string; readonly parts: readonly IdentityField[] }[];
   /**
@@ -92,6 +97,8 @@ export type ImportSettings = {
   readonly isNew?: boolean | readonly string[] | undefined;
   /** References to skip, so that a problem with one person doesn't block the rest. */
   readonly leaveOut?: readonly string[] | undefined;
+  /** The number of missing people whose records may end, even if that's unusually many. */
+  readonly allowEnding?: number | undefined;
   readonly onProgress?: ImportProgress | undefined;
 };
 
@@ -137,7 +144,7 @@ const PLACEHOLDER_LEAF = 1n;
  * Imports records atomically. Rows are validated one by one into an encrypted staging table, and committed in one
  * transaction if all are valid. Aborting imports nothing.
  *
- * @throws ImportError `IMPORT_REFUSED`; FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`.
+ * @throws ImportError `IMPORT_REFUSED`; FatalError `IMPORT_ENDS_MANY`, `MAPPING_INVALID`, `SOURCE_UNREADABLE`.
  */
 export async function runImport(input: Import, signal: AbortSignal): Promise<ImportReport> {
   const { state, dataset, subjects, mapping, maintenance } = input;
@@ -230,7 +237,8 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     if (total > 0) throw new ImportError(problems, total);
     const finish = (): ImportReport =>
       input.isTrial === true ? dryRun(input, rows) : inTransaction(db, () => commitStaged(input, rows));
-    const isLong = size > SMALL_IMPORT_RECORDS;
+    const compared = mapping.lists === "everyone" ? people.subjects : 0;
+    const isLong = Math.max(size, compared) > SMALL_IMPORT_RECORDS;
     const report = isLong && maintenance !== undefined ? await maintenance.during(finish, signal) : finish();
     leftOut.sort((a, b) => a.line - b.line);
     const notes = [...warnings, ...noted.end(), ...(report.notes ?? []), ...unconfirmed];
@@ -271,22 +279,10 @@ function dryRun(input: Import, rows: number): ImportReport {
 }
 
 /** Moves staged rows into the records. If a row violates a rule, it throws and changes nothing. */
-function commitStaged(
-  {
-    state: { db, vault },
-    dataset,
-    subjects,
-    records,
-    mapping,
-    mode = "add",
-    onProgress,
-    addUp,
-    newPapers,
-    leaveOut,
-    isNew = false,
-  }: Import,
-  rows: number,
-): ImportReport {
+function commitStaged(input: Import, rows: number): ImportReport {
+  const { dataset, subjects, records, mapping, mode = "add", onProgress, addUp, newPapers, isNew = false } = input;
+  const { db, vault } = input.state;
+  const skipped = normalizeReferences(input.leaveOut);
   const select = db.prepare("SELECT body FROM staged WHERE line = ?");
   const problems: RowProblem[] = [];
   const toEnrol: string[] = [];
@@ -301,6 +297,8 @@ function commitStaged(
   const named = { records: new Set<number>(), ...readLastIds(db) };
   /** Indexed by existing subject ID. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
+  const isStaying = new Uint8Array(named.lastPerson + 1);
+  const today = getToday();
   /** People whose rows were summed although their dates differ. */
   const staggered = new Set<string>();
   const leavers: { line: number; id: number; leftAt: number }[] = [];
@@ -335,6 +333,15 @@ function commitStaged(
   for (const sum of knownSums) requireAllParts(sum);
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
 
+  const absent = named.lastPerson - countFlags(isPresent);
+  const { note, ...missing } = settleMissingPeople(input, {
+    isListed,
+    skipped,
+    lastEnd,
+    staying: countFlags(isStaying),
+    manyAbsent: absent > Math.max(rows, SMALL_IMPORT_RECORDS) ? absent : undefined,
+  });
+
   // References that were added up once stay so. A further one needs a new decision.
   const summed = new Set(knownSums.flatMap(({ subjectId, body }) => [subjectId, ...(body.sumOf ?? [])]));
   const groups = addUp === true || summed.size > 0 ? subjects.listSharedIdentities() : [];
@@ -343,11 +350,10 @@ function commitStaged(
     .flatMap(addUpReferences);
   for (const copy of copies) restoreIfUnchanged(copy);
   const several = listSeveralRecords({ subjects, records }, [dataset], unixSeconds(systemClock));
-  const absent = describeAbsent();
   const added =
     "These people have rows with different dates, which are added up where they overlap: " +
     `${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
-  const notes = [...(absent === undefined ? [] : [absent]), ...(staggered.size === 0 ? [] : [added])];
+  const notes = [...(note === undefined ? [] : [note]), ...(staggered.size === 0 ? [] : [added])];
   if (merged.length > 0)
     notes.push(`These references have the same ID details, so their rows were added up: ${listFirst(merged)}.`);
   if (several.length > 0)
@@ -359,33 +365,12 @@ function commitStaged(
 
   return {
     ...report,
+    ...missing,
     ...(notes.length === 0 ? {} : { notes }),
     ...(changed.length === 0 ? {} : { newPapers: changed }),
     ...(toEnrol.length === 0 ? {} : { toEnrol }),
     ...(similar.length === 0 ? {} : { similar }),
   };
-
-  /** Names the people whose records go on without a row, or only counts them if that would take long. */
-  function describeAbsent(): string | undefined {
-    if (lastEnd === 0) return undefined;
-    const advice = "If somebody has left, import their row with its last day and --correct.";
-    const missing = named.lastPerson - isPresent.reduce((sum, one) => sum + one, 0);
-    if (missing > Math.max(rows, SMALL_IMPORT_RECORDS))
-      return `${missing} people aren't in this file, and their records stay as they are. ${advice}`;
-
-    // A file about the past is compared with the records of its own time.
-    const day = Math.min(lastEnd, getToday());
-    const goesOn = ({ body, leaf }: StoredRecord): boolean =>
-      leaf !== 0n && body.validUntil >= day && isMapped(mapping, dataset.definition, body);
-    const found: string[] = [];
-    for (let id = 1; id <= named.lastPerson; id += 1)
-      if (isPresent[id] === 0 && records.of(id, dataset.id).some(goesOn)) found.push(subjects.byId(id).reference);
-
-    const unwanted = normalizeReferences(leaveOut);
-    const absent = found.filter((reference) => !unwanted.has(reference));
-    if (absent.length === 0) return undefined;
-    return `These people aren't in this file, and their records stay valid: ${listFirst(absent)}. ${advice}`;
-  }
 
   /** Ends a leaver's records from earlier imports, which the new ones may not overlap. */
   function endRecords({ line, id, leftAt }: (typeof leavers)[number]): void {
@@ -409,7 +394,10 @@ function commitStaged(
     const { subject, hasNewIdentity, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
       correct: isCorrection && (newDocuments.has(reference) || "samePerson"),
     });
-    if (subject.id <= named.lastPerson) isPresent[subject.id] = 1;
+    if (subject.id <= named.lastPerson) {
+      isPresent[subject.id] = 1;
+      if (bodies.some(({ validUntil }) => validUntil >= today)) isStaying[subject.id] = 1;
+    }
     for (const { validUntil } of bodies) lastEnd = Math.max(lastEnd, validUntil);
     if (found.isNew) {
       report.subjects += 1;
@@ -440,6 +428,7 @@ function commitStaged(
       mode === "correct" && sums === undefined ? stored.find((record) => isSame(record.body, body)) : undefined;
     if (same !== undefined) {
       named.records.add(same.id);
+      records.confirm(same);
       report.unchanged += 1;
       return;
     }
@@ -479,7 +468,9 @@ function commitStaged(
   function requireAllParts({ subjectId, body }: StoredRecord): void {
     const { sumOf = [], validUntil } = body;
     const line = Math.max(...[subjectId, ...sumOf].map((id) => lines.get(id) ?? 0));
-    const missing = sumOf.filter((id) => isPresent[id] === 0).map((id) => subjects.byId(id).reference);
+    const absent = sumOf.filter((id) => isPresent[id] === 0).map((id) => subjects.byId(id).reference);
+    // In a file of everyone, a job without a row has ended.
+    const missing = absent.filter((reference) => mapping.lists !== "everyone" || skipped.has(reference));
     if (line === 0 || missing.length === 0 || validUntil < getToday() || !isMapped(mapping, dataset.definition, body))
       return;
 
@@ -496,7 +487,7 @@ function commitStaged(
   }
 
   /** Whether this source has a row for a record. */
-  function isListed({ id }: StoredRecord): boolean {
+  function isListed({ id }: Pick<StoredRecord, "id">): boolean {
     return id > named.lastRecord || named.records.has(id);
   }
 
@@ -570,6 +561,10 @@ function isMapped({ records }: ImportMapping, definition: DatasetDefinition, bod
   if (data.kind === "attribute")
     return records.some((one) => "attribute" in one && one.attribute === data.attribute.name);
   return records.some((one) => "scorecard" in one && one.scorecard === data.scorecard.name);
+}
+
+function countFlags(flags: Uint8Array): number {
+  return flags.reduce((sum, flag) => sum + flag, 0);
 }
 
 function readLastIds(db: State["db"]): { readonly lastPerson: number; readonly lastRecord: number } {

@@ -1,5 +1,5 @@
 import { type Hex, type Quote, quoteDigest, quoteTypes, typedDomain } from "@quorate/core";
-import { buildInputs, type Statement } from "@quorate/proofs";
+import { buildInputs, type RecordTree, type Statement } from "@quorate/proofs";
 import {
   type ConsentContent,
   consentHashOf,
@@ -10,8 +10,9 @@ import {
 import type { DomainOfferConfig } from "../config.ts";
 import type { Dataset } from "../context.ts";
 import { findOnlyRecord } from "../several-records.ts";
+import { isExpired } from "../storage/freshness.ts";
 import { isPlaced } from "../storage/publications.ts";
-import { toRecordData } from "../storage/records.ts";
+import { type StoredRecord, toRecordData } from "../storage/records.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
 import type { Budget, Use } from "../storage/uses.ts";
 import { hashSealed, type QuoteContext } from "./quote-context.ts";
@@ -39,7 +40,7 @@ type CheckedQuestion = {
 
 /** The part that depends on a subject's record. The caller holds the lock, so that two questions can't take one index. */
 export async function createQuote(ports: QuoteContext, input: CheckedQuestion): Promise<SignedQuote> {
-  const { identity, policy, signer, records, publications, questions, history, uses, logger, domain } = ports;
+  const { identity, policy, signer, publications, questions, history, uses, logger, domain } = ports;
   const { chainId, market, provider } = identity;
   const { message, dataset, content, consent, statement, offer, verifierCodeHash, query, subject, now } = input;
   const { keys } = subject;
@@ -49,18 +50,7 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
   if (askable === undefined)
     throw refusal("ROOT_NOT_ASKABLE", "This version of the data (its root) can't be asked about.");
 
-  const candidates = [...records.of(subject.id, dataset.id), ...records.copies(subject.id, dataset.id)];
-  const record = candidates.find(({ slot }) => isPlaced(askable.tree, slot, consent.leaf));
-  if (record?.slot === undefined)
-    throw refusal("RECORD_UNKNOWN", "The consent doesn't match any of this person's published records.");
-  if (record.leaf !== consent.leaf)
-    throw refusal(
-      "RECORD_CHANGED",
-      "The record has been corrected since. The provider doesn't answer from a record it knows is wrong.",
-    );
-
-  if (findOnlyRecord(ports, dataset, subject, statement) === "several")
-    throw refusal("SEVERAL_RECORDS", "This person has current records under several references.");
+  const record = requireRecord(ports, input, askable.tree);
   if (!history.allows(subject, message.asker, statement, policy.thresholdsPerAsker))
     throw refusal("THRESHOLD_LIMIT", "The asker has reached their limit of different questions about this person.");
 
@@ -109,6 +99,9 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
     message: quote,
   });
 
+  // The record may have ended while the chain or the signer was awaited.
+  requireRecord(ports, input, askable.tree);
+
   const quoteId = quoteDigest(quote, domain);
   const { nonce, subjectKey, subjectNonce, person, k } = content;
   history.add(subject, query, { statement, validFrom, record: data, asker: message.asker }, now);
@@ -141,6 +134,35 @@ export async function createQuote(ports: QuoteContext, input: CheckedQuestion): 
   logger.info("question_quoted", { id: quoteId, asker: quote.asker, price: quote.price, expiry });
 
   return { quote, signature };
+}
+
+/** Finds the record that a consent names, if it still gives answers. */
+function requireRecord(
+  ports: QuoteContext,
+  { dataset, subject, consent, statement, now }: CheckedQuestion,
+  tree: RecordTree,
+): StoredRecord & { readonly slot: number } {
+  const { records, policy } = ports;
+  const candidates = [...records.of(subject.id, dataset.id), ...records.copies(subject.id, dataset.id)];
+  const record = candidates.find(({ slot }) => isPlaced(tree, slot, consent.leaf));
+  if (record?.slot === undefined)
+    throw refusal("RECORD_UNKNOWN", "The consent doesn't match any of this person's published records.");
+  if (record.leaf !== consent.leaf)
+    throw refusal(
+      "RECORD_CHANGED",
+      "The record has been corrected since. The provider doesn't answer from a record it knows is wrong.",
+    );
+
+  const original = findOnlyRecord(ports, dataset, subject, statement);
+  if (original === "several")
+    throw refusal("SEVERAL_RECORDS", "This person has current records under several references.");
+  if (original !== undefined && isExpired(original, dataset, policy.maxRecordAgeS, { asOf: statement.asOf, now }))
+    throw refusal(
+      "RECORD_UNCONFIRMED",
+      "No import has listed this record within maxRecordAgeS. Import a current export.",
+    );
+
+  return { ...record, slot: record.slot };
 }
 
 /** Finds a use whose nullifier is free on chain. The local state may be an outdated backup. */

@@ -16,7 +16,7 @@ import type { Uses } from "../storage/uses.ts";
 /** The settings that quoting depends on. */
 export type QuotePolicy = Pick<
   DomainConfig,
-  "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits" | "thresholdsPerAsker"
+  "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits" | "thresholdsPerAsker" | "maxRecordAgeS"
 >;
 
 /** Signs keys and quotes. */

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { FatalError } from "@quorate/core";
+import { FatalError, systemClock, unixSeconds } from "@quorate/core";
 import {
   attributeOf,
   type DatasetDefinition,
@@ -38,6 +38,8 @@ export type StoredRecord = {
   readonly slot: number | undefined;
   /** The leaf in the latest tree. */
   readonly placed: bigint | undefined;
+  /** When an import last listed it, in Unix seconds. 0 for a copy, or if an earlier release imported it. */
+  readonly confirmedAt: number;
 };
 
 /** How a record changes the tree. */
@@ -55,6 +57,10 @@ export type Records = {
   restoreCopy(copy: StoredRecord, record: StoredRecord): void;
   /** Adds a record and returns its ID. Its leaf is derived from the subject's keys. */
   add(dataset: Dataset, subject: StoredSubject, body: RecordBody, leaf?: bigint): number;
+  /** Notes that an import listed a record again. */
+  confirm(record: StoredRecord): void;
+  /** The records that last until a time in Unix seconds, or longer. It decrypts nothing. */
+  listLasting(datasetId: number, time: number): Iterable<Pick<StoredRecord, "id" | "subjectId">>;
   /** Ends a record before another begins, or removes it if no validity remains. */
   end(dataset: Dataset, subject: StoredSubject, record: StoredRecord, validUntil: number): void;
   /** Recomputes a subject's leaves after their keys changed. */
@@ -99,6 +105,9 @@ export function computeLeaf(
   return keys === undefined ? undefined : leafOf(toRecordData(definition, body), keys);
 }
 
+/** The SQL condition for a record that is neither a copy nor removed. */
+export const IS_LIVE = "copy_of IS NULL AND leaf IS NOT '0'";
+
 /** The leaf of an empty slot. */
 const EMPTY = 0n;
 
@@ -127,8 +136,14 @@ export function createRecords({ db, vault }: State): Records {
   const restoreCopy = db.prepare("UPDATE record SET leaf = ?, copy_of = ? WHERE id = ?");
   const removeCopy = db.prepare("UPDATE record SET leaf = '0' WHERE copy_of = ?");
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM record");
-  const insert = db.prepare("INSERT INTO record (id, dataset_id, subject_id, body, leaf) VALUES (?, ?, ?, ?, ?)");
-  const setBody = db.prepare("UPDATE record SET body = ?, leaf = ? WHERE id = ?");
+  const insert = db.prepare(
+    "INSERT INTO record (id, dataset_id, subject_id, body, leaf, valid_until, confirmed_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
+  );
+  const setConfirmed = db.prepare("UPDATE record SET confirmed_at = ? WHERE id = ?");
+  const selectLasting = db.prepare(
+    `SELECT id, subject_id AS subjectId FROM record WHERE dataset_id = ? AND valid_until >= ? AND ${IS_LIVE}`,
+  );
+  const setBody = db.prepare("UPDATE record SET body = ?, leaf = ?, valid_until = ? WHERE id = ?");
   const setLeaf = db.prepare("UPDATE record SET leaf = ? WHERE id = ?");
   const countPending = db.prepare(
     "SELECT count(*) AS n FROM record WHERE dataset_id = ? AND leaf IS NOT placed AND (slot IS NOT NULL OR leaf " +
@@ -157,6 +172,7 @@ export function createRecords({ db, vault }: State): Records {
     leaf: number(row.leaf),
     slot: (row.slot as number | null) ?? undefined,
     placed: number(row.placed),
+    confirmedAt: (row.confirmed_at as number | null) ?? 0,
   });
   /**
    * Draws random free slots for new records. Subjects can see neighboring leaves change, so import order would reveal
@@ -197,9 +213,20 @@ export function createRecords({ db, vault }: State): Records {
     restoreCopy: ({ id, leaf }, record) => void restoreCopy.run(text(leaf), record.id, id),
     add(dataset, subject, body, leaf = computeLeaf(dataset.definition, body, subject.keys)) {
       const id = nextId.get()?.id as number;
-      insert.run(id, dataset.id, subject.id, vault.seal(context(id), body), text(leaf));
+      insert.run(
+        id,
+        dataset.id,
+        subject.id,
+        vault.seal(context(id), body),
+        text(leaf),
+        body.validUntil,
+        unixSeconds(systemClock),
+      );
       return id;
     },
+    confirm: ({ id }) => void setConfirmed.run(unixSeconds(systemClock), id),
+    listLasting: (datasetId, time) =>
+      selectLasting.iterate(datasetId, time) as Iterable<{ id: number; subjectId: number }>,
     end(dataset, subject, record, validUntil) {
       const { id, body } = record;
       removeCopy.run(id);
@@ -208,7 +235,8 @@ export function createRecords({ db, vault }: State): Records {
         return;
       }
       const ended = { ...body, validUntil };
-      setBody.run(vault.seal(context(id), ended), text(computeLeaf(dataset.definition, ended, subject.keys)), id);
+      const leaf = computeLeaf(dataset.definition, ended, subject.keys);
+      setBody.run(vault.seal(context(id), ended), text(leaf), validUntil, id);
     },
     rekey(datasets, subject) {
       for (const dataset of datasets) {

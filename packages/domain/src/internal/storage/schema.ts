@@ -138,4 +138,16 @@ CREATE TABLE history (
 CREATE INDEX history_by_subject ON history (subject_id);
 CREATE INDEX history_by_time ON history (at);
 `,
+  `
+-- confirmed_at: when an import last listed it, or 0 if unknown; valid_until: as in the body, to count without decrypting
+ALTER TABLE record ADD COLUMN confirmed_at INTEGER;
+ALTER TABLE record ADD COLUMN valid_until INTEGER;
+CREATE INDEX record_by_age ON record (confirmed_at, valid_until, dataset_id) WHERE copy_of IS NULL AND leaf IS NOT '0';
+
+-- people who still get answers, although the last import of a topic had no value for them
+CREATE TABLE missing (
+  dataset_id INTEGER NOT NULL REFERENCES dataset, topic TEXT NOT NULL, people INTEGER NOT NULL,
+  PRIMARY KEY (dataset_id, topic)
+) STRICT, WITHOUT ROWID;
+`,
 ];

@@ -3,6 +3,7 @@ import { describe, it } from "node:test";
 import { openCipher } from "@quorate/proofs";
 import { assertCode } from "@quorate/testkit";
 import { World } from "../../testing/world.ts";
+import { countUnconfirmed } from "./freshness.ts";
 import { createSubjects } from "./subjects.ts";
 
 /** Reverts later migrations, to get a state from the first release. */
@@ -16,11 +17,13 @@ const downgrade = `
   DROP INDEX question_bonds; ALTER TABLE question DROP COLUMN token; ALTER TABLE question DROP COLUMN bond;
   DROP INDEX question_expiries; ALTER TABLE question DROP COLUMN expiry;
   DROP INDEX subject_by_hosted_tag; ALTER TABLE subject DROP COLUMN hosted_tag;
-  DROP INDEX record_by_original; ALTER TABLE record DROP COLUMN copy_of;
+  DROP INDEX record_by_age; DROP INDEX record_by_original; ALTER TABLE record DROP COLUMN copy_of;
   DROP TABLE reply;
   DROP INDEX subject_by_person_tag; ALTER TABLE subject DROP COLUMN person_tag;
   DROP INDEX subject_by_number_tag; ALTER TABLE subject DROP COLUMN number_tag;
   DROP TABLE history;
+  ALTER TABLE record DROP COLUMN confirmed_at; ALTER TABLE record DROP COLUMN valid_until;
+  DROP TABLE missing;
   PRAGMA user_version = 1;
 `;
 
@@ -41,6 +44,7 @@ describe("a state from the first release", () => {
     await world.work();
     assert.equal(openCipher(world.market.statusOf(quote)?.cipher as bigint, k, query), true);
     assert.equal((await world.records()).records[0]?.used, 1);
+    assert.equal(countUnconfirmed(world.state, 1, 86_400, world.now()).expired, 1);
     assert.equal(createSubjects(world.state).near("e 01")?.reference, "E1");
   });
 });

@@ -3,6 +3,7 @@ import type { Quote } from "@quorate/core";
 import { nullifierOf, topicOf } from "@quorate/proofs";
 import { decodeState } from "@quorate/service";
 import type { QuestionBody } from "./questions.ts";
+import { IS_LIVE, type RecordBody } from "./records.ts";
 import type { State } from "./state.ts";
 import { getFuzzyTag, getIdentityTags, keyTags, type StoredSubject } from "./subjects.ts";
 
@@ -27,7 +28,14 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   const untagged = db.prepare("SELECT id, body FROM subject WHERE person_tag IS NULL LIMIT 1000");
   const setTags = db.prepare("UPDATE subject SET near_tag = ?, person_tag = ?, number_tag = ? WHERE id = ?");
 
+  const undated = db.prepare(`SELECT id, body FROM record WHERE confirmed_at IS NULL AND ${IS_LIVE} LIMIT 1000`);
+  const setDates = db.prepare("UPDATE record SET confirmed_at = 0, valid_until = ? WHERE id = ?");
+
   inTransaction(db, () => {
+    for (let page = undated.all(); page.length > 0; page = undated.all()) {
+      for (const { id, body } of page)
+        setDates.run(vault.open<RecordBody>(`record/${id}`, body as Uint8Array).validUntil, id as number);
+    }
     for (let page = untagged.all(); page.length > 0; page = untagged.all()) {
       for (const { id, body } of page) {
         const subject = vault.open<StoredSubject>(`subject/${id}`, body as Uint8Array);
