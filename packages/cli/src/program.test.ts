@@ -84,6 +84,7 @@ test("has these commands, and the reference lists them all", () => {
       "codes",
       "register",
       "rename",
+      "erase",
       "publish",
       "start",
       "stop",

@@ -34,6 +34,7 @@ export {
   auditLog,
   createEnrollmentCodes,
   domainStatus,
+  eraseSubject,
   type ImportRecordsOptions,
   type InitDomainOptions,
   importRecords,

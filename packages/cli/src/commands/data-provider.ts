@@ -4,6 +4,7 @@ import { numberToHex } from "viem";
 import { getDataAccess, loadDataProvider } from "../data-provider/access.ts";
 import { codesCommand } from "../data-provider/codes.ts";
 import { earnings } from "../data-provider/earnings.ts";
+import { eraseCommand } from "../data-provider/erase.ts";
 import { describeUnconfirmed } from "../data-provider/freshness.ts";
 import { importCommand } from "../data-provider/import.ts";
 import { leaveQueryMarket } from "../data-provider/leave.ts";
@@ -85,6 +86,8 @@ export function dataProviderCommand(command: Command): void {
         ]);
       }),
     );
+
+  eraseCommand(command);
 
   command
     .command("publish")

@@ -14,6 +14,7 @@ import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
 import { ImportError } from "./import/run.ts";
 import { auditLog, domainStatus, importRecords, registerSubject } from "./offline.ts";
 import {
+  applyErasure,
   applyImport,
   applyRegistration,
   applyRename,
@@ -30,6 +31,7 @@ async function served(work: (world: World) => Promise<void>, options: { dataDir?
     import: (order: Parameters<typeof applyImport>[1], signal: AbortSignal) => applyImport(state, order, signal),
     register: (order: Parameters<typeof applyRegistration>[1]) => applyRegistration(state, order),
     codes: (order: Parameters<typeof createCodePage>[1]) => createCodePage(state, order),
+    erase: (order: Parameters<typeof applyErasure>[1], signal: AbortSignal) => applyErasure(world.state, order, signal),
     rename: (order: Parameters<typeof applyRename>[1]) => applyRename(state, order),
     audit: (order: Parameters<typeof readAuditEntries>[1]) => readAuditEntries(state, order),
     status: () => summarizeState(state),

@@ -9,7 +9,16 @@ import { ImportError } from "./import/run.ts";
 import { type SocketPath, shortenSocketPath } from "./socket-path.ts";
 
 /** A command that a running agent executes for a local caller who has its key. */
-export type AdminCommand = "import" | "register" | "codes" | "rename" | "audit" | "status" | "earnings" | "work";
+export type AdminCommand =
+  | "import"
+  | "register"
+  | "codes"
+  | "rename"
+  | "erase"
+  | "audit"
+  | "status"
+  | "earnings"
+  | "work";
 
 /** The handler for each command. `parts` comes from the same version of this package. */
 export type AdminHandlers = Readonly<Record<AdminCommand, (parts: never, signal: AbortSignal) => unknown>>;

@@ -23,11 +23,14 @@ import type { ImportSource } from "./import/rows.ts";
 import type { ImportReport } from "./import/run.ts";
 import {
   type AuditLogEntry,
+  applyErasure,
   applyImport,
   applyRegistration,
   applyRename,
   type CodesCommand,
   createCodePage,
+  type EraseCommand,
+  type Erasure,
   type ImportCommand,
   type IssuedCode,
   type RegisteredSubject,
@@ -206,6 +209,20 @@ export async function* createEnrollmentCodes(
 export async function renameSubject({ reference, to, ...access }: StateAccess & RenameCommand): Promise<void> {
   const order = { reference, to };
   await withState(access, "rename", order, (state) => applyRename(state, order));
+}
+
+/**
+ * Erases a person under all their references: ID details, keys, and current and replaced values. The audit log keeps
+ * the askers, times and outcomes of their queries.
+ *
+ * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_BUSY` while a query about them is open, `ALREADY_RUNNING`.
+ */
+export async function eraseSubject(
+  { reference, isTrial, ...access }: StateAccess & EraseCommand,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<Erasure> {
+  const order = { reference, isTrial };
+  return withState(access, "erase", order, (state) => applyErasure(state, order, signal), signal);
 }
 
 /** Reads the audit log, newest first, optionally for one subject or `since` a time in Unix seconds. */

@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { inTransaction } from "@quorate/chain/sqlite";
 import type { Hex } from "@quorate/core";
 import { FatalError, systemClock, unixSeconds } from "@quorate/core";
@@ -8,12 +9,13 @@ import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
 import { listSeveralRecords } from "./several-records.ts";
+import { eraseSubjects, purgeDeleted } from "./storage/erase.ts";
 import { countUnconfirmed, type Unconfirmed } from "./storage/freshness.ts";
 import { getCurrentRoot } from "./storage/publications.ts";
 import { type AuditEntry, createQuestions, type QuestionPhase } from "./storage/questions.ts";
 import { createRecords } from "./storage/records.ts";
 import type { State } from "./storage/state.ts";
-import { createSubjects } from "./storage/subjects.ts";
+import { createSubjects, isSamePerson, type StoredSubject, type Subjects } from "./storage/subjects.ts";
 
 /** What to import, and how. */
 export type ImportCommand = ImportSettings & {
@@ -126,11 +128,7 @@ export function applyRename(state: State, command: RenameCommand): void {
   const [reference, to] = [getReference(command.reference), getReference(command.to)];
   const subjects = createSubjects(state);
   inTransaction(state.db, () => {
-    const subject = subjects.byReference(reference);
-    if (subject === undefined)
-      throw new FatalError("SUBJECT_UNKNOWN", `Nobody has the reference "${reference}". Check it.`, {
-        docsPath: "operate/data-provider.md#subjects",
-      });
+    const subject = requireSubject(subjects, reference);
     if (to !== reference && subjects.byReference(to) !== undefined)
       throw new FatalError(
         "SUBJECT_SIMILAR",
@@ -139,6 +137,57 @@ export function applyRename(state: State, command: RenameCommand): void {
         { docsPath: "operate/data-provider.md#subjects" },
       );
     subjects.rename(subject, to);
+  });
+}
+
+/** Whom to erase. */
+export type EraseCommand = {
+  readonly reference: string;
+  /** Only finds the person's references. */
+  readonly isTrial?: boolean | undefined;
+};
+
+/** What an erasure did. */
+export type Erasure = {
+  /** All references with this person's ID details. */
+  readonly references: readonly string[];
+  /** False if ciphertext may remain in PostgreSQL's files, or in a write-ahead log that another program is reading. */
+  readonly isOverwritten: boolean;
+};
+
+/** A database of this size is rewritten in a few seconds, which an open question can wait for. */
+const SMALL_DATABASE_BYTES = 50_000_000;
+
+/** Erases a person in an open state. */
+export async function applyErasure(
+  state: State,
+  { reference, isTrial }: EraseCommand,
+  signal: AbortSignal,
+  maintenance?: MaintenanceWindow,
+): Promise<Erasure> {
+  const subjects = createSubjects(state);
+  const named = requireSubject(subjects, getReference(reference));
+  const group = subjects
+    .withIdentity(named)
+    .filter((subject) => subject.id === named.id || isSamePerson(subject, named));
+  const references = group.map((subject) => subject.reference);
+  if (isTrial === true) return { references, isOverwritten: false };
+
+  const ids = group.map(({ id }) => id);
+  const erase = (): Erasure => {
+    signal.throwIfAborted();
+    eraseSubjects(state, ids);
+    return { references, isOverwritten: purgeDeleted(state.db) };
+  };
+  const isLong = statSync(state.db.path).size > SMALL_DATABASE_BYTES;
+  return isLong && maintenance !== undefined ? await maintenance.during(erase, signal) : erase();
+}
+
+function requireSubject(subjects: Subjects, reference: string): StoredSubject {
+  const subject = subjects.byReference(reference);
+  if (subject !== undefined) return subject;
+  throw new FatalError("SUBJECT_UNKNOWN", `Nobody has the reference "${reference}". Check it.`, {
+    docsPath: "operate/data-provider.md#subjects",
   });
 }
 

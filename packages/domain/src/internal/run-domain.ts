@@ -31,11 +31,13 @@ import { createMaintenanceWindow } from "./import/maintenance-window.ts";
 import { registerDomainMetrics, registerFreshnessMetrics } from "./metrics.ts";
 import {
   type AuditCommand,
+  applyErasure,
   applyImport,
   applyRegistration,
   applyRename,
   type CodesCommand,
   createCodePage,
+  type EraseCommand,
   type ImportCommand,
   type RegisterCommand,
   type RenameCommand,
@@ -177,6 +179,7 @@ async function lead(
         register: (order: RegisterCommand) => applyRegistration(state, order),
         codes: (order: CodesCommand) => createCodePage(state, order),
         rename: (order: RenameCommand) => applyRename(state, order),
+        erase: (order: EraseCommand, ended) => imports.run(() => applyErasure(state, order, ended, maintenance)),
         audit: (order: AuditCommand) => readAuditEntries(state, order),
         status: () => summarizeState(state, config.maxRecordAgeS),
         earnings: () => sumEarnings(state),

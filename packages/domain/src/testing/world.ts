@@ -125,6 +125,8 @@ export type WorldOptions = {
   readonly logger?: Logger;
   /** Simulates a slow remote signer. */
   readonly slowSigner?: boolean;
+  /** Runs while the agent waits for a signature. */
+  readonly onSign?: () => Promise<unknown>;
   readonly isLeaving?: () => boolean;
   /** Reuses an earlier world's folder. */
   readonly dataDir?: string;
@@ -138,6 +140,8 @@ export class World implements Disposable {
   readonly account: KeyAccount = account;
   readonly identity: Identity = identity;
   readonly subject: Subject = subjectFromSecret(new Uint8Array(32).fill(7), identity.provider);
+  /** The key that opens the state. */
+  stateKey: KeyAccount = account;
   confirmations: number;
   state!: State;
   domain!: ReturnType<typeof createDomain>;
@@ -219,7 +223,7 @@ export class World implements Disposable {
 
   /** Opens the state, creates the agent and catches up with the chain. */
   async open(): Promise<void> {
-    this.state = openState(this.dataDir, account);
+    this.state = openState(this.dataDir, this.stateKey);
     this.outbox = fakeOutbox(this.state);
     this.state.db.exec(
       "CREATE TABLE IF NOT EXISTS fake_cursor (id INTEGER PRIMARY KEY, block INTEGER NOT NULL) STRICT",
@@ -234,6 +238,7 @@ export class World implements Disposable {
         address: account.address,
         signTypedData: async (typedData: never) => {
           if (this.#options.slowSigner === true) await setTimeout(20);
+          await this.#options.onSign?.();
           return account.signTypedData(typedData);
         },
       },

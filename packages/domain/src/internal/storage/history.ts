@@ -1,7 +1,7 @@
 import { type AnsweredQuestion, rankThreshold, type Statement } from "@quorate/proofs";
 import { type Address, isAddressEqual } from "viem";
 import type { State } from "./state.ts";
-import type { StoredSubject, Subjects } from "./subjects.ts";
+import { IS_NOT_ERASED, type StoredSubject, type Subjects } from "./subjects.ts";
 
 /** The questions that people agreed to lately. It follows the person, so no new key, record or reference resets it. */
 export type History = {
@@ -17,8 +17,10 @@ const RETENTION_S = 90 * 86_400;
 
 /** Opens a state's history. */
 export function createHistory({ db, vault }: State, subjects: Subjects): History {
+  // The person may have been erased while their consent was signed.
   const insert = db.prepare(
-    "INSERT INTO history (query, subject_id, at, body) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING",
+    `INSERT INTO history (query, subject_id, at, body) SELECT ?1, id, ?3, ?4 FROM subject
+     WHERE id = ?2 AND ${IS_NOT_ERASED} ON CONFLICT DO NOTHING`,
   );
   const select = db.prepare("SELECT query, body FROM history WHERE subject_id = ? ORDER BY id");
   const removeBefore = db.prepare("DELETE FROM history WHERE at < ?");

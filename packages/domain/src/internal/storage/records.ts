@@ -122,11 +122,12 @@ const MIN_SLOTS = 4_096;
 
 /** Opens a state's records. */
 export function createRecords({ db, vault }: State): Records {
+  // An erased record has an empty body.
   const select = db.prepare(
-    "SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? AND copy_of IS NULL ORDER BY id",
+    "SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? AND copy_of IS NULL AND length(body) > 0 ORDER BY id",
   );
   const selectCopies = db.prepare(
-    "SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? AND copy_of IS NOT NULL",
+    "SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? AND copy_of IS NOT NULL AND length(body) > 0",
   );
   const selectCopy = db.prepare("SELECT id, leaf FROM record WHERE copy_of = ?");
   const upsertCopy = db.prepare(
@@ -159,7 +160,9 @@ export function createRecords({ db, vault }: State): Records {
   const selectLeaves = db.prepare(
     "SELECT slot, placed FROM record WHERE dataset_id = ? AND slot IS NOT NULL ORDER BY slot",
   );
-  const count = db.prepare("SELECT count(*) AS n FROM record WHERE dataset_id = ? AND copy_of IS NULL");
+  const count = db.prepare(
+    "SELECT count(*) AS n FROM record WHERE dataset_id = ? AND copy_of IS NULL AND length(body) > 0",
+  );
 
   const context = (id: number): string => `record/${id}`;
   const number = (value: unknown): bigint | undefined => (value === null ? undefined : BigInt(value as string));

@@ -132,6 +132,9 @@ const MAX_FAILURES = 5;
 /** Short, to keep the indexes of a million people small. */
 const IDENTITY_TAG_BYTES = 12;
 
+/** The SQL condition for a subject who still has a reference. */
+export const IS_NOT_ERASED = "near_tag IS NOT NULL";
+
 /** Opens a state's subjects. */
 export function createSubjects({ db, vault }: State): Subjects {
   const byReference = db.prepare("SELECT id, body FROM subject WHERE reference_tag = ?");
@@ -153,7 +156,7 @@ export function createSubjects({ db, vault }: State): Subjects {
   const byNear = db.prepare("SELECT id, body FROM subject WHERE near_tag = ? AND reference_tag <> ? LIMIT 1");
   const openCode = db.prepare("SELECT 1 FROM enrolment_code WHERE subject_id = ? AND used = 0");
   const count = db.prepare(
-    "SELECT count(*) AS subjects, count(coalesce(key_tag, hosted_tag)) AS enrolled FROM subject",
+    `SELECT count(*) AS subjects, count(coalesce(key_tag, hosted_tag)) AS enrolled FROM subject WHERE ${IS_NOT_ERASED}`,
   );
   const othersWith = db.prepare("SELECT subject_id FROM held_key WHERE tag = ? AND subject_id <> ?");
   const holders = db.prepare("SELECT subject_id FROM held_key WHERE tag = ?");
@@ -174,7 +177,7 @@ export function createSubjects({ db, vault }: State): Subjects {
      UNION ALL SELECT min(id) FROM subject WHERE person_tag > x'00' GROUP BY person_tag HAVING count(*) > 1`,
   );
   const selectForCodes = db.prepare(
-    `SELECT id, body FROM subject WHERE id > ? AND (? OR hosted_tag IS NULL AND NOT EXISTS
+    `SELECT id, body FROM subject WHERE id > ? AND ${IS_NOT_ERASED} AND (? OR hosted_tag IS NULL AND NOT EXISTS
      (SELECT 1 FROM enrolment_code WHERE subject_id = subject.id AND used = 0 AND expiry > ?)) ORDER BY id LIMIT ?`,
   );
   const selectCutOff = db.prepare(
