@@ -47,6 +47,7 @@ export {
   readDomainWork,
   registerSubject,
   renameSubject,
+  replaceAgentKey,
   type StateAccess,
 } from "./internal/offline.ts";
 export type { AuditLogEntry, IssuedCode, RegisteredSubject, StateSummary } from "./internal/operations.ts";

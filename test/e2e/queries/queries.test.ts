@@ -17,6 +17,7 @@ import {
 } from "@quorate/abi/artifacts";
 import type { Hex } from "@quorate/core";
 import { getAccount } from "@quorate/sdk";
+import { getAgentReserve, getAuthorization, readDataset } from "@quorate/sdk/actions";
 import { createKeystore } from "@quorate/service";
 import { until } from "@quorate/testkit";
 import { createDomainClient } from "@quorate/wire";
@@ -183,9 +184,9 @@ async function runExample(name: string, url: string, wallet: "viem" | "ethers", 
   return (await promisify(execFile)(process.execPath, [script, ...args], { cwd: files, env })).stdout.trim();
 }
 
-test("a new data provider without any money agrees first, and is then set up by one command", async () => {
+test("a new data provider without any money agrees first, and is then set up by one command", async (t) => {
   const fresh = { ...provider, home: join(folder, "fresh provider") };
-  for (const name of ["mine.json", "domain-agent.json"])
+  for (const name of ["mine.json", "domain-agent.json", "next.json"])
     await createKeystore(join(fresh.home, "keys"), {
       passphrase: fresh.env.QUORATE_PASSPHRASE,
       name,
@@ -197,6 +198,27 @@ test("a new data provider without any money agrees first, and is then set up by 
   await fails(setup, { code: "USAGE_CONFIRM", exit: 2 }, fresh);
   const made = await ok(["domain", "setup", "--yes"], fresh);
   assert.equal((made.transactions as unknown[]).length, 2, "registered, and the agent authorized");
+
+  await step(t, "a new agent key gets the records, the datasets and the reserve, and the old one nothing", async () => {
+    await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], fresh);
+    writeFileSync(file("pensions.json"), JSON.stringify({ ...definition, name: "Pensions" }));
+    const second = await ok(["domain", "setup", file("pensions.json"), "--reserve", "2", "--yes"], fresh);
+    const agent = (await ok(["domain", "setup", "--agent-key", "next", "--yes"], fresh)).agent as Address;
+
+    const reader = { public: chain.public, chainId: 31_337, market };
+    const owner = { provider: made.provider as Address, token: chain.token };
+    const former = await getAuthorization(reader, { ...owner, agent: made.agent as Address });
+    assert.equal(former.maxBondPerSeat, 0n);
+    assert.equal(await getAgentReserve(reader, { ...owner, agent }), 2_000_000n);
+    for (const { dataset } of [made, second])
+      assert.equal((await readDataset(reader, { dataset: dataset as Hex })).publisher, agent);
+    await fails(["domain", "setup", "--agent-key", "domain-agent"], { code: "USAGE_WRONG_KEY", exit: 2 }, fresh);
+  });
+
+  await step(t, "a person is erased once that's confirmed", async () => {
+    await fails(["domain", "erase", "E-2"], { code: "USAGE_CONFIRM", exit: 2 }, fresh);
+    assert.deepEqual((await ok(["domain", "erase", "E-2", "--yes"], fresh)).references, ["E-2"]);
+  });
 });
 
 test("a data provider whose owner is a Safe is set up by one batch file", async () => {
@@ -283,6 +305,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       await agent.says(/"ready":true.*\n/);
       const url = (JSON.parse(agent.stdout()) as { url: string }).url;
       await assertMonitored((JSON.parse(agent.stdout()) as { healthUrl: string }).healthUrl, "domain");
+      assert.equal((await createDomainClient({ url }).info()).maxRecordAgeS, 60 * 86_400);
       const paidBy = () => chain.public.getTransactionCount({ address: provider.address });
       const sent = await paidBy();
       const isAsking = async (price: bigint): Promise<boolean> =>

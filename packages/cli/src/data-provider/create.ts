@@ -18,6 +18,7 @@ import { chooseKeys, chooseProver } from "./choose-prover.ts";
 import { replaceVerifiers } from "./new-keys.ts";
 import { mergeOffers, parseOffers, requireVerifier } from "./offers.ts";
 import { keepProvingKeys, locateProvingKeys } from "./proving-keys.ts";
+import { planAgentRights, replaceAgent } from "./replace-agent.ts";
 import {
   type DataProviderSettings,
   dataProviderDataFolder,
@@ -26,7 +27,7 @@ import {
   writeDataProviderSettings,
 } from "./settings.ts";
 import { defaults, type InitOptions, resolveHealthAddress, resolveListenAddress } from "./setup-options.ts";
-import { type PlannedTransaction, planAuthorization, planDataset } from "./transactions.ts";
+import { type PlannedTransaction, planDataset } from "./transactions.ts";
 
 /** `data-provider init` renews the signed profile. */
 const PROFILE_LIFETIME_S = 180 * 86_400;
@@ -87,19 +88,15 @@ export async function createDataProvider(
   const keys = await chooseKeys(context, knownProver, options.ceremony, codeHashes);
   const prover = await chooseProver(context, keys, options.prover);
 
-  const agentKey = known?.agentKey ?? options.agentKey ?? defaults.agentKey;
-  if (options.agentKey !== undefined && options.agentKey !== agentKey) {
-    throw new FatalError(
-      "USAGE_WRONG_KEY",
-      `The agent's key is ${agentKey}, and no other key can decrypt its data. Leave out --agent-key.`,
-    );
-  }
+  const agentKey = options.agentKey ?? known?.agentKey ?? defaults.agentKey;
   requireKeyFile(home, agentKey);
   if (!listKeyNames(home).includes(agentKey)) {
     await context.createAgentKey(agentKey);
     output.step(`made the agent's key ${agentKey}`);
   }
   const agent = readKeyAddress(home, agentKey);
+  const saved =
+    known === undefined || known.agentKey === agentKey ? known : await replaceAgent(context, known, agentKey);
 
   const { chainId, market } = client;
   const definitionHash = (await loadQueries()).proofs.definitionHash(definition);
@@ -132,7 +129,7 @@ export async function createDataProvider(
     output.warn("A Safe can't sign a profile, so people will see your address, not your name.");
 
   const settings: DataProviderSettings = {
-    ...(known ?? { thresholdsPerAsker: defaults.thresholdsPerAsker, maxRecordAgeS: defaults.maxRecordAgeS }),
+    ...(saved ?? { thresholdsPerAsker: defaults.thresholdsPerAsker, maxRecordAgeS: defaults.maxRecordAgeS }),
     listen: resolveListenAddress(context, known?.listen, options),
     health: resolveHealthAddress(context, known?.health, options),
     prover: keepProvingKeys(dataProviderFolder(home), prover),
@@ -152,7 +149,7 @@ export async function createDataProvider(
 
   const planned = [
     await planDataset(client, { dataset, definition: definitionHash, grace, agent, signal }),
-    await planAuthorization(client, provider, agent, token, settings.offers, lifetime, reserve, signal),
+    ...(await planAgentRights(context, client, settings, { agent, dataset, token, lifetime, reserve })),
   ];
   const transactionsToSend = planned.filter((transaction) => transaction !== undefined);
   return { files: { provider, agent, dataset, settings: settingsFile }, transactionsToSend };

@@ -35,6 +35,8 @@ export type DataProviderSettings = Readonly<Record<string, unknown>> & {
   readonly provider: Address;
   /** Name of the agent's key file. */
   readonly agentKey: string;
+  /** The agent keys that it replaced, oldest first. Setup keeps them revoked. */
+  readonly formerAgents?: readonly Address[] | undefined;
   readonly name: string;
   readonly offers: readonly OfferSettings[];
   readonly maxRecordAgeS?: number | undefined;
@@ -46,6 +48,7 @@ const settingsSchema = z.looseObject({
   version: z.literal(1),
   provider: addressSetting,
   agentKey: z.string().min(1),
+  formerAgents: z.array(addressSetting).optional(),
   name: z.string().min(1),
   offers: z.array(z.looseObject({ dataset: z.string() })),
   maxRecordAgeS: z.int().positive().optional(),
@@ -111,6 +114,7 @@ export function buildDataProviderConfig(context: Context): Readonly<Record<strin
   const {
     version: _version,
     agentKey: _agentKey,
+    formerAgents: _formerAgents,
     coinRates: _rates,
     ...settings
   } = readDataProviderSettings(context.home);

@@ -49,7 +49,10 @@ export function withDataProviderOptions(command: Command): Command {
       "how long a replaced Merkle root can still be queried. You can't change this later",
       "1h",
     )
-    .option("--agent-key <name>", "name of the agent's key (default: domain-agent)")
+    .option(
+      "--agent-key <name>",
+      "name of the agent's key. A new name replaces it (default: domain-agent, or no change)",
+    )
     .option("--valid <duration>", "how long the agent may sign for you", "90d")
     .option("--reserve <amount>", "part of your balance that the agent can never use (default: no change)")
     .option("--prover <path>", "rapidsnark's prover, which is faster, or built-in (default: no change)")

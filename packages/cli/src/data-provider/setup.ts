@@ -100,13 +100,20 @@ export async function setup(typed: Context, named: string | undefined, options: 
         }
       : {};
 
-  const { files, transactionsToSend } = await createDataProvider(context, file, {
+  const { files, transactionsToSend: planned } = await createDataProvider(context, file, {
     ...options,
     name,
     verifier,
     ...price,
   });
   const { provider, agent, dataset } = files;
+
+  // A Safe sends everything in one batch.
+  const hasSafe = isSafe(home, provider);
+  const urgent = planned.filter(({ isUrgent }) => isUrgent === true && !hasSafe);
+  const transactionsToSend = planned.filter((transaction) => !urgent.includes(transaction));
+  const sentFirst = urgent.length === 0 ? [] : await sendAll(context, urgent);
+
   (await loadDataProvider()).parseDomainConfig(buildDataProviderConfig(context));
 
   const problems = (await Promise.all([findRpcProblems(context), findClockProblems(context)])).flat();
@@ -124,12 +131,11 @@ export async function setup(typed: Context, named: string | undefined, options: 
     throw new FatalError(
       "AGENT_REVOKED",
       `You revoked the agent ${agent}, so nothing was paid. ` +
-        "If its key is safe, let it sign again with quorate data-provider init.",
+        "If its key is safe, let it sign again with quorate data-provider init. Otherwise, add --agent-key NEW.",
     );
   }
 
   const gasPrice = await readGasPrice(reader.public);
-  const hasSafe = isSafe(home, provider);
   const funding = await fundServer(
     context,
     { reader, signer: () => context.querySigner(), isSafe: hasSafe },
@@ -159,7 +165,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
     return await writeSafeFile(context, provider, "data-provider setup", steps, { result: files, next });
   }
 
-  const transactions = await sendAll(context, transactionsToSend);
+  const transactions = [...sentFirst, ...(await sendAll(context, transactionsToSend))];
   requireNoProblem("Your data provider can't answer yet", problems);
 
   const isRunning = (await findAgent(dataProviderFolder(home))) !== undefined;

@@ -20,7 +20,11 @@ import type { Context } from "../framework/context.ts";
 import type { OfferSettings } from "./settings.ts";
 
 /** A transaction that still has to be sent. */
-export type PlannedTransaction = SafeStep & { send(): Promise<{ readonly hash: Hex }> };
+export type PlannedTransaction = SafeStep & {
+  /** It goes before any deposit, which a thief could otherwise burn. */
+  readonly isUrgent?: boolean;
+  send(): Promise<{ readonly hash: Hex }>;
+};
 
 export function sendAll(context: Context, transactionsToSend: readonly PlannedTransaction[]): Promise<readonly Hex[]> {
   return context.sending(async () => {
@@ -60,7 +64,16 @@ export async function planDataset(
     };
   }
 
-  if (isAddressEqual(registered.publisher, agent)) return undefined;
+  return isAddressEqual(registered.publisher, agent) ? undefined : planPublisher(client, dataset, agent, signal);
+}
+
+/** The transaction that makes the agent a dataset's only publisher. */
+export function planPublisher(
+  client: MarketClient,
+  dataset: Hex,
+  agent: Address,
+  signal: AbortSignal,
+): PlannedTransaction {
   return {
     description: "let the agent publish your dataset",
     calls: [encodeSetPublisher({ market: client.market, dataset, publisher: agent })],

@@ -595,8 +595,12 @@ class DomainAgent implements Domain {
     for (const dataset of this.datasets) {
       if (!this.#onChain.has(dataset.id)) continue;
       const last = this.#publications.last(dataset.id);
-      const item = last?.publishedAt === undefined && last !== undefined ? outbox.status(last.outboxKey) : undefined;
-      if (item?.status === "abandoned" || item?.status === "reverted") {
+      const isWaiting = last !== undefined && last.publishedAt === undefined;
+      const item = isWaiting ? outbox.status(last.outboxKey) : undefined;
+      if (isWaiting && item === undefined) {
+        // It was queued for an agent key that has been replaced.
+        this.#publications.resend(dataset.id, this.#sendRoot(dataset));
+      } else if (item?.status === "abandoned" || item?.status === "reverted") {
         // Check both directions, since the clock may have been set back.
         if (Math.abs(clock.now() - this.#resentAt) < RESEND_MS) continue;
         this.#resentAt = clock.now();

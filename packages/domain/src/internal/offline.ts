@@ -42,6 +42,7 @@ import {
 import { createClients, createDomainOutbox, loadAccount, type RunDomainPorts } from "./run-domain.ts";
 import { createPublications, type Publication } from "./storage/publications.ts";
 import { createRecords } from "./storage/records.ts";
+import { reencryptState } from "./storage/replace-key.ts";
 import type { State } from "./storage/state.ts";
 
 /**
@@ -108,6 +109,21 @@ export async function initDomain(
     );
     return { dataset, definitionHash: hash };
   });
+}
+
+/**
+ * Encrypts a stopped agent's state for a new key. Records, budgets and people's own keys stay. Codes, sessions and
+ * unused consents end. It's safe to repeat, and changes nothing on chain.
+ *
+ * @throws FatalError `ALREADY_RUNNING`, or `STATE_KEY_WRONG` if neither key opens the state.
+ */
+export async function replaceAgentKey({ to, ...access }: StateAccess & { readonly to: KeyAccount }): Promise<void> {
+  try {
+    await withOwnState(access, (state) => reencryptState(state, access.account, to));
+  } catch (error) {
+    if (!isQuorateError(error, "STATE_KEY_WRONG")) throw error;
+    openState(access.dataDir, to).close();
+  }
 }
 
 /** Settings of {@link importRecords}. */
@@ -335,7 +351,7 @@ async function finishEarlier(
   const last = publications.last(dataset.id);
   if (last === undefined || last.publishedAt !== undefined) return;
   const status = outbox.status(last.outboxKey)?.status;
-  if (status === "abandoned" || status === "reverted") publications.resend(dataset.id, send);
+  if (status === undefined || status === "abandoned" || status === "reverted") publications.resend(dataset.id, send);
   await mined(outbox, publications.last(dataset.id) ?? last, dataset, signal);
   publications.published(dataset.id, last.root, Math.floor(nowMs / 1000));
 }

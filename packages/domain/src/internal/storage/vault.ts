@@ -15,6 +15,8 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const KEY_BYTES = 32;
 
+type Owner = Pick<KeyAccount, "deriveSecret" | "address">;
+
 /** Encrypts data at rest with AES-256-GCM, a fresh nonce each time, and its context as associated data. */
 export type Vault = {
   /**
@@ -67,20 +69,64 @@ function openBytes(key: KeyObject | Uint8Array, context: string, sealed: Uint8Ar
  * @param db Must have a table `meta (name, value)`.
  * @throws FatalError `STATE_KEY_WRONG` if the database belongs to another account.
  */
-export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSecret" | "address">): Vault {
-  const wrapping = account.deriveSecret("domain-data");
-  const stored = db.prepare("SELECT value FROM meta WHERE name = 'data-key'").get()?.value as Uint8Array | undefined;
-  const root = stored === undefined ? randomBytes(KEY_BYTES) : unwrap(wrapping, stored, account.address);
-  if (stored === undefined)
-    db.prepare("INSERT INTO meta (name, value) VALUES ('data-key', ?)").run(sealBytes(wrapping, "data-key", root));
+export function openVault(db: DatabaseSync, account: Owner): Vault {
+  return createVault(readKeys(db, account) ?? writeKeys(db, account, randomBytes(KEY_BYTES)));
+}
 
-  // Node would otherwise import the raw key on each use, which takes longer than encrypting a record.
-  const derive = (info: string): KeyObject => {
-    const bytes = hkdfSync("sha256", root, new Uint8Array(0), `quorate/domain/${info}/v1`, KEY_BYTES);
-    return createSecretKey(new Uint8Array(bytes));
-  };
-  const dataKey = derive("data");
-  const tagKey = derive("tags");
+/**
+ * Gives a database a new data key, wrapped for another account. In the same transaction, the caller must encrypt all
+ * data again, and pass every stored tag through `retag`.
+ */
+export function rotateVault(
+  db: DatabaseSync,
+  from: Owner,
+  to: Owner,
+): { readonly vault: Vault; retag(tag: Uint8Array): Uint8Array } {
+  const earlier = listTagKeys(readKeys(db, from) as Uint8Array).map((key) => key.export());
+  const keys = writeKeys(db, to, Buffer.concat([randomBytes(KEY_BYTES), ...earlier]));
+  const tagKey = deriveKey(keys, "tags");
+  return { vault: createVault(keys), retag: (tag) => hashWith(tag, tagKey) };
+}
+
+/** The data key, followed by the tag keys of earlier ones. */
+function readKeys(db: DatabaseSync, account: Owner): Uint8Array | undefined {
+  const stored = db.prepare("SELECT value FROM meta WHERE name = 'data-key'").get()?.value as Uint8Array | undefined;
+  return stored && unwrap(account.deriveSecret("domain-data"), stored, account.address);
+}
+
+function writeKeys(db: DatabaseSync, account: Owner, keys: Uint8Array): Uint8Array {
+  const wrapped = sealBytes(account.deriveSecret("domain-data"), "data-key", keys);
+  db.prepare("INSERT OR REPLACE INTO meta (name, value) VALUES ('data-key', ?)").run(wrapped);
+  return keys;
+}
+
+/** Node would import a raw key on each use, which takes longer than encrypting a record. */
+function deriveKey(keys: Uint8Array, info: string): KeyObject {
+  const bytes = hkdfSync(
+    "sha256",
+    keys.subarray(0, KEY_BYTES),
+    new Uint8Array(0),
+    `quorate/domain/${info}/v1`,
+    KEY_BYTES,
+  );
+  return createSecretKey(new Uint8Array(bytes));
+}
+
+/** Oldest first. A tag's text isn't always stored, so each new key hashes the previous key's tag. */
+function listTagKeys(keys: Uint8Array): readonly KeyObject[] {
+  const earlier: KeyObject[] = [];
+  for (let at = KEY_BYTES; at < keys.length; at += KEY_BYTES)
+    earlier.push(createSecretKey(keys.subarray(at, at + KEY_BYTES)));
+  return [...earlier, deriveKey(keys, "tags")];
+}
+
+function hashWith(data: Uint8Array, key: KeyObject): Uint8Array {
+  return createHmac("sha256", key).update(data).digest();
+}
+
+function createVault(keys: Uint8Array): Vault {
+  const dataKey = deriveKey(keys, "data");
+  const tagKeys = listTagKeys(keys);
 
   return {
     seal: (context, value, key: KeyObject | Uint8Array = dataKey) =>
@@ -98,7 +144,7 @@ export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSec
       }
       return decodeState(Buffer.from(plaintext).toString("utf8")) as T;
     },
-    tag: (kind, text) => createHmac("sha256", tagKey).update(`${kind}\0${text}`).digest(),
+    tag: (kind, text) => tagKeys.reduce<Uint8Array>(hashWith, Buffer.from(`${kind}\0${text}`)),
   };
 }
 
