@@ -1,6 +1,7 @@
 export * from "./async/clock.ts";
 export * from "./async/mutex.ts";
 export * from "./async/semaphore.ts";
+export * from "./async/server-health.ts";
 export * from "./async/waiting.ts";
 export * from "./bytes.ts";
 export {

@@ -1,0 +1,118 @@
+/** A server that has answered nothing for this long, with a request open, is late. */
+const LATE_MS = 2_000;
+/** After this long, it's silent. That's just under the 10 s after which the follower and the outbox abort a request. */
+const SILENT_MS = 9_000;
+/** The pause between requests that test a silent server. */
+const PROBE_MS = 3_000;
+/** How long an observation says something about the present. */
+const MEMORY_MS = 60_000;
+
+type AskOptions = {
+  /** Whether an error is the server's own response. */
+  readonly isAnswer: (error: unknown) => boolean;
+  /** The servers that could answer instead. A silent server is only skipped while one of them is up. */
+  readonly others?: readonly ServerHealth[] | undefined;
+  /** For a request that may take a healthy server longer than 9 s. */
+  readonly silentMs?: number | undefined;
+};
+
+/** Whether a server answers. All its callers share one record, so that a hung server costs them one timeout together. */
+export class ServerHealth {
+  /** When to ask another server as well. */
+  static readonly LATE_MS: number = LATE_MS;
+
+  #answers = 0;
+  #answeredAt: number | undefined;
+  /** What has gone wrong since its last answer. `stillSilentAt` is when it last missed a chance to recover. */
+  #trouble: { hasFailed?: true; lateAt?: number; isSilent?: true; stillSilentAt?: number; probedAt?: number } = {};
+  readonly #onSilence = new Set<() => void>();
+
+  /** It has recently kept a request waiting, and hasn't answered since. Ask it last. */
+  get isLate(): boolean {
+    return isWithin(MEMORY_MS, this.#trouble.lateAt);
+  }
+
+  /** It has timed out, and hasn't answered since. */
+  get isSilent(): boolean {
+    return this.#trouble.isSilent === true;
+  }
+
+  get #isUp(): boolean {
+    const isSuspect = this.isLate || this.#trouble.hasFailed;
+    return !this.isSilent && (!isSuspect || isWithin(MEMORY_MS, this.#answeredAt));
+  }
+
+  /**
+   * Sends a request, and records how the server responds. A silent server gets one short chance to recover. After that,
+   * it refuses at once, while an occasional request is still sent to see whether it's back.
+   *
+   * @param send Must end by itself, since it may be left running.
+   * @throws What `send` throws, or an error named `SilentServerError` if the server is skipped.
+   */
+  ask<T>(send: () => Promise<T>, options: AskOptions): Promise<T> {
+    const canSkip = (): boolean => this.isSilent && (options.others ?? []).some((other) => other.#isUp);
+
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => {
+        if (canSkip()) reject(Object.assign(new Error("The server doesn't answer."), { name: "SilentServerError" }));
+      };
+
+      if (canSkip() && isWithin(MEMORY_MS, this.#trouble.stillSilentAt)) {
+        giveUp();
+        if (isWithin(PROBE_MS, this.#trouble.probedAt)) return;
+        this.#trouble.probedAt = performance.now();
+      }
+
+      this.#onSilence.add(giveUp);
+      void this.#watch(send, options)
+        .then(resolve, reject)
+        .finally(() => this.#onSilence.delete(giveUp));
+    });
+  }
+
+  async #watch<T>(send: () => Promise<T>, { isAnswer, silentMs = SILENT_MS }: AskOptions): Promise<T> {
+    const answers = this.#answers;
+    const recordWait = (isTimeout: boolean): void => {
+      // A server that answers other requests is only busy with this one.
+      if (this.#answers > answers) return;
+
+      this.#trouble.lateAt = performance.now();
+      if (this.isSilent) this.#trouble.stillSilentAt = performance.now();
+      if (isTimeout) this.#trouble.isSilent = true;
+      for (const giveUp of this.#onSilence) giveUp();
+    };
+    const timers = [setTimeout(recordWait, LATE_MS, false), setTimeout(recordWait, silentMs, true)];
+
+    try {
+      const answer = await send();
+      this.#recordAnswer();
+      return answer;
+    } catch (error) {
+      if (isAnswer(error)) this.#recordAnswer();
+      else this.#trouble.hasFailed = true;
+      throw error;
+    } finally {
+      for (const timer of timers) clearTimeout(timer);
+    }
+  }
+
+  #recordAnswer(): void {
+    this.#answers += 1;
+    this.#answeredAt = performance.now();
+    this.#trouble = {};
+  }
+}
+
+function isWithin(ms: number, time: number | undefined): boolean {
+  return time !== undefined && performance.now() - time < ms;
+}
+
+const records = new Map<string, ServerHealth>();
+
+/** Returns the process-wide health record of a server. Two spellings of one URL share it. */
+export function getServerHealth(url: string): ServerHealth {
+  const key = URL.canParse(url) ? new URL(url).href : url;
+  const health = records.get(key) ?? new ServerHealth();
+  records.set(key, health);
+  return health;
+}
