@@ -1,3 +1,4 @@
+import type { ServerHealth } from "@quorate/core";
 import type { Address, Hex } from "viem";
 
 /** The header fields that the follower needs. */
@@ -44,6 +45,8 @@ export type LogFilter = {
 export type BlockSource = {
   /** Shown in logs and metrics; never a URL with credentials. */
   readonly name: string;
+  /** Lets a poll go on without an endpoint that hangs. */
+  readonly health?: Pick<ServerHealth, "isLate" | "isSilent"> | undefined;
   /** EIP-155 chain ID. */
   chainId(signal?: AbortSignal): Promise<number>;
   /** The endpoint's latest block. */

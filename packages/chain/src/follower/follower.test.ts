@@ -396,6 +396,31 @@ test("doesn't extend a cooldown when the clock is set back", async () => {
   assert.equal(waitedMs, 0);
 });
 
+for (const [pollS, newBlocks, caughtUp] of [
+  [6, 1, true],
+  [60, 1, true],
+  [60, 5, false],
+] as const) {
+  test(`is ${caughtUp ? "caught up" : "behind"} after a poll of ${pollS} s, in which the chain grew by ${newBlocks}`, async () => {
+    const chain = new FakeChain();
+    chain.mine(1);
+    const stop = new AbortController();
+    let now = 0;
+    const { follower } = setUp([fakeSource(chain, "slow")], {
+      clock: { now: () => now },
+      onBatch: ({ caughtUp: isLast }) => {
+        if (!isLast) return;
+        now += pollS * 1_000;
+        chain.mine(...Array(newBlocks).fill(0));
+      },
+      sleep: async () => stop.abort(),
+    });
+
+    await follower.run(stop.signal);
+    assert.equal(follower.status().caughtUp, caughtUp);
+  });
+}
+
 test("never rolls back because of a lagging endpoint", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1, 1, 1);

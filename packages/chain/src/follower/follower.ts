@@ -44,7 +44,7 @@ export type FollowerStatus = {
   /** Newest block of the chain at the last successful poll. */
   readonly head: BlockRef | undefined;
   readonly finalTo: number | undefined;
-  /** True when the last poll succeeded and the cursor was at the head. */
+  /** True when the last poll succeeded and left the cursor within 30 seconds of the head. */
   readonly caughtUp: boolean;
   /** Time of the last successful poll, in Unix milliseconds. */
   readonly lastPollAt: number | undefined;
@@ -90,8 +90,8 @@ export function createFollower<T>(options: FollowerOptions<T>): Follower {
   return new ChainFollower(resolveOptions(options), options.confirmationSeconds === undefined);
 }
 
-/** After a poll that took longer than this, the next one starts immediately. */
-const LONG_POLL_MS = 4_000;
+/** A follower is caught up while its cursor is at most this far behind the head, in seconds of chain time. */
+const MAX_LAG_S = 30;
 /** Blocks per batch if each of them costs a call to an endpoint that may have a rate limit. */
 const MAX_DENSE_RANGE = 256;
 
@@ -157,7 +157,7 @@ class ChainFollower<T> implements Follower {
       lastError: this.#lastError,
       sources: this.#pool.entries.map((entry) => ({
         name: entry.source.name,
-        healthy: usable.has(entry) && entry.head !== undefined,
+        healthy: usable.has(entry) && entry.head !== undefined && entry.source.health?.isSilent !== true,
         head: entry.head?.number,
         failures: entry.failures,
         lies: entry.lies,
@@ -191,13 +191,15 @@ class ChainFollower<T> implements Follower {
     const { answers } = this.#pool;
     const begun = this.#options.clock.now();
     try {
-      await this.#poll(signal);
+      const hasReachedHead = await this.#poll(signal);
+      // Only a long poll gives the chain time to get far ahead.
+      const isHeadStale = this.#options.clock.now() - begun > MAX_LAG_S * 1_000;
+      this.#isBehind = isHeadStale && (await this.#readLagS(signal)) > MAX_LAG_S;
+      this.#caughtUp = hasReachedHead && !this.#isBehind;
+
       if (this.#state?.head !== undefined) this.#cadence.observe(this.#state.head, begun);
       this.#lastError = undefined;
       this.#lastPollAt = this.#options.clock.now();
-      // The chain grew during a long catch-up.
-      this.#isLate = this.#lastPollAt - begun > Math.max(LONG_POLL_MS, this.#options.pollIntervalMs);
-      if (this.#isLate) this.#caughtUp = false;
       this.#failures = 0;
     } catch (error) {
       if (signal.aborted) return this.#failures;
@@ -211,10 +213,21 @@ class ChainFollower<T> implements Follower {
     return this.#failures;
   }
 
-  #isLate = false;
+  #isBehind = false;
+
+  /** Reads the head again, and returns how far the cursor is behind it. */
+  async #readLagS(signal: AbortSignal): Promise<number> {
+    const { head } = await this.#readHead(signal);
+    return head.timestamp - (this.#state?.tail.at(-1) ?? head).timestamp;
+  }
+
+  async #readHead(signal: AbortSignal): Promise<Agreed> {
+    const heads = await this.#pool.poll(this.#state?.genesisHash, signal);
+    return await this.#pool.agree(heads, this.#state?.tail.at(-1)?.hash, signal);
+  }
 
   #delay(failures: number): number {
-    if (failures === 0 && this.#isLate) return 0;
+    if (failures === 0 && this.#isBehind) return 0;
     const { pollIntervalMs, calmPollIntervalMs, maxPollIntervalMs, random, alignPolls, clock } = this.#options;
     const isCalm = this.#state?.isCalm === true && this.#options.isCalm();
     const addJitter = (ms: number): number => ms * (0.8 + random() * 0.4);
@@ -245,11 +258,11 @@ class ChainFollower<T> implements Follower {
     return initialFollowState(this.#options, snapshot);
   }
 
-  async #poll(signal: AbortSignal): Promise<void> {
+  /** Returns whether the cursor has reached the head that the poll began with. */
+  async #poll(signal: AbortSignal): Promise<boolean> {
     this.#state ??= await this.#load();
 
-    const heads = await this.#pool.poll(this.#state.genesisHash, signal);
-    const agreed = await this.#pool.agree(heads, this.#state.tail.at(-1)?.hash, signal);
+    const agreed = await this.#readHead(signal);
     const finalized = await this.#finalized(agreed, signal);
 
     const { sparse, isCalm, readFrom } = this.#options;
@@ -270,9 +283,8 @@ class ChainFollower<T> implements Follower {
 
       if (output.type === "halt") throw output.error;
       if (output.type === "wait") {
-        this.#caughtUp = output.because === "caught-up";
         if (output.because === "moved") throw new ChainMovedError("the chain moved while it was read");
-        return;
+        return output.because === "caught-up";
       }
       input = await this.#execute(output, agreed, signal);
     }

@@ -442,10 +442,7 @@ class DomainAgent implements Domain {
         pending: this.#records.pending(id),
         chain: this.#onChain.get(id),
       })),
-      // After a long poll, the follower polls again immediately, although it has read everything that it saw.
-      caughtUp:
-        follower?.head !== undefined &&
-        (follower.caughtUp || (follower.lastError === undefined && follower.cursor?.hash === follower.head.hash)),
+      caughtUp: follower?.caughtUp ?? false,
       headTime: this.#chain.headTime(),
       leastWindowS: this.#getMinWindowS(),
       lastPollAt: follower?.lastPollAt,
