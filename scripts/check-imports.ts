@@ -6,6 +6,7 @@ import { cruise, type ICruiseResult, type IForbiddenRuleType } from "dependency-
 import { checkMain } from "./lib/check.ts";
 import { isTestFile } from "./lib/files.ts";
 import { checkFrontEnd } from "./lib/front-ends.ts";
+import { checkTransports } from "./lib/transports.ts";
 import { packageNames, readManifest, root } from "./lib/workspace.ts";
 
 /** Packages, lowest first: each imports from lower layers only. */
@@ -135,7 +136,7 @@ export async function checkImports(at: string = root): Promise<readonly string[]
       if (!isTest) {
         const code = readFileSync(join(at, source), "utf8");
         text += code;
-        findings.push(...checkFrontEnd(source, code));
+        findings.push(...checkFrontEnd(source, code), ...checkTransports(source, code));
       }
       for (const { module, coreModule } of imports) {
         const [dependency] = /^(@[^/]+\/)?[^/.:#]+(?=\/|$)/.exec(module) ?? [];

@@ -1,4 +1,5 @@
 // Gives each check a fault that it should detect.
+
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -26,6 +27,7 @@ import { rewriteReferences } from "./lib/emit.ts";
 import { checkFrontEnd } from "./lib/front-ends.ts";
 import { loosenPragma } from "./lib/interfaces.ts";
 import { exportsOf, loadProgram } from "./lib/program.ts";
+import { checkTransports } from "./lib/transports.ts";
 import { root } from "./lib/workspace.ts";
 import { addHashes, completeLockfile } from "./lockfile.ts";
 import { packedManifest } from "./pack.ts";
@@ -134,6 +136,20 @@ describe("imports", () => {
       for (const code of steps) assert.match(checkFrontEnd(path, code).join(), /or runQuery$/, code);
       assert.deepEqual(checkFrontEnd(path, workflows), []);
     }
+  });
+
+  it("lets only the RPC client build a transport from a URL", () => {
+    for (const code of [
+      'import {\n  custom,\n  http as web,\n} from "viem";',
+      'import { nodeTransport } from "@quorate/chain";',
+    ]) {
+      assert.match(checkTransports("packages/sdk/src/a.ts", code).join(), /use rpcTransport/);
+      assert.deepEqual(checkTransports("packages/chain/src/sources/a.ts", code), []);
+    }
+    assert.deepEqual(
+      checkTransports("packages/sdk/src/a.ts", 'import http from "node:http";\nimport { custom } from "viem";'),
+      [],
+    );
   });
 
   it("includes the front-end check, and reports unneeded exceptions", async () => {

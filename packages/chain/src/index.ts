@@ -48,6 +48,13 @@ export {
 export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
 export { readOpStackFee, readRollupFee } from "./rollup-fees.ts";
 export {
+  isEndpointLate,
+  lightRpcTransport,
+  type RpcTransportOptions,
+  rpcEndpoints,
+  rpcTransport,
+} from "./rpc/transport.ts";
+export {
   type BroadcastVerdict,
   classifyBroadcastError,
   errorText,

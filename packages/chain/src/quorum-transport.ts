@@ -57,14 +57,22 @@ export function quorumTransport(transports: readonly Transport[], { agreement = 
     const nodes = transports.map((transport) =>
       transport({ chain, retryCount: 1, ...(timeout === undefined ? {} : { timeout }) }),
     );
-    const asks = nodes.map(({ request }) => request as unknown as SendRequest);
+    const request = (rpcRequest: RpcRequest, options?: { readonly signal?: AbortSignal }): Promise<unknown> => {
+      const asks = nodes.map(
+        (node): SendRequest =>
+          (each) =>
+            node.request(each as never, options),
+      );
+      return requestWithQuorum(asks, rpcRequest, agreement);
+    };
+
     return createTransport(
       {
         key: "agreeing",
         name: "nodes that agree",
         type: "agreeing",
         retryCount: 0,
-        request: ((rpcRequest: RpcRequest) => requestWithQuorum(asks, rpcRequest, agreement)) as never,
+        request: request as never,
       },
       { logRange: logRangeOf(nodes[0]?.value) },
     );

@@ -22,6 +22,21 @@ export function* listCauses(error: unknown): Iterable<Record<string, unknown>> {
   }
 }
 
+/** The code of an endpoint's JSON-RPC error. Undefined for a timeout or a broken connection. */
+export function findRpcCode(error: unknown): number | undefined {
+  return [...listCauses(error)].find(({ name }) => name === "RpcRequestError")?.code as number | undefined;
+}
+
+/** The status of a failed HTTP response. */
+export function findHttpStatus(error: unknown): number | undefined {
+  return [...listCauses(error)].map(({ status }) => status).find((status) => typeof status === "number");
+}
+
+/** Whether an error shows that an endpoint is alive. A gateway's error about it doesn't. */
+export function isEndpointAnswer(error: unknown): boolean {
+  return findRpcCode(error) !== undefined || findHttpStatus(error) === 429;
+}
+
 /** Joins the messages of an error and its causes, for matching against RPC error texts. */
 export function errorText(error: unknown): string {
   const parts: string[] = [];

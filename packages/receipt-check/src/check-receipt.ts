@@ -1,6 +1,6 @@
-import { findQuorateError, quorumReadWith, withTimeout } from "@quorate/chain";
+import { findQuorateError, lightRpcTransport, quorumReadWith, withTimeout } from "@quorate/chain";
 import { FatalError, isQuorateError, withJson } from "@quorate/core";
-import { type Address, type Client, createClient, fallback, http, isAddressEqual } from "viem";
+import { type Address, type Client, createClient, isAddressEqual } from "viem";
 import type { StatementInput } from "./build-statement.ts";
 import { describeStatement } from "./describe.ts";
 import { verifierAbi } from "./internal/abi.ts";
@@ -193,7 +193,11 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
   };
 
   const { signal = new AbortController().signal } = options;
-  const client = options.client ?? (rpc === undefined || rpc.length === 0 ? undefined : createChainClient(rpc));
+  const client =
+    options.client ??
+    (rpc === undefined || rpc.length === 0
+      ? undefined
+      : createClient({ transport: lightRpcTransport(rpc, { getSignal: () => options.signal }) }));
   const isTrusted = accepts.providers.some((provider) => isAddressEqual(provider, receipt.provider));
   // Trust is a separate step, since a proof's validity doesn't depend on whom you trust.
   const { maxAgeS, challenge, ...accepted } = accepts;
@@ -443,13 +447,6 @@ function explainSignals(receipt: Receipt): readonly ExplainedSignal[] {
     { name: "root" as const, value: root },
     ...(query === undefined ? [] : [{ name: "query" as const, value: query }]),
   ].map((signal) => withJson({ ...signal, ...signalWords[signal.name] }, toJson));
-}
-
-function createChainClient(rpc: readonly string[]): Client {
-  const endpoints = rpc.map((url) => http(url, { timeout: TIMEOUT_MS, retryCount: 1 }));
-  const [only] = endpoints;
-  const transport = endpoints.length === 1 && only !== undefined ? only : fallback(endpoints);
-  return createClient({ transport });
 }
 
 function attempt<T>(compute: () => T): T | undefined {

@@ -9,7 +9,6 @@ export {
   type MarketConnection,
   withSigner,
 } from "./connection/connection.ts";
-export { failover } from "./connection/failover.ts";
 export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";

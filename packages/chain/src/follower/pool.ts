@@ -1,4 +1,4 @@
-import { type Clock, FatalError, getBackoffMs, isQuorateError, type Logger } from "@quorate/core";
+import { type Clock, FatalError, getBackoffMs, isQuorateError, type Logger, Pulse } from "@quorate/core";
 import type { Hex } from "viem";
 import {
   ChainMismatchError,
@@ -50,6 +50,8 @@ const invalidResponseCooldownMs = 2000;
 const failureCooldownMs = 250;
 /** Attempts before a request counts as failed. One lost response isn't an outage. */
 const maxAttempts = 3;
+/** How often a waiting poll looks at the health of its sources. */
+const healthCheckMs = 250;
 
 /**
  * Combines several RPC endpoints. It applies timeouts, puts failing or dishonest endpoints on cooldown, and finds the
@@ -63,6 +65,8 @@ export class SourcePool {
   /** Number of responses received. */
   answers = 0;
   readonly #options: PoolOptions;
+  /** Requests for heads, which may outlast the poll that sent them. */
+  readonly #reading = new Map<PoolEntry, Promise<PoolEntry>>();
 
   constructor(options: PoolOptions) {
     this.#options = options;
@@ -213,19 +217,7 @@ export class SourcePool {
         undefined,
       );
 
-    const outcomes = await Promise.allSettled(
-      asked.map(async (entry) => {
-        await this.#identify(entry, signal);
-        const before = entry.head;
-        const head = await this.ask(entry, "latest block", signal, (source, inner) => source.latest(inner));
-        entry.head = head;
-        // A shorter chain may mean that the node was reset. Check its identity again before any rollback.
-        if (before !== undefined && head.number < before.number) entry.genesisHash = undefined;
-        if (entry.genesisHash === undefined) await this.#identify(entry, signal);
-        this.markHealthy(entry);
-        return entry;
-      }),
-    );
+    const outcomes = await this.#readHeads(asked, signal);
     signal.throwIfAborted();
 
     const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason as unknown] : []));
@@ -252,6 +244,44 @@ export class SourcePool {
         );
     }
     return right;
+  }
+
+  /** Reads heads until the rest can be spared: silent sources once enough have answered, and late ones once most have. */
+  async #readHeads(asked: readonly PoolEntry[], signal: AbortSignal): Promise<PromiseSettledResult<PoolEntry>[]> {
+    const outcomes = new Map<PoolEntry, PromiseSettledResult<PoolEntry>>();
+    const settled = new Pulse();
+    for (const entry of asked) {
+      const reading =
+        this.#reading.get(entry) ?? this.#readHead(entry, signal).finally(() => this.#reading.delete(entry));
+      this.#reading.set(entry, reading);
+      void Promise.allSettled([reading]).then(([outcome]) => {
+        outcomes.set(entry, outcome);
+        settled.fire();
+      });
+    }
+
+    const canSpare = ({ source: { health } }: PoolEntry): boolean => {
+      const answers = [...outcomes.values()].filter(({ status }) => status === "fulfilled").length;
+      if (health === undefined || answers < this.#options.agreement) return false;
+      return health.isSilent || (health.isLate && 2 * answers > this.entries.length);
+    };
+    while (!signal.aborted && !asked.every((entry) => outcomes.has(entry) || canSpare(entry)))
+      await settled.wait(signal, healthCheckMs);
+
+    return asked.flatMap((entry) => outcomes.get(entry) ?? []);
+  }
+
+  async #readHead(entry: PoolEntry, signal: AbortSignal): Promise<PoolEntry> {
+    await this.#identify(entry, signal);
+    const before = entry.head;
+    const head = await this.ask(entry, "latest block", signal, (source, inner) => source.latest(inner));
+    entry.head = head;
+
+    // A shorter chain may mean that the node was reset. Check its identity again before any rollback.
+    if (before !== undefined && head.number < before.number) entry.genesisHash = undefined;
+    if (entry.genesisHash === undefined) await this.#identify(entry, signal);
+    this.markHealthy(entry);
+    return entry;
   }
 
   /** Chooses the genesis hash: the stored one if any source serves it, otherwise the most common one. */

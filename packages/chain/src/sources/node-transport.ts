@@ -9,14 +9,20 @@ import { getRateLimiter } from "./rate-limiter.ts";
  *
  * @param config The options of `http`, plus known limits and a signal that aborts all calls.
  */
-export function nodeTransport(
+export function nodeTransport(url: string, config: NodeTransportConfig = {}): HttpTransport {
+  return limitedTransport(url, config, (send) => send());
+}
+
+type NodeTransportConfig = HttpTransportConfig & {
+  readonly limits?: NodeLimits | undefined;
+  readonly signal?: AbortSignal;
+};
+
+/** A {@link nodeTransport} whose requests pass through `watch` once the rate limit admits them. */
+export function limitedTransport(
   url: string,
-  {
-    limits,
-    signal: ofAll,
-    retryCount = 3,
-    ...config
-  }: HttpTransportConfig & { readonly limits?: NodeLimits | undefined; readonly signal?: AbortSignal } = {},
+  { limits, signal: ofAll, retryCount = 3, ...config }: NodeTransportConfig,
+  watch: (send: () => Promise<unknown>, method: string) => Promise<unknown>,
 ): HttpTransport {
   const limiter = getRateLimiter(url, limits);
   const weightOf = getCallWeights(url);
@@ -36,7 +42,8 @@ export function nodeTransport(
         request: ({ method, params }, options) => {
           const own = options?.signal ?? undefined;
           const signal = own && ofAll ? AbortSignal.any([own, ofAll]) : (own ?? ofAll);
-          return limiter.take(() => inner.request({ method, params } as never, { ...options, signal }), {
+          const send = (): Promise<unknown> => inner.request({ method, params } as never, { ...options, signal });
+          return limiter.take(() => watch(send, method), {
             signal,
             weight: weightOf(method),
             isUnbatched: !config.batch,

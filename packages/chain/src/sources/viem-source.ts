@@ -1,11 +1,11 @@
-import type { NodeLimits } from "@quorate/core";
+import { getServerHealth, type NodeLimits } from "@quorate/core";
 import { createClient, getAddress, type Hex, http } from "viem";
 import { SourceLiedError } from "../errors.ts";
-import { errorText } from "../rpc-errors.ts";
+import { errorText, isEndpointAnswer } from "../rpc-errors.ts";
 import type { BlockHeader, BlockSource, ChainWarning, LogFilter, RawLog } from "../types.ts";
 import { headerHash, listUnknownFields, type RpcHeader } from "./header-hash.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
-import { getCallWeights, getPresetLimits, MAX_CONCURRENT_REQUESTS } from "./limits.ts";
+import { getCallWeights, getHost, getPresetLimits, MAX_CONCURRENT_REQUESTS } from "./limits.ts";
 import { createLogReader, type LogSearch } from "./log-reader.ts";
 import { createRateLimiter, getRateLimiter } from "./rate-limiter.ts";
 
@@ -78,14 +78,6 @@ function parseLogs(value: unknown, source: string): RawLog[] {
   return value.map((log) => parseLog(log, source));
 }
 
-function getHost(url: string): string {
-  try {
-    return new URL(url).host;
-  } catch {
-    return "rpc";
-  }
-}
-
 function describeUnverified(source: string, header: RpcHeader): ChainWarning {
   // The endpoint chooses these names.
   const names = listUnknownFields(header).filter((key) => /^\w{1,40}$/.test(key));
@@ -116,6 +108,9 @@ async function retryUnknownBlock<T>(ask: () => Promise<T>): Promise<T> {
   }
 }
 
+/** The follower has a shorter one, which it extends while the endpoint answers other calls. */
+const TIMEOUT_MS = 60_000;
+
 /**
  * Creates a block source over JSON-RPC. Its methods reject with viem's errors, or with `SOURCE_LIED` for a malformed
  * response.
@@ -135,7 +130,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
       transport: http(url, {
         batch,
         retryCount: 0,
-        timeout: 60_000,
+        timeout: TIMEOUT_MS,
         maxResponseBodySize: options.maxResponseBytes ?? 64 * 1024 * 1024,
       }),
     }) as unknown as RpcClient;
@@ -148,14 +143,18 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     typeof urlOrClient === "string" ? getPresetLimits(urlOrClient).logRange : undefined,
   );
   const weightOf = getCallWeights(typeof urlOrClient === "string" ? urlOrClient : "");
+  const health = typeof urlOrClient === "string" ? getServerHealth(urlOrClient) : undefined;
   const call = (method: string, params: unknown[], signal?: AbortSignal): Promise<unknown> => {
     // Each call in a batch listens to the signal, and Node 20 warns of a leak above ten listeners.
     if (signal !== undefined) globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, signal);
-    return limiter.take(
-      (isUnbatched) =>
-        (isUnbatched ? unbatched : batched).request({ method, params }, signal === undefined ? {} : { signal }),
-      { signal, weight: weightOf(method), isSearch: method === "eth_getLogs" },
-    );
+
+    const isSearch = method === "eth_getLogs";
+    const attempt = (isUnbatched: boolean): Promise<unknown> => {
+      const client = isUnbatched ? unbatched : batched;
+      const send = (): Promise<unknown> => client.request({ method, params }, signal === undefined ? {} : { signal });
+      return health?.ask(send, { isAnswer: isEndpointAnswer, silentMs: isSearch ? TIMEOUT_MS : undefined }) ?? send();
+    };
+    return limiter.take(attempt, { signal, weight: weightOf(method), isSearch });
   };
 
   /** Field names of the last header whose hash was verified. A header with other fields may be from a newer fork. */
@@ -210,6 +209,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
 
   return {
     name,
+    health,
     answered: () => limiter.answered(),
     logRange: () => logReader.maxBlocks(),
     headerWarning: () => warning,

@@ -1,7 +1,7 @@
-import { nodeTransport, parseRpcLimitError } from "@quorate/chain";
-import type { NodeLimits } from "@quorate/core";
+import { parseRpcLimitError, type RpcTransportOptions, rpcTransport } from "@quorate/chain";
+import { getServerHealth } from "@quorate/core";
 import { endpointName } from "@quorate/service";
-import type { HttpTransport } from "viem";
+import type { Transport } from "viem";
 import { formatDuration } from "../input/units.ts";
 import type { Output } from "../output/output.ts";
 import { getRpcSignal } from "./rpc-signal.ts";
@@ -19,17 +19,33 @@ export type Caller = { readonly output: Pick<Output, "progress">; readonly signa
 
 /** An RPC transport for interactive use: it explains delays, can be aborted, and never waits for hours. */
 export function interactiveTransport(
-  url: string,
+  urls: readonly string[],
   { output, signal }: Caller,
-  { limits, retryCount, hasNext }: { limits: NodeLimits | undefined; retryCount: number; hasNext?: boolean },
-): HttpTransport {
+  {
+    isOptional = false,
+    ...options
+  }: Pick<RpcTransportOptions, "limits" | "retries"> & { readonly isOptional?: boolean },
+): Transport {
+  const rpcSignal = getRpcSignal(signal);
+  return rpcTransport(urls, {
+    ...options,
+    getSignal: () => rpcSignal,
+    createFetch: (url) => createFetch(url, output, isOptional || url !== urls.at(-1)),
+  });
+}
+
+function createFetch(url: string, output: Caller["output"], hasNext: boolean): typeof fetch {
   const name = endpointName(url);
   let refusedSince: number | undefined;
   let backoffUntil = 0;
+  const announceWait = (): void => {
+    // Nobody waits for the requests that only test whether a silent endpoint is back.
+    if (!getServerHealth(url).isSilent) output.progress(`waiting for ${name} to answer`);
+  };
   const backoff = (): Error => new RpcBackoffError(`${name} says it gets too many calls.`);
-  const fetchFn: typeof fetch = async (...request) => {
+  return async (...request) => {
     if (performance.now() < backoffUntil) throw backoff();
-    const timer = setTimeout(() => output.progress(`waiting for ${name} to answer`), SLOW_NOTICE_MS);
+    const timer = setTimeout(announceWait, SLOW_NOTICE_MS);
     const response = await fetch(...request).finally(() => clearTimeout(timer));
     if (response.status !== 429) {
       refusedSince = undefined;
@@ -50,5 +66,4 @@ export function interactiveTransport(
     }
     return response;
   };
-  return nodeTransport(url, { limits, timeout: 15_000, retryCount, fetchFn, signal: getRpcSignal(signal) });
 }

@@ -1,7 +1,7 @@
 import { FatalError, RetryableError } from "@quorate/core";
-import { createNetworkClient, failover, toViemChain } from "@quorate/sdk/internal";
+import { createNetworkClient, toViemChain } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
-import type { LocalAccount, WalletClient } from "viem";
+import type { LocalAccount, Transport, WalletClient } from "viem";
 import { createWalletClient, type PublicClient } from "viem";
 import type { Network } from "../state/config.ts";
 import { type Caller, interactiveTransport, RpcBackoffError } from "./interactive-transport.ts";
@@ -9,12 +9,8 @@ import { type Caller, interactiveTransport, RpcBackoffError } from "./interactiv
 /** The settings that an RPC client needs. */
 type RpcSettings = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
 
-function createTransport({ rpc, rpcLimits: limits }: RpcSettings, caller: Caller): ReturnType<typeof failover> {
-  return failover(
-    rpc.map((url, index) =>
-      interactiveTransport(url, caller, { limits, retryCount: 2, hasNext: index < rpc.length - 1 }),
-    ),
-  );
+function createTransport({ rpc, rpcLimits: limits }: RpcSettings, caller: Caller): Transport {
+  return interactiveTransport(rpc, caller, { limits });
 }
 
 /** Creates a wallet client for an account. */

@@ -1,5 +1,5 @@
 // Checks of the endpoints, the clock, the contracts and this member's account.
-import { formatGasMoney, nodeTransport } from "@quorate/chain";
+import { formatGasMoney, rpcTransport } from "@quorate/chain";
 import { getFunds } from "@quorate/sdk/actions";
 import { endpointName } from "@quorate/service";
 import { createPublicClient } from "viem";
@@ -44,7 +44,7 @@ export async function checkEndpoints(context: Context): Promise<readonly Finding
 }
 
 async function readHead({ rpcLimits: limits }: Network, url: string): Promise<Head | string> {
-  const node = createPublicClient({ transport: nodeTransport(url, { limits, retryCount: 1, timeout: 10_000 }) });
+  const node = createPublicClient({ transport: rpcTransport([url], { limits, retries: 1, timeoutMs: 10_000 }) });
   try {
     const [chainId, { number, timestamp }] = await Promise.all([node.getChainId(), node.getBlock()]);
     return { chainId, number, time: Number(timestamp) };

@@ -1,4 +1,5 @@
 // Updates a member's copy of the directory from the chain, and exchanges signed entries with the servers.
+
 import { isDeepStrictEqual } from "node:util";
 import { isQuorateError } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
@@ -22,6 +23,7 @@ import {
   signStatement,
   updateListing,
 } from "@quorate/sdk/internal/directory";
+import { getRpcSignal } from "../chain/rpc-signal.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { writeConfig } from "../state/config.ts";
 import { readDirectory, readMembership, updateMembership, writeDirectory } from "./store.ts";
@@ -63,7 +65,8 @@ function save(stale: Context, before: Directory, after: Directory): void {
 /** A client for the directory contract. Unlike the command's own, it never prints, and costs no call to create. */
 export function connectDirectory(context: Context): MarketClient {
   const { network } = context.network();
-  return { ...createDirectoryReader(network), chainId: network.chainId, market: network.market };
+  const signal = getRpcSignal(context.signal);
+  return { ...createDirectoryReader(network, () => signal), chainId: network.chainId, market: network.market };
 }
 
 /** Saves the chain's news. */

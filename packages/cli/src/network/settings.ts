@@ -86,7 +86,7 @@ export async function warnIfNoJobMarket(
   context: Pick<Context, "output" | "signal">,
   { rpc, rpcLimits: limits, market }: Network,
 ): Promise<void> {
-  const transport = interactiveTransport(rpc[0] as string, context, { limits, retryCount: 0, hasNext: true });
+  const transport = interactiveTransport(rpc, context, { limits, retries: 0, isOptional: true });
   const selector = toFunctionSelector(getAbiItem({ abi: jobMarketAbi, name: "open" })).slice(2);
   const isWrong = await createPublicClient({ transport })
     .getCode({ address: market })
@@ -282,7 +282,7 @@ async function findDeployment(
   market: Address,
   caller: Caller,
 ): Promise<number | undefined> {
-  const client = createPublicClient({ transport: interactiveTransport(url, caller, { limits, retryCount: 3 }) });
+  const client = createPublicClient({ transport: interactiveTransport([url], caller, { limits }) });
   const isThere = async (block: number): Promise<boolean> => {
     const code = await client.getCode({ address: market, blockNumber: BigInt(block) }).catch(() => undefined);
     return code !== undefined && code !== "0x";
@@ -345,7 +345,7 @@ async function fetchChainId(url: string, limits: NodeLimits | undefined, caller:
     );
   try {
     return await createPublicClient({
-      transport: interactiveTransport(url, caller, { limits, retryCount: 0 }),
+      transport: interactiveTransport([url], caller, { limits, retries: 0 }),
     }).getChainId();
   } catch (error) {
     caller.signal.throwIfAborted();

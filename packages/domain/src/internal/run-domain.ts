@@ -1,5 +1,11 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { formatGasMoney, nodeTransport, resolvePollingProfile, viemBlockSource } from "@quorate/chain";
+import {
+  formatGasMoney,
+  type RpcTransportOptions,
+  resolvePollingProfile,
+  rpcEndpoints,
+  viemBlockSource,
+} from "@quorate/chain";
 import { connectWorkers, type StartHealth, type StateFolder, watchWorkers, whileLeading } from "@quorate/cluster";
 import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quorate/core";
 import { createProver } from "@quorate/proofs/node";
@@ -71,8 +77,11 @@ export type RunDomainPorts = {
 };
 
 /** Creates a rate-limited client for each RPC endpoint. */
-export function createClients({ rpcUrls, rpcLimits: limits }: DomainConfig): readonly PublicClient[] {
-  return rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
+export function createClients(
+  { rpcUrls, rpcLimits: limits }: DomainConfig,
+  options: RpcTransportOptions = {},
+): readonly PublicClient[] {
+  return rpcEndpoints(rpcUrls, { ...options, limits }).map((transport) => createPublicClient({ transport }));
 }
 
 /** The agent isn't ready after this long without a successful poll. When idle, it may poll every 2 minutes. */
@@ -128,7 +137,7 @@ async function lead(
       watchWorkers(workers, metrics);
       prover = createWorkerProver(workers, prover, logger);
     }
-    const clients = createClients(settings);
+    const clients = createClients(settings, { logger, getSignal: () => stop.signal });
     const sources = settings.rpcUrls.map((url) => viemBlockSource(url, { limits }));
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, settings.pollIntervalMs, inner);
 

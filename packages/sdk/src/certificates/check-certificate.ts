@@ -1,3 +1,4 @@
+import { rpcTransport } from "@quorate/chain";
 import {
   equalBytes,
   FatalError,
@@ -9,7 +10,7 @@ import {
   withJson,
 } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
-import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
+import { type Address, createPublicClient, type Hex, type PublicClient } from "viem";
 import { parseNotBefore } from "../draws/not-before.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
@@ -418,8 +419,5 @@ async function rerun(
 
 function createClient(rpc: readonly string[] = [], signal: AbortSignal): PublicClient | undefined {
   if (rpc.length === 0) return undefined;
-  // Two spellings of one URL count as one endpoint.
-  const urls = new Set(rpc.map((url) => new URL(url).href));
-  const endpoints = [...urls].map((url) => http(url, { fetchOptions: { signal }, retryCount: 1 }));
-  return createPublicClient({ transport: fallback(endpoints) }) as PublicClient;
+  return createPublicClient({ transport: rpcTransport(rpc, { getSignal: () => signal }) }) as PublicClient;
 }

@@ -12,6 +12,7 @@ import { createCheckCalls, openQueryClient } from "./checks.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
 import type { FrontEndCalls } from "./front-end.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
+import { withRpcSignal } from "./rpc-signal.ts";
 import { createRunCalls, type RunCalls } from "./runs.ts";
 import { abortOnLostLock } from "./shared/lost-locks.ts";
 
@@ -37,6 +38,21 @@ export type Connection = JobCalls &
     certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
   };
 
+/** The calls that read the chain, and take a signal in their second argument. */
+const ABORTABLE = [
+  "estimateJob",
+  "runJob",
+  "resumeRun",
+  "runBatch",
+  "runSeries",
+  "cancelJob",
+  "certify",
+  "startCheck",
+  "finishCheck",
+  "cancelCheck",
+  "eraseCheck",
+] as const;
+
 /**
  * Connects a wallet to a market. Unless you pass a passphrase, the wallet signs one message twice, for the key that
  * encrypts the store.
@@ -46,6 +62,7 @@ export type Connection = JobCalls &
  */
 export async function connect(options: ConnectOptions): Promise<Connection> {
   const connection = openConnection(await createContext(options));
+  for (const name of ABORTABLE) Object.assign(connection, { [name]: withRpcSignal(connection[name]) });
   if (options.store === undefined) return connection;
 
   return Object.assign(connection, {

@@ -96,7 +96,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const { market, home } = await findMarket({ ...options, home: options.home ?? getDefaultHome(), warn });
   const { network } = market;
 
-  const { publicClient, wallet } = await connectWallet(network, options.wallet);
+  const { publicClient, wallet } = await connectWallet(network, options.wallet, logger);
   const reader = createConnection(network, publicClient, logger);
   const address = options.token ?? network.token;
   const token = address && (await loadToken(reader.jobs, address, warn));

@@ -1,5 +1,5 @@
 // Joins a market by its link, with the checks of `quorate join`.
-import { nodeTransport } from "@quorate/chain";
+import { rpcEndpoints } from "@quorate/chain";
 import type { PublicClient } from "viem";
 import { createNetworkClient } from "../connection/public-client.ts";
 import { findAddedQueries } from "../directory/apply-news.ts";
@@ -59,13 +59,13 @@ export async function joinByLink(
 
 /** Each endpoint that responds, so that none can vouch for code that another disputes. */
 async function listEndpoints(network: Network, wallet: Wallet): Promise<readonly (readonly [string, PublicClient])[]> {
-  const probing = network.rpc.map(async (url) => {
-    const node = createNetworkClient(network, nodeTransport(url, { timeout: 15_000, retryCount: 0 }));
+  const probing = rpcEndpoints(network.rpc, { limits: network.rpcLimits }).map(async (transport, index) => {
+    const node = createNetworkClient(network, transport);
     const chainId = await node.getChainId().catch(() => undefined);
     if (chainId === undefined) return [];
 
     requireChain("RPC endpoint", chainId, network.chainId);
-    return [[new URL(url).host, node] as const];
+    return [[new URL(network.rpc[index] as string).host, node] as const];
   });
 
   const nodes = (await Promise.all(probing)).flat();

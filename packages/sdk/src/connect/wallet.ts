@@ -1,5 +1,5 @@
-import { nodeTransport } from "@quorate/chain";
-import { FatalError, hasPrivateSignatures, markSignaturesPrivate, RetryableError } from "@quorate/core";
+import { rpcTransport } from "@quorate/chain";
+import { FatalError, hasPrivateSignatures, type Logger, markSignaturesPrivate, RetryableError } from "@quorate/core";
 import {
   createPublicClient,
   createWalletClient,
@@ -9,13 +9,13 @@ import {
   type WalletClient,
 } from "viem";
 import type { SigningWallet } from "../client.ts";
-import { failover } from "../connection/failover.ts";
 import { createNetworkClient } from "../connection/public-client.ts";
 import { createDirectoryReader } from "../directory/reader.ts";
 import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
 import { read } from "../internal/reading/read.ts";
 import type { Network } from "../network.ts";
 import type { AnyWalletClient } from "../viem-clients.ts";
+import { getRpcSignal } from "./rpc-signal.ts";
 
 /** A viem wallet client with an account, a viem account, or an ethers v6 signer. */
 export type Wallet = AnyWalletClient | LocalAccount | EthersSigner;
@@ -30,6 +30,7 @@ export type Wallet = AnyWalletClient | LocalAccount | EthersSigner;
 export async function connectWallet(
   network: Network,
   given: Wallet,
+  logger?: Logger,
 ): Promise<{ readonly publicClient: PublicClient; readonly wallet: SigningWallet }> {
   const { chainId, market, rpc, rpcLimits } = network;
   const { account, own } = await inspectWallet(given);
@@ -40,7 +41,7 @@ export async function connectWallet(
 
   const transport =
     rpc.length > 0
-      ? failover(rpc.map((url) => nodeTransport(url, { limits: rpcLimits, timeout: 15_000, retryCount: 2 })))
+      ? rpcTransport(rpc, { limits: rpcLimits, logger, getSignal: getRpcSignal })
       : own && custom(own, { retryCount: 0 });
   if (transport === undefined) throw endpointMissing();
 
@@ -65,7 +66,7 @@ export async function connectDirectory(
   endpoints: Parameters<typeof createDirectoryReader>[0],
   wallet: Wallet,
 ): Promise<ReturnType<typeof createDirectoryReader>> {
-  if (endpoints.rpc.length > 0) return createDirectoryReader(endpoints);
+  if (endpoints.rpc.length > 0) return createDirectoryReader(endpoints, getRpcSignal);
 
   const { own } = await inspectWallet(wallet);
   if (own === undefined) throw endpointMissing();

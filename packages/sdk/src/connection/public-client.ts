@@ -17,11 +17,7 @@ export function toViemChain({ chainId, rpc, name }: ChainSettings): Chain {
   });
 }
 
-/**
- * Creates a network's public client.
- *
- * @param transport The front end's own, because a page, a terminal and a backend wait differently for a slow endpoint.
- */
+/** Creates a network's public client. */
 export function createNetworkClient(network: ChainSettings, transport: Transport, pollMs = 1_000): PublicClient {
   return createPublicClient({ chain: toViemChain(network), transport, pollingInterval: pollMs }) as PublicClient;
 }

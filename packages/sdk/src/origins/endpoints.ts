@@ -1,4 +1,4 @@
-import { errorText, type KnownLogRange, logRangeOf, nodeTransport, parseRpcLimitError } from "@quorate/chain";
+import { errorText, type KnownLogRange, logRangeOf, parseRpcLimitError, rpcEndpoints } from "@quorate/chain";
 import { type Hex, numberToHex, type Transport } from "viem";
 import * as z from "zod";
 import type { AnyPublicClient } from "../viem-clients.ts";
@@ -44,6 +44,8 @@ type Request = (call: { method: string; params: unknown }, options: { signal: Ab
 
 /** Per recipe and endpoint. */
 export const MAX_REQUESTS = 20_000;
+/** Old state takes an endpoint longer to find. */
+const ARCHIVE_TIMEOUT_MS = 30_000;
 /** How clients word missing history, besides what `parseRpcLimitError` knows. */
 const HISTORY_MISSING = /header not found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
 
@@ -86,10 +88,9 @@ export function isPruned(error: unknown): boolean {
 
 function listEndpoints({ rpc = [], client }: OriginEndpoints, chainId: number): Endpoint[] {
   const { transports } = (client?.transport ?? {}) as { transports?: readonly Endpoint[] };
+  const urls = typeof rpc === "function" ? rpc(chainId) : rpc;
   const all: readonly Endpoint[] = [
-    ...(typeof rpc === "function" ? rpc(chainId) : rpc).map((each) =>
-      nodeTransport(each, { retryCount: 1, timeout: 30_000 })({}),
-    ),
+    ...rpcEndpoints(urls, { timeoutMs: ARCHIVE_TIMEOUT_MS }).map((transport) => transport({})),
     ...(transports ?? (client === undefined ? [] : [{ request: client.request, value: client.transport }])),
   ];
   // Two spellings of one URL count as one endpoint.

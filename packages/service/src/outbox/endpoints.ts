@@ -1,4 +1,4 @@
-import { type GasRules, getGasRules, withTimeout } from "@quorate/chain";
+import { type GasRules, getGasRules, isEndpointLate, withTimeout } from "@quorate/chain";
 import { getBackoffMs, type Logger, RetryableError } from "@quorate/core";
 import { type Hex, hexToBigInt, hexToNumber, numberToHex, type PublicClient } from "viem";
 
@@ -63,8 +63,9 @@ export class Endpoint {
     this.#backoffUntil = failed ? now + getBackoffMs(this.#streak + 1, 1000, MAX_BACKOFF_MS) : 0;
   }
 
-  /** Whether its backoff is over. */
+  /** Whether its backoff is over, and it isn't keeping other callers waiting. */
   isAvailable(now: number): boolean {
+    if (isEndpointLate(this.#client)) return false;
     return this.#backoffUntil <= now || this.#backoffUntil - now > MAX_BACKOFF_MS;
   }
 

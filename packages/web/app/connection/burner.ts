@@ -1,11 +1,11 @@
 import { testTokenAbi } from "@quorate/abi";
+import { rpcTransport } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import {
   type Address,
   createWalletClient,
   encodeFunctionData,
   type Hex,
-  http,
   numberToHex,
   type PublicClient,
   parseEther,
@@ -41,7 +41,11 @@ export function burnerConnector(network: NetworkConfig): ReturnType<typeof creat
   return createConnector((config) => {
     const [chain] = config.chains;
     const client = async (): Promise<WalletClient> =>
-      createWalletClient({ account: privateKeyToAccount(await burnerKey()), chain, transport: http(network.rpc[0]) });
+      createWalletClient({
+        account: privateKeyToAccount(await burnerKey()),
+        chain,
+        transport: rpcTransport(network.rpc),
+      });
     const isOn = async (): Promise<boolean> => (await config.storage?.getItem("burner.connected" as never)) === true;
     return {
       id: BURNER_ID,

@@ -20,7 +20,11 @@ export function getPayingClient(client: MarketClient, key: Hex): MarketClient {
   const { public: node } = client;
   return {
     ...client,
-    wallet: createWalletClient({ account: privateKeyToAccount(key), chain: node.chain, transport: custom(node) }),
+    wallet: createWalletClient({
+      account: privateKeyToAccount(key),
+      chain: node.chain,
+      transport: custom(node, { retryCount: 0 }),
+    }),
   };
 }
 

@@ -1,8 +1,8 @@
 import {
   type BlockSource,
   getPollIntervalMs,
-  nodeTransport,
   chainOf as profileOf,
+  rpcTransport,
   viemBlockSource,
 } from "@quorate/chain";
 import { markSignaturesPrivate } from "@quorate/core";
@@ -10,7 +10,6 @@ import { getWalletCapabilities, isContractAccount, type MarketClient } from "@qu
 import {
   createConnection,
   createNetworkClient,
-  failover,
   isSmartAccount,
   type MarketConnection,
   toViemChain,
@@ -246,11 +245,7 @@ const pollMsOfNetwork = ({ chainId }: NetworkConfig): number => {
 };
 
 function buildTransport(network: NetworkConfig): Transport {
-  const nodes = network.rpc.map((url) =>
-    nodeTransport(url, { limits: network.rpcLimits, retryCount: 1, timeout: 10_000 }),
-  );
-  const [only] = nodes;
-  return nodes.length === 1 && only !== undefined ? only : failover(nodes);
+  return rpcTransport(network.rpc, { limits: network.rpcLimits });
 }
 
 function buildConfig(network: NetworkConfig, createConnectors: CreateConnectors): Config {

@@ -2,6 +2,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import {
   agreeing,
   decodeMarketLog,
+  isEndpointLate,
   jobEventOf,
   type MarketEvent,
   type RawLog,
@@ -64,7 +65,8 @@ export function createChainReader(
   const market = { address: domain.market, abi: jobMarketAbi } as const;
   const first = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
     let failure: unknown;
-    for (const client of clients) {
+    const ordered = clients.toSorted((a, b) => Number(isEndpointLate(a)) - Number(isEndpointLate(b)));
+    for (const client of ordered) {
       try {
         return await question(client);
       } catch (error) {

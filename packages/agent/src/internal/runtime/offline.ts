@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { nodeTransport } from "@quorate/chain";
+import { rpcEndpoints, rpcTransport } from "@quorate/chain";
 import { type Address, FatalError, type Hex, jobIdOf, type Request, type Requirements } from "@quorate/core";
 import { supports } from "@quorate/sandbox";
 import { checkHost } from "@quorate/sandbox/node";
@@ -249,8 +249,8 @@ export async function judgeOnce(
   if (isLeaving(dataDir)) return { takes: false, reasons: [LEAVING] };
 
   const domain = { chainId, market };
-  const clients = rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
-  const block = await (clients[0] as (typeof clients)[number]).getBlock();
+  const clients = rpcEndpoints(rpcUrls, { limits }).map((transport) => createPublicClient({ transport }));
+  const block = await createPublicClient({ transport: rpcTransport(rpcUrls, { limits }) }).getBlock();
   const now = Number(block.timestamp);
   const state = { ...readState(dataDir), horizons: { head: { number: Number(block.number), timestamp: now } } };
 

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
-import { nodeTransport, resolvePollingProfile, viemBlockSource } from "@quorate/chain";
+import { resolvePollingProfile, rpcEndpoints, rpcTransport, viemBlockSource } from "@quorate/chain";
 import {
   connectWorkers,
   type StartHealth,
@@ -12,7 +12,6 @@ import {
 } from "@quorate/cluster";
 import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import { failover } from "@quorate/sdk/internal";
 import { fileRunStore } from "@quorate/sdk/node";
 import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
@@ -129,14 +128,15 @@ async function lead(
       : { sandbox: ports.sandbox, problem: () => undefined, works: Promise.resolve() });
 
     const { rpcLimits: limits } = config;
-    const transports = config.rpcUrls.map((url) => nodeTransport(url, { limits }));
+    const rpcOptions = { limits, logger, getSignal: () => stop.signal };
+    const transports = rpcEndpoints(config.rpcUrls, rpcOptions);
     const clients = transports.map((transport) => createPublicClient({ transport }));
     const sources = config.rpcUrls.map((url) => viemBlockSource(url, { limits }));
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, config.pollIntervalMs, inner);
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
     const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
 
-    const client = { ...domain, public: createPublicClient({ transport: failover(transports, { retryCount: 0 }) }) };
+    const client = { ...domain, public: createPublicClient({ transport: rpcTransport(config.rpcUrls, rpcOptions) }) };
     const formats = new TokenFormats(client.public);
     // The status page tries again.
     for (const token of Object.keys(policy.tokens)) formats.load(token as Address).catch(() => {});

@@ -1,4 +1,4 @@
-import { nodeTransport } from "@quorate/chain";
+import { rpcTransport } from "@quorate/chain";
 import type { Address, Hex } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
 import { type GetJobReturnType, getJob } from "@quorate/sdk/actions";
@@ -72,7 +72,7 @@ function isOnOtherMarket({ sdkFolder }: SavedJob, { chainId, market }: MarketCli
 
 function createListClient(context: Context): MarketClient {
   const { chainId, market, rpc, rpcLimits: limits } = context.network().network;
-  const transport = nodeTransport(rpc[0] as string, { limits, timeout: LIST_TIMEOUT_MS, retryCount: 0 });
+  const transport = rpcTransport(rpc, { limits, timeoutMs: LIST_TIMEOUT_MS, retries: 0 });
   return { public: createPublicClient({ transport }), chainId, market };
 }
 

@@ -1,6 +1,7 @@
+import { rpcTransport } from "@quorate/chain";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { createPublicClient, http } from "viem";
+import { createPublicClient } from "viem";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
 import { logsAbove } from "../../data/follower-store.ts";
@@ -222,7 +223,7 @@ function EndpointTest({ url }: { readonly url: string }): ReactNode {
     enabled: false,
     retry: false,
     queryFn: async (): Promise<EndpointStatus> => {
-      const node = createPublicClient({ transport: http(url, { retryCount: 0, timeout: 5_000 }) });
+      const node = createPublicClient({ transport: rpcTransport([url], { retries: 0, timeoutMs: 5_000 }) });
       const begin = performance.now();
       const chainId = await node.getChainId();
       const latencyMs = Math.round(performance.now() - begin);
