@@ -13,6 +13,8 @@ import {
 import { toJson } from "./internal/json.ts";
 import { readContract } from "./internal/read-contract.ts";
 import { isByName, resolveExpected } from "./internal/resolve-expected.ts";
+import { type IdentityDocument, personOf } from "./person.ts";
+import { personLike } from "./person-like.ts";
 import {
   challengeMessage,
   parseReceipt,
@@ -81,12 +83,13 @@ export type CheckReceiptOptions = {
   readonly signal?: AbortSignal | undefined;
 };
 
-/** {@link CheckReceiptOptions}, which may also have the question as it was asked, and the person as in JSON. */
+/** {@link CheckReceiptOptions}, which may also have the question as it was asked, and the person's ID details. */
 export type CheckReceiptInput = Omit<CheckReceiptOptions, "accepts"> & {
   readonly accepts: Omit<AcceptedReceipts, "statement" | "person"> & {
     /** Such as `{ attribute: "annual income", atLeast: "100000 USD" }`. A value needs its unit. */
     readonly statement?: AcceptedReceipts["statement"] | StatementInput;
-    readonly person?: AcceptedReceipts["person"] | `${bigint}`;
+    /** ID details also match in other spellings, as with `personLike`. */
+    readonly person?: AcceptedReceipts["person"] | `${bigint}` | IdentityDocument;
   };
 };
 
@@ -201,9 +204,11 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
   const isTrusted = accepts.providers.some((provider) => isAddressEqual(provider, receipt.provider));
   // Trust is a separate step, since a proof's validity doesn't depend on whom you trust.
   const { maxAgeS, challenge, ...accepted } = accepts;
+  const { person } = options.accepts;
   let parameters: VerifyReceiptParameters = {
     ...accepted,
     providers: [receipt.provider],
+    person: isDocument(person) ? personLike(person, receipt) : accepts.person,
     maxAge: maxAgeS,
     now,
   };
@@ -305,7 +310,12 @@ function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "r
   const given = (options?.accepts ?? {}) as AcceptedReceipts;
   // `verifyReceipt` calls it maxAge. Ignoring that would let older receipts pass.
   const maxAgeS = given.maxAgeS === undefined ? (given as { readonly maxAge?: number }).maxAge : given.maxAgeS;
-  const accepts = { ...given, maxAgeS, verificationKeys: readKeys(given.verificationKeys) };
+  const accepts = {
+    ...given,
+    maxAgeS,
+    person: readPerson(given.person),
+    verificationKeys: readKeys(given.verificationKeys),
+  };
 
   // A question by name is checked once the receipt has supplied its definition.
   const statement = isByName(given.statement) ? undefined : given.statement;
@@ -327,6 +337,19 @@ function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "r
     throw new FatalError("ACCEPTS_INVALID", "What you accept is malformed: rpc isn't a list of URLs.");
   }
   return { accepts, rpc, now };
+}
+
+function isDocument(person: unknown): person is IdentityDocument {
+  return typeof person === "object" && person !== null && "name" in person;
+}
+
+function readPerson(person: AcceptedReceipts["person"] | IdentityDocument): AcceptedReceipts["person"] {
+  try {
+    return isDocument(person) ? personOf(person) : person;
+  } catch (cause) {
+    if (!isQuorateError(cause)) throw cause;
+    throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: person: ${cause.message}`, { cause });
+  }
 }
 
 function readKeys(keys: AcceptedReceipts["verificationKeys"]): VerificationKeys | undefined {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compareIdentities } from "./compare-identities.ts";
+import { sealSpelling } from "./internal/spelling.ts";
 import { personOf } from "./person.ts";
 import { personLike } from "./person-like.ts";
 
@@ -74,5 +75,41 @@ test("matches an identity hash from alternative spellings, but not from another 
   for (const changes of [{ name: "Jörg Müller" }, { documentNumber: "12.345.679" }, { birthDate: "1990-05-18" }]) {
     const other = { ...written, ...changes };
     assert.equal(personLike(other, personOf(written)), personOf(other));
+  }
+});
+
+test("titles and suffixes neither prevent a match nor make one", () => {
+  const forms = ["%", "Ms %", "Herr %", "Rt. Hon. %", "Dipl.-Ing. %", "% Jr.", "% III", "%, M.D.", "Dr. med. %, LL.M."];
+  for (const one of forms) {
+    for (const other of forms) {
+      const compare = (name: string): string => differences(one.replace("%", "John Sample"), other.replace("%", name));
+      assert.equal(compare("John Quincy Sample"), "", `${one} / ${other}`);
+      assert.equal(compare("Mark Sample"), "name", `${one} / ${other}`);
+    }
+  }
+
+  assert.equal(differences("Sample Jr., John", "John Q. Sample"), "");
+  assert.equal(differences("Wm. Sample", "Chas. Sample"), "name");
+  assert.equal(differences("J.R. Sample", "M.D. Sample"), "name");
+});
+
+test("can compare titles as a released asker does", () => {
+  const named = { ...NUMBER, name: "Ms Ada Sample" };
+  assert.deepEqual(compareIdentities(named, { ...NUMBER, name: "Ada Maria Sample" }, { titles: false }), ["name"]);
+});
+
+test("a receipt's spelling matches the details that were asked about, and can't be made to match others", () => {
+  const written = { ...NUMBER, name: "Robin Quincy Example Jr." };
+  const asked = { ...NUMBER, name: "Robin Example" };
+  const person = personOf(written);
+  const spelling = sealSpelling(written, asked);
+  assert.notEqual(personLike(asked, { person }), person);
+  for (const name of [asked.name, "EXAMPLE, Robin", "Mx Robin Example", written.name])
+    assert.equal(personLike({ ...asked, name }, { person, spelling }), person, name);
+
+  for (const change of [{ name: "Alex Example" }, { birthDate: "1990-05-18" }, { documentNumber: "X1" }]) {
+    const other = { ...asked, ...change };
+    for (const forged of [spelling, sealSpelling(written, other), sealSpelling(other, other), "0x1" as const])
+      assert.equal(personLike(other, { person, spelling: forged }), personOf(other));
   }
 });

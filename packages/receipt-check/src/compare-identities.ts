@@ -1,3 +1,4 @@
+import { removeTitles } from "./internal/titles.ts";
 import type { IdentityDocument } from "./person.ts";
 
 /** A field of an identity document. */
@@ -9,11 +10,13 @@ export type CompareIdentitiesOptions = {
   readonly romanize?: ((characters: string) => string) | undefined;
   /** Whether an initial matches a name that starts with it. Default true. */
   readonly initials?: boolean | undefined;
+  /** Whether all titles and suffixes are ignored, and not only the few that 0.4.0 knew. Default true. */
+  readonly titles?: boolean | undefined;
 };
 
 /**
  * Compares two identity documents, ignoring differences in spelling. Names may differ in order, extra given names,
- * initials, titles, hyphens and apostrophes, and may be transliterated by ICAO Doc 9303.
+ * initials, titles, suffixes, hyphens and apostrophes, and may be transliterated by ICAO Doc 9303.
  *
  * A match needs the same birth date, the same document number, and one name that contains the other, with at least two
  * words unless it has only one. A twin has a different number, and someone who borrows a number has a different name.
@@ -41,7 +44,13 @@ export function normalizeDocumentNumber(text: string): string {
     .replace(/[^\p{L}\p{N}]/gu, "");
 }
 
-function isSameName(one: string, other: string, { romanize, initials = true }: CompareIdentitiesOptions): boolean {
+function isSameName(one: string, other: string, options: CompareIdentitiesOptions): boolean {
+  // What looks like a title may be part of the name, so the names are first compared whole.
+  if (hasSameWords(one, other, options)) return true;
+  return options.titles !== false && hasSameWords(removeTitles(one), removeTitles(other), options);
+}
+
+function hasSameWords(one: string, other: string, { romanize, initials = true }: CompareIdentitiesOptions): boolean {
   const isBare = ARABIC.test(one) || ARABIC.test(other);
   const wordsOf = (name: string): readonly string[] => {
     const words = transliterate(
@@ -49,7 +58,7 @@ function isSameName(one: string, other: string, { romanize, initials = true }: C
     )
       .map(isBare ? getConsonants : foldSpelling)
       .filter((word) => word !== "");
-    const named = words.filter((word) => !TITLES.has(word));
+    const named = words.filter((word) => !RELEASED_TITLES.has(word));
     return named.length === 0 ? words : named;
   };
   const [a, b] = [wordsOf(one), wordsOf(other)];
@@ -94,7 +103,7 @@ function listWordRuns(
 const ARABIC = /\p{Script=Arabic}/u;
 const HAN = /\p{Script=Han}/u;
 const HAN_RUN = /\p{Script=Han}+/gu;
-const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
+const RELEASED_TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
 
 /** Transliterates a name into words of A to Z. Letters without a mapping are kept. */
 function transliterate(name: string): readonly string[] {

@@ -1,4 +1,7 @@
-import { normalizeDocumentNumber } from "./compare-identities.ts";
+import type { Hex } from "viem";
+import { type CompareIdentitiesOptions, compareIdentities, normalizeDocumentNumber } from "./compare-identities.ts";
+import { openSpelling } from "./internal/spelling.ts";
+import { removeTitles } from "./internal/titles.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
 /** Equivalent spellings: one clerk types a name, and another reads it from the machine-readable zone. */
@@ -26,26 +29,41 @@ const MAX_PERMUTED_WORDS = 6;
  * With both documents, `compareIdentities` finds more matches.
  *
  * @param document As you saw it.
- * @param known The hash in the receipt or record.
- * @returns `known` if one of these spellings has it, or else the hash of the document as it's written.
+ * @param known A hash, or a parsed receipt. A receipt also matches the details that its asker gave.
+ * @returns The known hash if one of these spellings has it, or else the hash of the document as it's written.
  * @example
  * ```ts
- * const accepts = { chainId, market, providers, verifiers, statement, person: personLike(document, receipt.person) };
+ * const accepts = { chainId, market, providers, verifiers, statement, person: personLike(document, receipt) };
  * ```
  * @throws FatalError `PAPERS_INVALID`.
  */
-export function personLike(document: IdentityDocument, known: bigint): bigint {
-  const person = personOf(document);
-  if (person === known) return person;
+export function personLike(
+  document: IdentityDocument,
+  known: bigint | { readonly person: bigint; readonly spelling?: Hex | undefined },
+  options?: CompareIdentitiesOptions,
+): bigint {
+  const { person, spelling } = typeof known === "object" ? known : { person: known, spelling: undefined };
+  const typed = personOf(document);
+  if (typed === person) return person;
 
+  const isMatch = (candidate: IdentityDocument): boolean => {
+    if (personOf(candidate) === person) return true;
+
+    const written = spelling && openSpelling(spelling, candidate);
+    if (written === undefined || personOf(written) !== person) return false;
+    return compareIdentities(written, document, options).length === 0;
+  };
+  return listSpellings(document).some(isMatch) ? person : typed;
+}
+
+function listSpellings(document: IdentityDocument): readonly IdentityDocument[] {
   const numbers = new Set([document.documentNumber, normalizeDocumentNumber(document.documentNumber)]);
-  const names = new Set(listPermutations(document.name).flatMap((name) => LETTERS.map((write) => write(name))));
+  const orders = [document.name, removeTitles(document.name)].flatMap(listPermutations);
+  const names = new Set(orders.flatMap((name) => LETTERS.map((write) => write(name))));
 
-  for (const name of names)
-    for (const documentNumber of numbers)
-      if (name !== "" && documentNumber !== "" && personOf({ ...document, name, documentNumber }) === known)
-        return known;
-  return person;
+  return [...names]
+    .flatMap((name) => [...numbers].map((documentNumber) => ({ ...document, name, documentNumber })))
+    .filter(({ name, documentNumber }) => name !== "" && documentNumber !== "");
 }
 
 function listPermutations(name: string): readonly string[] {

@@ -1,5 +1,5 @@
 import { FatalError, isQuorateError, QuestionStatus, withJson } from "@quorate/core";
-import { type Address, type Client, type Hex, isAddressEqual, keccak256 } from "viem";
+import { type Address, type Client, type Hex, isAddressEqual, isHex, keccak256 } from "viem";
 import { getChainId, getCode } from "viem/actions";
 import * as z from "zod/mini";
 import { parseChallenge } from "./challenge.ts";
@@ -42,6 +42,8 @@ export type Receipt = {
   readonly subjectRef: bigint;
   /** From `personOf`, or 0 for a record without an identity document. */
   readonly person: bigint;
+  /** The ID details behind `person`, encrypted with those that the asker gave. Only set if `personLike` needs it. */
+  readonly spelling?: Hex | undefined;
   readonly statement: Statement;
   /** Answer key. */
   readonly k: bigint;
@@ -52,6 +54,8 @@ export type Receipt = {
   /** Transaction that carried the answer. */
   readonly transaction?: Hex | undefined;
 };
+
+const MAX_SPELLING_LENGTH = 4_096;
 
 const receiptSchema: z.ZodMiniType<Receipt> = z.strictObject({
   version: z.literal(1),
@@ -66,6 +70,7 @@ const receiptSchema: z.ZodMiniType<Receipt> = z.strictObject({
   nonce: decimalBelow(1n << NONCE_BITS, "2^128"),
   subjectRef: fieldElement,
   person: fieldElement,
+  spelling: z.optional(z.custom<Hex>((text) => isHex(text) && text.length <= MAX_SPELLING_LENGTH, "isn't short hex")),
   statement: statementSchema,
   k: decimalBelow(1n << SECRET_BITS, "2^248"),
   root: fieldElement,

@@ -1,9 +1,11 @@
 // `quorate query verify` against a mock market: what it prints for receipts that must not read as an answer.
+
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { sealSpelling } from "@quorate/receipt-check/internal";
 import { type MockReceiptParameters, mockQueryMarket } from "@quorate/receipt-check/testing";
 import { startRpcNode } from "@quorate/testkit";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
@@ -16,6 +18,7 @@ const ID = ["--name", papers.name, "--birth-date", papers.birthDate, "--document
 
 type Case = {
   readonly receipt?: Partial<MockReceiptParameters>;
+  readonly spelling?: string;
   /** The content of the file for `--expect`. */
   readonly expected?: unknown;
   readonly flags?: readonly string[];
@@ -24,7 +27,7 @@ type Case = {
 
 async function verify(
   t: TestContext,
-  { receipt, expected = statement, flags = ID, endpoints = (all) => all }: Case,
+  { receipt, spelling, expected = statement, flags = ID, endpoints = (all) => all }: Case,
 ): Promise<[number, string]> {
   const home = mkdtempSync(join(tmpdir(), "quorate-verify-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
@@ -39,7 +42,7 @@ async function verify(
   const rpc = endpoints(await mock.listen(), broken.url);
   const network = { chainId, rpc, market, queryMarket: market, verifiers, verificationKeys, agreement: 2 };
   write("config.json", { version: 1, network: "mock", networks: { mock: network } });
-  const file = write("receipt.json", mock.receipt({ statement, papers, ...receipt }));
+  const file = write("receipt.json", { ...mock.receipt({ statement, papers, ...receipt }), spelling });
   const argv = ["query", "verify", file, "--provider", ...providers, "--expect", write("expected.json", expected)];
   let printed = "";
   const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
@@ -51,6 +54,13 @@ async function verify(
 test("prints True or False for an accepted receipt", async (t) => {
   assert.match((await verify(t, {}))[1], /^True\nThe receipt is good\. Yes: yearly income/);
   assert.match((await verify(t, { receipt: { kind: "no" } }))[1], /^False\nThe receipt is good, and its answer is no/);
+});
+
+test("accepts the details that were asked about, if the data provider spells them differently", async (t) => {
+  const written = { ...papers, name: "Ada 王 Sample" };
+  const asked = { ...papers, name: "Ada Wang" };
+  const given = { receipt: { papers: written }, spelling: sealSpelling(written, asked), flags: ID.with(1, asked.name) };
+  assert.match((await verify(t, given))[1], /^True\n/);
 });
 
 test("begins with what isn't known", async (t) => {

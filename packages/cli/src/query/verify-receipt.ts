@@ -34,6 +34,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const receipt = readJsonFile(file, "receipt", proofs.parseReceipt);
   const identity = parseIdentityDocument(options);
   requireSignedChallenge(options);
+  const chinese = receipt.spelling && (await import("@quorate/proofs/chinese"));
 
   const { network, market } = await resolveTrustedMarket(context, receipt, options);
   // Without a network file, only the built-in verifiers are known.
@@ -48,7 +49,8 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       options.expect === undefined
         ? undefined
         : await expectedStatement(options.expect, receipt, options.provider, proofs),
-    person: identity === undefined ? undefined : proofs.personLike(identity, receipt.person),
+    person:
+      identity === undefined ? undefined : proofs.personLike(identity, receipt, { romanize: chinese?.romanizeChinese }),
     maxAge: parseDuration(options.maxAge, "--max-age"),
     challenge:
       options.challenge === undefined

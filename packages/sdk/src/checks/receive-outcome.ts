@@ -76,8 +76,8 @@ async function toDecision({ draft, papers: document }: CheckRecord, reply: Reply
 
   try {
     // The identity comes from the asker's own record. A reply can only change its spelling.
-    const person = await resolvePerson(document, reply.papers);
-    const query = completeDraft(draft, { subjectKey: reply.subjectKey, person, root: reply.root });
+    const identity = await resolvePerson(document, reply.papers);
+    const query = completeDraft(draft, { subjectKey: reply.subjectKey, ...identity, root: reply.root });
     const { consent } = parseConsentFile(reply.consent, query.queryId);
     return { outcome: { queryId: query.queryId, consent }, query };
   } catch (error) {

@@ -99,6 +99,7 @@ async function createCheck(
     request,
     papers: await sealIdentity(identityDocument),
     identity: page.isHosted && (await sealNamedIdentity(identityDocument, { request: blank, replyKey })),
+    ignoresTitles: true,
     replyKey,
     deadline,
     returnUrl,

@@ -365,9 +365,9 @@ export function createSubjects({ db, vault }: State): Subjects {
 export function differingParts(
   one: IdentityDocument,
   other: IdentityDocument,
-  { initials = true }: { readonly initials?: boolean } = {},
+  rules: { readonly initials?: boolean; readonly titles?: boolean } = {},
 ): readonly IdentityField[] {
-  return compareIdentities(one, other, { romanize: romanizeChinese, initials });
+  return compareIdentities(one, other, { romanize: romanizeChinese, ...rules });
 }
 
 /** Whether two subjects' ID details match in every part. */

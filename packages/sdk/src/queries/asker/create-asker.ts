@@ -109,7 +109,7 @@ export function createAsker(options: AskerOptions): Asker {
       const record = await requireQuery(context, queryId);
       const { cipher, nullifier, proof, transaction } = await findAnswer(context, record);
       const { chainId, market, asker, provider, nonce, subjectKey, subjectNonce, person, k } = record;
-      return createReceipt({
+      const receipt = createReceipt({
         question: {
           chainId,
           market,
@@ -129,6 +129,7 @@ export function createAsker(options: AskerOptions): Asker {
         proof,
         transaction,
       });
+      return record.spelling === undefined ? receipt : { ...receipt, spelling: record.spelling };
     },
     resume: async (queryId) => viewQuery(context, await requireQuery(context, queryId)),
     list: () => context.store.list(),

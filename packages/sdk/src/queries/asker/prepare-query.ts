@@ -15,12 +15,14 @@ import {
   openIdentity,
   parseDatasetDefinition,
   parseStatement,
+  personLike,
   personOf,
   type Question,
   queryOfQuestion,
   type Statement,
   schemaOf,
 } from "@quorate/proofs";
+import { sealSpelling } from "@quorate/receipt-check/internal";
 import type { DomainOffer, JsonObject, SignedQuestionKey, SubjectKey } from "@quorate/wire";
 import { type Address, type Hex, isAddressEqual, keccak256, numberToHex } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";
@@ -107,8 +109,9 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   const { publishedAt } = await readRoot(client, { dataset, root });
 
   const draft = await draftQuery(context, offered, parameters);
-  const person = document === undefined ? (parameters.person ?? NOBODY) : await resolvePerson(document, sealed);
-  const record = completeDraft(draft, { subjectKey, person, root });
+  const identity =
+    document === undefined ? { person: parameters.person ?? NOBODY } : await resolvePerson(document, sealed);
+  const record = completeDraft(draft, { subjectKey, ...identity, root });
   await context.store.put(record);
 
   const { queryId, offer } = record;
@@ -179,7 +182,7 @@ export async function draftQuery(
 /** Makes a draft the query about one subject. */
 export function completeDraft(
   draft: QueryDraft,
-  subject: Pick<QueryRecord, "subjectKey" | "person" | "root">,
+  subject: Pick<QueryRecord, "subjectKey" | "person" | "spelling" | "root">,
 ): QueryRecord {
   const record = { ...draft, ...subject };
   const question: Question = { ...record, verifier: draft.offer.verifier, statement: parseStatement(draft.statement) };
@@ -187,10 +190,17 @@ export function completeDraft(
 }
 
 /** Uses the provider's spelling of the identity document, if the card has it. */
-export async function resolvePerson(seen: IdentityDocument, sealed: string | undefined): Promise<bigint> {
-  const person = personOf(seen);
+export async function resolvePerson(
+  seen: IdentityDocument,
+  sealed: string | undefined,
+): Promise<Pick<QueryRecord, "person" | "spelling">> {
+  const typed = personOf(seen);
   const written = sealed === undefined ? undefined : await openIdentity(sealed, seen);
-  return written !== undefined && (await isSamePerson(written, seen)) ? personOf(written) : person;
+  if (written === undefined || !(await isSamePerson(written, seen))) return { person: typed };
+
+  // Checkers before 0.5.0 refuse a receipt with a spelling, so it only gets one that can't be derived.
+  const person = personOf(written);
+  return personLike(seen, person) === person ? { person } : { person, spelling: sealSpelling(written, seen) };
 }
 
 /** Everything that the subject needs to recompute a query and decide on it. */

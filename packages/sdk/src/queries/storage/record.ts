@@ -55,6 +55,8 @@ export type QueryRecord = {
   readonly subjectKey: SubjectKey;
   readonly subjectNonce: bigint;
   readonly person: bigint;
+  /** For the receipt, if the data provider spells the name differently. */
+  readonly spelling?: Hex | undefined;
   /** The answer's decryption key. Keep it secret. */
   readonly k: bigint;
   /** The one-time key that the query and consent are encrypted to. */
@@ -110,6 +112,7 @@ const recordSchema = z.strictObject({
   subjectKey: z.tuple([bigSchema, bigSchema]),
   subjectNonce: bigSchema,
   person: bigSchema,
+  spelling: hexSchema().optional(),
   k: bigSchema,
   key: signedQuestionKeySchema,
   askerName: z.string().max(200).optional(),

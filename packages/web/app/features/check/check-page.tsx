@@ -230,12 +230,16 @@ function OnNetwork({
   });
   const checked = query.data;
   const receipt = checked?.verdict === "refused" ? undefined : checked?.receipt;
-  const shown = receipt?.person ?? 0n;
+  const { data: names, isLoading } = useQuery({
+    queryKey: ["romanize"],
+    enabled: receipt?.spelling !== undefined,
+    queryFn: async () => ({ romanize: (await import("@quorate/proofs/chinese")).romanizeChinese }),
+  });
   // Another spelling of the same ID details gives the receipt's number.
-  const person = useMemo(
-    () => (findIdentityProblem(terms.papers) === undefined ? personLike(terms.papers, shown) : undefined),
-    [terms.papers, shown],
-  );
+  const person = useMemo(() => {
+    if (receipt === undefined || isLoading || findIdentityProblem(terms.papers) !== undefined) return;
+    return personLike(terms.papers, receipt, names);
+  }, [terms.papers, receipt, names, isLoading]);
 
   const comparePerson = () => {
     if (receipt?.person === 0n) return "nobody";
