@@ -22,7 +22,8 @@ export const routes = {
   /** The URL carries the subject's card. */
   askAbout: (card: string): string => `#/ask/${card}`,
   questions: "#/questions",
-  question: (queryId: Hex): string => `#/questions/${queryId}`,
+  /** Takes the ID of a query or a check. */
+  question: (id: string): string => `#/questions/${id}`,
   /** The URL carries the consent request. */
   consent: (request: string): string => `#/consent/${request}`,
   consentEmpty: "#/consent",

@@ -1,44 +1,43 @@
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { type ExpectedStatement, type IdentityDocument, personOf } from "@quorate/proofs";
-import { returnedConsent } from "@quorate/sdk/queries";
-import type { CheckedReceipt, CheckReceiptOptions } from "@quorate/web/receipt-check";
+import type { Page } from "@playwright/test";
+import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs";
+import type { CheckedReceipt, CheckReceiptInput } from "@quorate/web/receipt-check";
 import { build } from "esbuild";
 import { chooseFile } from "./support/files.ts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
-import { assertAccessible } from "./support/looks.ts";
-import { playSite, SITE } from "./support/other-site.ts";
-import { fillIdentity, hrefOf, longRequest, PAY } from "./support/question-form.ts";
+import { assertAccessible, assertFits, savePicture } from "./support/looks.ts";
+import { createJob, importJobs, openPayroll } from "./support/payroll.ts";
+import { fillIdentity, hrefOf, PAY } from "./support/question-form.ts";
+import { readCode } from "./support/read-code.ts";
 import { restrictBrowser } from "./support/restricted.ts";
-import { seedEmployee } from "./support/seed.ts";
 import type { Visitor } from "./support/visitor.ts";
 
 const WORDS = /annual income is at least 104,250 USD as of [\w ,]+ \d{4}/;
 /** The embedded element has no reader's language. */
 const EMBEDDED_WORDS = /^Yes: annual income is at least 104\u202f250 USD on \d{4}-\d{2}-\d{2}\.$/;
 
-test("a question is asked with its subject's consent and answered with a proof, and its receipt is checked", async ({
+/** What a phone's browser leaves for the page. */
+const VIEWPORT = { width: 390, height: 664 };
+
+async function checkScreen(page: Page, name: string): Promise<void> {
+  await page.setViewportSize(VIEWPORT);
+  await assertFits(page, name);
+  await savePicture(page, `check-${name}`);
+}
+
+test("a question gets from the form to a checked receipt, with an applicant who only signs in", async ({
   visit,
   market,
 }) => {
-  const { papers, code } = await seedEmployee(market);
-
-  // The subject binds its records to its wallet.
-  const subject = await visit({ wallet: "funded", dollars: 0 });
-  await subject.open("#/records");
-  await subject.connect();
-  await subject.page.getByRole("button", { name: "Unlock my records" }).click();
-  await subject.page.getByRole("textbox", { name: "Your code" }).fill(code.toLowerCase().replaceAll("-", " "));
-  await fillIdentity(subject.page, papers);
-  await subject.page.getByRole("button", { name: "Link my records" }).click();
-  await expect(subject.page.getByText("Ready", { exact: true })).toBeVisible();
-  const card = await hrefOf(subject.page, "Link for asking about you");
+  const job = createJob(131_313, "Robin Quincy Example Jr.");
+  await importJobs(await openPayroll(market), [job]);
+  const papers = { ...job.papers, name: "Mx Robin Example" };
 
   // The asker writes the question; what says nothing is refused in words.
   const asker = await visit({ wallet: "funded" });
-  await asker.open(card);
+  await asker.open("#/ask");
   await asker.connect();
   const { page } = asker;
   const value = page.getByRole("textbox", { name: "Value" });
@@ -52,38 +51,48 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await expect(other.getByText(/is at least 7 USD/).first()).toBeVisible();
   await asker.closeTab(other);
   await expect(page.getByText(WORDS).first()).toBeVisible();
-  await fillIdentity(page, papers);
+  await fillIdentity(page, { ...papers, documentNumber: "TYPO" });
   await page.getByRole("textbox", { name: "Your name" }).fill("Harbor Mortgage");
-  await page.getByRole("button", { name: "Ask for consent" }).click();
-  const request = await longRequest(page);
 
-  // The subject scans a code, reads what would be learned, and consents. The consent comes to the asker by itself.
-  await expect(page.getByRole("img", { name: "QR code of the link for them" })).toBeVisible();
-  await page.getByRole("button", { name: "Copy the link", exact: true }).click();
-  await expect(page.getByRole("button", { name: "Copied: now send it" })).toBeVisible();
-  const short = await page.evaluate(() => navigator.clipboard.readText());
-  assert.ok(short.length < 100 && short.startsWith(market.url), short);
-  await subject.open(new URL(short).hash);
-  await expect(subject.page.getByText("Nobody has checked this name.")).toBeVisible();
-  await expect(subject.page.getByText("“Harbor Mortgage”")).toBeVisible();
-  await expect(
-    subject.page.getByRole("region", { name: "What they learn" }).getByText(new RegExp(`^Yes: ${WORDS.source}`)),
-  ).toBeVisible();
-  await expect(subject.page.getByRole("heading", { name: "What stays hidden" })).toBeVisible();
-  await subject.page.getByRole("button", { name: "I agree" }).click();
-  await expect(subject.page.getByText("They have your consent.")).toBeVisible();
+  const applicant = await visit();
+  const askAndSignIn = async (): Promise<void> => {
+    await expect(page.getByText(WORDS).first()).toBeVisible();
+    await checkScreen(page, "1-form");
+    await page.getByRole("button", { name: "Ask for consent" }).click();
+    const link = await readCode(page.getByRole("img", { name: "QR code of the link for them" }));
+    expect(link).toContain(`${market.network.domains[0]}/consent/`);
+    await checkScreen(page, "2-link");
+
+    await applicant.page.goto(link);
+    await checkScreen(applicant.page, "3-start");
+    await applicant.page.getByRole("button", { name: "Sign in", exact: true }).click();
+    await applicant.page.getByLabel("employee number").fill(job.reference);
+    await checkScreen(applicant.page, "4-login");
+    await applicant.page.getByRole("button", { name: "Log in" }).click();
+  };
+
+  // With a typo, the applicant can only decline, and the asker gets the form back.
+  await askAndSignIn();
+  await expect(applicant.page.getByText("This question doesn't match your account")).toBeVisible();
+  await applicant.page.getByRole("button", { name: "Decline" }).click();
+  await expect(page.getByText("They declined")).toBeVisible();
+  await checkScreen(page, "declined");
+  await page.getByRole("button", { name: "Ask again" }).click();
+  await page.getByLabel("Document number").fill(papers.documentNumber);
+  await askAndSignIn();
+
+  // The check survives a reload, and the list leads back to it.
+  await asker.open("#/questions");
+  await page.reload();
+  await expect(page.getByText("Waiting for them")).toBeVisible();
+  await checkScreen(page, "list");
+  await page.getByRole("link", { name: WORDS }).click();
+
+  await expect(applicant.page.getByText("131,313 USD")).toBeVisible();
+  await checkScreen(applicant.page, "5-review");
+  await applicant.page.getByRole("button", { name: "I agree" }).click();
   await expect(page.getByRole("heading", { name: "They agreed" })).toBeVisible();
-
-  // The long link may name a page of the asker's site, which gets the consent in the fragment.
-  await playSite(subject.context);
-  const back = `${SITE}apply`;
-  const tab = await subject.tab(`${request}?${new URLSearchParams({ back })}`);
-  await expect(tab.getByText(back, { exact: true })).toBeVisible();
-  await tab.getByRole("link", { name: "Go back to harbor.localhost" }).click();
-  await tab.waitForURL(`${back}#**`);
-  const [queryId] = /0x[0-9a-f]{64}$/.exec(page.url()) ?? [];
-  assert.ok(queryId !== undefined);
-  expect(returnedConsent(tab.url(), queryId as `0x${string}`)?.query).toBe(queryId);
+  await checkScreen(page, "6-pay");
 
   // A reload in between loses nothing.
   await page.reload();
@@ -99,10 +108,8 @@ test("a question is asked with its subject's consent and answered with a proof, 
   const file = test.info().outputPath("receipt.json");
   await (await downloading).saveAs(file);
 
-  // The subject sees who asked.
-  await subject.open("#/records");
-  await expect(subject.page.getByText("Answered", { exact: true })).toBeVisible();
-  await Promise.all([asker.leave(), subject.leave()]);
+  await checkScreen(page, "7-answer");
+  await Promise.all([asker.leave(), applicant.leave()]);
 
   // Whoever is shown the receipt needs no wallet, no storage and no recent browser.
   const stranger = await visit();
@@ -135,6 +142,7 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await expect(stranger.page.getByText(`The ID details of ${papers.name} match this receipt.`)).toBeVisible();
   await expect(stranger.page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
   await expect(stranger.page.getByText("The receipt is good")).toBeVisible();
+  await checkScreen(stranger.page, "8-receipt");
 
   // One that was changed is refused, with what that means.
   const changed = JSON.parse(readFileSync(file, "utf8")) as { statement: { value: string } };
@@ -178,14 +186,14 @@ async function checkEmbedded(
     readonly provider: `0x${string}`;
     readonly statement: ExpectedStatement;
   };
-  const options: CheckReceiptOptions = {
+  const options: CheckReceiptInput = {
     accepts: {
       chainId: network.chainId,
       market: network.queryMarket as `0x${string}`,
       providers: [provider],
       verifiers: { "sealed-answer": network.verifiers?.["sealed-answer"] ?? [], scorecard: [] },
       statement,
-      person: personOf(papers),
+      person: papers,
     },
     rpc: network.rpc,
   };

@@ -1,28 +1,28 @@
 // A press on "Ask for consent" always ends in a request or in a reason that stays.
+
 import type { Page } from "@playwright/test";
+import { testPeople } from "@quorate/sdk/testing";
 import { reloadTooEarly, reloadWhenSaved } from "./support/drafts.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { holdRequests } from "./support/network.ts";
 import { fillIdentity } from "./support/question-form.ts";
-import { seedSubject } from "./support/seed.ts";
 
 test.use({ hasDelays: true });
 
 const createButton = (page: Page) => page.getByRole("button", { name: "Ask for consent", disabled: false });
-const QUESTION_PAGE = /#\/questions\/0x/;
+const QUESTION_PAGE = /#\/questions\/./;
 
 /** Holds back the data providers' answers until the returned function is called. */
 function holdProviders(page: Page, { network }: WebMarket): Promise<() => void> {
   return holdRequests(page, (request) => network.domains.some((url) => request.url().startsWith(url)));
 }
 
-/** Opens the form for a question about a new subject, with all but the value filled in. */
-async function openForm(visit: Visit, market: WebMarket): Promise<Page> {
-  const { cardLink, papers } = await seedSubject(market);
+/** Opens the form for a question about a test person, with all but the value filled in. */
+async function openForm(visit: Visit): Promise<Page> {
   const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
-  await open(cardLink);
-  await fillIdentity(page, papers);
+  await open("#/ask");
+  await fillIdentity(page, testPeople.above);
   return page;
 }
 
@@ -61,10 +61,9 @@ test("an early press on an incomplete form says what's missing, and completing i
   visit,
   market,
 }) => {
-  const { cardLink, papers } = await seedSubject(market);
   const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
   const release = await holdProviders(page, market);
-  await open(cardLink);
+  await open("#/ask");
   await createButton(page).click();
   await expect(page.getByText("Waiting for the data provider")).toBeVisible();
   release();
@@ -73,14 +72,14 @@ test("an early press on an incomplete form says what's missing, and completing i
   await expect(createButton(page)).toBeVisible();
   await expect(hint).toBeHidden();
   await page.getByRole("textbox", { name: "Value" }).fill("90000");
-  await fillIdentity(page, papers);
+  await fillIdentity(page, testPeople.above);
   await expect(hint).toBeVisible();
   await createButton(page).click();
   await expect(page).toHaveURL(QUESTION_PAGE);
 });
 
-test("a press right after typing uses what was typed", async ({ visit, market }) => {
-  const page = await openForm(visit, market);
+test("a press right after typing uses what was typed", async ({ visit }) => {
+  const page = await openForm(visit);
   const button = await createButton(page).elementHandle();
   await page.getByRole("textbox", { name: "Value" }).focus();
   // In one task, so the preview of the question, which lags behind typing, can't catch up.

@@ -1,6 +1,9 @@
+import { returnedConsent } from "@quorate/sdk/queries";
 import { createRelayClient, handedOver, handOver } from "@quorate/wire";
+import type { Hex } from "viem";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
+import { playSite, SITE } from "./support/other-site.ts";
 import { fillIdentity, hrefOf, longRequest, PAY } from "./support/question-form.ts";
 import { enrollSubject, seedSubject } from "./support/seed.ts";
 
@@ -56,7 +59,15 @@ test("a question that comes before the record is published waits, and is answere
   await asker.getByRole("button", { name: "Ask for consent" }).click();
 
   const subject = await visit({ user: await user() });
-  await subject.open(await hrefOf(asker, "Link for them"));
+  const short = new URL(await hrefOf(asker, "Link for them"), SITE).href;
+  const request = await longRequest(asker);
+  await expect(asker.getByText("whose host could read their key and record")).toBeVisible();
+
+  // As the warning advises, they take the link to an app of their choice.
+  await subject.open("#/consent");
+  await subject.page.getByRole("textbox", { name: "Link or text" }).fill(short);
+  await subject.page.getByRole("link", { name: "See the question" }).click();
+  await expect(subject.page.getByText("could read your key and your record")).toBeVisible();
   await subject.page.getByRole("button", { name: "Show me" }).click();
   await expect(subject.page.getByText("The data provider is registering your record.")).toBeVisible();
 
@@ -64,6 +75,17 @@ test("a question that comes before the record is published waits, and is answere
   await subject.page.getByRole("button", { name: "I agree" }).click();
   await asker.getByRole("button", { name: PAY }).click();
   await hrefOf(asker, "Link to the receipt");
+  await subject.open("#/records");
+  await expect(subject.page.getByText("Answered", { exact: true })).toBeVisible();
+
+  // The long link may name a page of the asker's site, which gets the consent in the fragment.
+  await playSite(subject.context);
+  const back = `${SITE}apply`;
+  const tab = await subject.tab(`${request}?${new URLSearchParams({ back })}`);
+  await tab.getByRole("link", { name: "Go back to harbor.localhost" }).click();
+  await tab.waitForURL(`${back}#**`);
+  const queryId = asker.url().split("/").at(-1) as Hex;
+  expect(returnedConsent(tab.url(), queryId)?.query).toBe(queryId);
 });
 
 /** What relays have for a link, up to now: a mark of its own comes after everything that was sent. */

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import PO from "pofile";
 import { expect, test } from "./support/fixtures.ts";
 import { assertFits, savePicture } from "./support/looks.ts";
+import { agreeAsDemoPerson } from "./support/question-form.ts";
 
 const catalog = PO.parse(readFileSync(new URL("../../../packages/web/languages/de.po", import.meta.url), "utf8"));
 /** A control's name in the German app. */
@@ -31,10 +32,10 @@ test("a question is in German from the form to the checked receipt", async ({ vi
   await value.fill("100000");
   await press("Ask for consent");
 
-  await expectGerman("consent", new RegExp(`^Ja: ${STATEMENT.source}\\.$`));
-  await expect(main.getByText("Dieser Eintrag kann höchstens 60.000 Fragen beantworten")).toBeVisible();
-  await expect(main.getByText("Dieser Eintrag ist neu für Sie.")).toBeVisible();
-  await press("I agree");
+  await expectGerman("link", /^Die Person entscheidet auf/);
+  const opening = page.context().waitForEvent("page");
+  await main.getByRole("link", { name: translate("Link for them") }).click();
+  await agreeAsDemoPerson(await opening, market);
   await main.getByRole("button", { name: /0,25\stUSD/ }).click();
 
   const receipt = main.getByRole("link", { name: translate("Link to the receipt") });

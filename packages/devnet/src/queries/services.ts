@@ -224,6 +224,7 @@ export async function startQueryServices(
     const providers = { payroll, credit };
 
     const demo = players[DEMO_PERSON] as Person;
+    login.addPerson(demo);
     const visitor = players[VISITOR] as Person;
     const visitorFile = join(folder, "visitor.json");
     const code = payroll.codes.get(visitor) as string;

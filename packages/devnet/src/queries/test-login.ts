@@ -1,4 +1,5 @@
 // The local market's OpenID provider. Anyone can sign in as anyone, without a password.
+
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -6,12 +7,15 @@ import type { AddressInfo } from "node:net";
 import type { LoginConfig } from "@quorate/domain";
 import { readBody } from "@quorate/service";
 import type { Adapter, AdapterPayload, default as Provider } from "oidc-provider";
+import type { Person } from "./people.ts";
 import { testEmployees } from "./test-people.ts";
 
 /** A running OpenID provider. */
 export type TestLogin = {
   /** The `login` setting of the data provider at a URL. */
   getConfig(providerUrl: string): LoginConfig;
+  /** Gives someone a button, like the test people. */
+  addPerson(person: Person): void;
   stop(): Promise<void>;
 };
 
@@ -27,12 +31,13 @@ export async function startTestLogin(providerUrls: readonly string[]): Promise<T
   await once(server, "listening");
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const clientSecret = randomUUID();
+  const people = [...testEmployees.values()];
 
   let loading: Promise<Provider> | undefined;
   server.on("request", (request, response) => {
     loading ??= createProvider(issuer, clientSecret, providerUrls.map(toRedirectUri));
     loading
-      .then((provider) => handle(provider, request, response))
+      .then((provider) => handle(provider, people, request, response))
       .catch((error: Error) => {
         response.statusCode = 400;
         response.end(`The test login failed (${error.message}). Open the check's link again.`);
@@ -41,6 +46,7 @@ export async function startTestLogin(providerUrls: readonly string[]): Promise<T
 
   return {
     getConfig: (providerUrl) => ({ ...CLIENT, issuer, clientSecret, redirectUri: toRedirectUri(providerUrl) }),
+    addPerson: (person) => void people.push(person),
     async stop() {
       server.close().closeAllConnections();
       await once(server, "close");
@@ -86,9 +92,14 @@ function createStore(): Adapter {
   };
 }
 
-async function handle(provider: Provider, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handle(
+  provider: Provider,
+  people: readonly Person[],
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   if (!request.url?.startsWith("/interaction/")) return await provider.callback()(request, response);
-  if (request.method !== "POST") return void response.setHeader("Content-Type", "text/html").end(renderForm());
+  if (request.method !== "POST") return void response.setHeader("Content-Type", "text/html").end(renderForm(people));
 
   const accountId = new URLSearchParams(`${await readBody(request, response, FORM)}`).get("employee") ?? "";
   const grant = new provider.Grant({ accountId, clientId: CLIENT.clientId });
@@ -99,10 +110,8 @@ async function handle(provider: Provider, request: IncomingMessage, response: Se
   });
 }
 
-function renderForm(): string {
-  const buttons = [...testEmployees.values()].map(
-    ({ number, name }) => `<button name="employee" value="${number}">${name}</button>`,
-  );
+function renderForm(people: readonly Person[]): string {
+  const buttons = people.map(({ number, name }) => `<button name="employee" value="${number}">${name}</button>`);
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

@@ -63,11 +63,7 @@ export async function finishCheck(
 /** Takes a check as far as it goes. Undefined if it's still open. */
 async function advance(call: Call): Promise<CheckResult | undefined> {
   const { client, check, options } = call;
-  let record = await requireCheck(client, check);
-  if (!("ending" in record) && record.outcome === undefined) {
-    await receiveOutcome(client, record, options);
-    record = await requireCheck(client, check);
-  }
+  const record = await receiveOutcome(client, check, options);
 
   if ("ending" in record) {
     const { status } = record.ending;

@@ -4,6 +4,8 @@ export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";
 export { cancelCheck, eraseCheck, finishChecks, listChecks } from "./lifecycle.ts";
 export { openNamedIdentity, sealNamedIdentity } from "./named-identity.ts";
+export { receiveConsent } from "./receive-consent.ts";
+export { toCheckKey } from "./record.ts";
 export { type Reply, sendReply } from "./reply.ts";
 export { completeRequest, sendAgreement } from "./respond.ts";
 export { signBlindly } from "./sign-blindly.ts";
@@ -17,4 +19,4 @@ export {
   testIncome,
   testPeople,
 } from "./test-people.ts";
-export type { CheckClient, LifecycleClient } from "./types.ts";
+export type { CheckClient, LifecycleClient, StartCheckParameters, StartedCheck } from "./types.ts";

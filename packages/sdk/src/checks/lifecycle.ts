@@ -1,11 +1,12 @@
 import type { CallOptions } from "@quorate/wire";
 import type { Hex } from "viem";
+import type { CheckStore } from "./check-store.ts";
 import { endCheck, getStarted, isAnswer, isLate, requireCheck, withCheckLock } from "./end-check.ts";
 import { finishCheck } from "./finish-check.ts";
 import { checkAlreadyPaid, validateEnd } from "./parameters.ts";
 import { getQueryId, loadByKey, type StoredCheck, toCheckKey } from "./record.ts";
 import { type CheckSource, reportResults } from "./report-results.ts";
-import type { CheckSummary, FinishChecksOptions, LifecycleClient } from "./types.ts";
+import type { CheckClient, CheckSummary, FinishChecksOptions, LifecycleClient } from "./types.ts";
 
 /** A tenth of the reads that a relay allows one source by default. */
 const POLL_GAP_MS = 100;
@@ -53,7 +54,11 @@ export async function cancelCheck(
 }
 
 /** See `CheckLifecycle.eraseCheck`. */
-export async function eraseCheck(client: LifecycleClient, id: string, options: CallOptions = {}): Promise<void> {
+export async function eraseCheck(
+  client: CheckClient & { readonly checkStore: Pick<CheckStore, "delete"> },
+  id: string,
+  options: CallOptions = {},
+): Promise<void> {
   validateEnd("eraseCheck", id, options);
 
   // The check goes last, so that an interrupted call can be repeated.
@@ -65,7 +70,7 @@ export async function eraseCheck(client: LifecycleClient, id: string, options: C
   await withCheckLock(client, await endIfOpen(client, id, options.signal), erase, options.signal);
 }
 
-async function endIfOpen(client: LifecycleClient, id: string, signal: AbortSignal | undefined): Promise<CheckSummary> {
+async function endIfOpen(client: CheckClient, id: string, signal: AbortSignal | undefined): Promise<CheckSummary> {
   const record = await requireCheck(client, { id });
   const started = getStarted(record);
   const { status } = summarize(client, record);
@@ -80,7 +85,7 @@ async function endIfOpen(client: LifecycleClient, id: string, signal: AbortSigna
   return { ...started, ...ending };
 }
 
-function summarize(client: LifecycleClient, record: StoredCheck): CheckSummary {
+function summarize(client: CheckClient, record: StoredCheck): CheckSummary {
   const started = getStarted(record);
   if ("ending" in record) return { ...started, ...record.ending };
   if (record.outcome === "declined") return { ...started, status: "declined" };

@@ -3,8 +3,9 @@ import { handedOver, listHandovers } from "@quorate/wire";
 import { completeDraft, resolvePerson } from "../queries/asker/prepare-query.ts";
 import type { QueryRecord } from "../queries/storage/record.ts";
 import { parseConsentFile } from "../queries/subject/handover.ts";
+import { requireCheck } from "./end-check.ts";
 import { toLinkSecret } from "./invitation.ts";
-import { type CheckOutcome, type CheckRecord, loadCheck, saveCheck, toCheckKey } from "./record.ts";
+import { type CheckOutcome, type CheckRecord, loadCheck, type StoredCheck, saveCheck, toCheckKey } from "./record.ts";
 import { openReply, type Reply } from "./reply.ts";
 import type { CheckClient, FinishCheckOptions } from "./types.ts";
 
@@ -12,12 +13,20 @@ type Decision = { readonly outcome: CheckOutcome; readonly query?: QueryRecord }
 
 const POLL_MS = 1_000;
 
-/** Stores the first reply that fits a check. It returns without one at the check's end, or at once without `wait`. */
+/** Stores the first reply that fits a check, and returns the check. With `wait`, it waits for one until the check ends. */
 export async function receiveOutcome(
   client: CheckClient,
-  record: CheckRecord,
+  check: Parameters<typeof requireCheck>[1],
   options: FinishCheckOptions,
-): Promise<void> {
+): Promise<StoredCheck> {
+  const record = await requireCheck(client, check);
+  if ("ending" in record || record.outcome !== undefined) return record;
+
+  await storeReply(client, record, options);
+  return await requireCheck(client, check);
+}
+
+async function storeReply(client: CheckClient, record: CheckRecord, options: FinishCheckOptions): Promise<void> {
   const decision = await findDecision(client, record, options);
   options.signal?.throwIfAborted();
   if (decision === undefined) return;

@@ -17,6 +17,8 @@ const titles: Readonly<Record<string, string>> = {
   "credit file": "credit file",
   "credit score": "credit score",
   "debt service": "debt service",
+  "tax number": "tax number",
+  "passport number": "passport number",
   "Gross income of the last twelve months, all sources.": "Gross income of the last twelve months, all sources.",
   "Income, cost of loans and score of the same day.": "Income, cost of loans and score of the same day.",
 };

@@ -27,7 +27,12 @@ for (const [engine, start] of Object.entries(ENGINES)) {
     await tab.goto(new URL("#/questions", market.url).href);
     await press(tab, "Ask about ");
     await press(tab, "Ask for consent");
+    await tab.goto(await findLink(tab, `${market.network.demo?.providerUrl}/consent/`));
+    await press(tab, "Sign in");
+    await press(tab, `${market.network.demo?.name}`);
     await press(tab, "I agree");
+    await see(tab, "Your consent was sent");
+    await tab.goto(new URL("#/questions", market.url).href);
     await see(tab, "They agreed");
 
     if (engine === "Firefox") await checkWithoutCookies(certificate);

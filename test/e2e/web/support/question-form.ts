@@ -1,7 +1,9 @@
 // Steps through the forms for a question.
+
 import assert from "node:assert/strict";
 import { expect, type Page } from "@playwright/test";
 import type { IdentityDocument } from "@quorate/proofs";
+import type { WebMarket } from "./local-market.ts";
 
 /** The button that pays for a question on the local market. */
 export const PAY: RegExp = /^Pay 0\.25\stUSD for the answer$/;
@@ -25,4 +27,13 @@ export async function hrefOf(page: Page, name: string): Promise<string> {
   assert.ok(href !== null);
   expect(href, `${name} leads to a page of the app`).toMatch(/^#\//);
   return href;
+}
+
+/** Signs in as the demo person on the data provider's page, agrees, and closes that tab. */
+export async function agreeAsDemoPerson(tab: Page, { network }: WebMarket): Promise<void> {
+  await tab.getByRole("button", { name: /^(Sign in|Anmelden)$/ }).press("Enter");
+  await tab.getByRole("button", { name: `${network.demo?.name}` }).press("Enter");
+  await tab.getByRole("button", { name: /^(I agree|Ich willige ein)$/ }).press("Enter");
+  await expect(tab.getByRole("heading", { level: 1 })).toHaveText(/consent|Einwilligung/);
+  await tab.close();
 }

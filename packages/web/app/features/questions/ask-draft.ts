@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, localDay, readNumber } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError, localDay, readNumber } from "@quorate/core";
 import {
   type AttributeDefinition,
   asOfDay,
@@ -25,8 +25,10 @@ export type ClauseDraft = {
 
 /** A question as it is being written; kept in this browser until it is prepared. */
 export type AskDraft = {
-  /** The data provider whose questions the form shows until there is a card. */
+  /** Empty for the network's first data provider. A card names its own. */
   readonly providerUrl: string;
+  /** Default: the data provider's first. */
+  readonly dataset?: Hex | undefined;
   /** Number of the attribute or scorecard, decimal; empty for the first. */
   readonly topic: string;
   readonly relation: Relation | RangeRelation;
@@ -36,12 +38,10 @@ export type AskDraft = {
   readonly cutoff: string;
   /** `YYYY-MM-DD`; empty for today. */
   readonly day: string;
-  /** The subject's card as it was handed over. */
+  /** The subject's card, if their link opened the form. Without one, the question is a check. */
   readonly card: string;
-  /** The ID details that the record must have: the typed ones, those of an earlier question, or none. */
-  readonly identity: "papers" | "same" | "nobody";
-  /** From an earlier question, decimal; for `same`. */
-  readonly person: string;
+  /** The ID details that the record must have: the typed ones, or with a card, none. */
+  readonly identity: "papers" | "nobody";
   readonly name: string;
   readonly birthDate: string;
   readonly documentNumber: string;
@@ -55,6 +55,7 @@ export type DraftProps = { readonly draft: AskDraft; readonly update: (change: P
 /** A blank form. */
 export const emptyDraft: AskDraft = {
   providerUrl: "",
+  dataset: undefined,
   topic: "",
   relation: "at-least",
   value: "",
@@ -64,7 +65,6 @@ export const emptyDraft: AskDraft = {
   day: "",
   card: "",
   identity: "papers",
-  person: "",
   name: "",
   birthDate: "",
   documentNumber: "",

@@ -1,16 +1,15 @@
-import { toJson } from "@quorate/proofs";
 import type { SubjectCard } from "@quorate/sdk/queries";
-import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useDeferredValue, useEffect, useMemo } from "react";
 import { isAddressEqual } from "viem";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
-import { type Demo, useDemo } from "../../connection/demo.ts";
+import type { DemoPerson } from "../../../src/config.ts";
 import { useDomains, useSession } from "../../connection/index.ts";
 import { explain } from "../../lib/explain.ts";
 import { useAddressQuery } from "../../lib/location.ts";
-import { Card, Disclosure, ErrorNote, Page, Select, TextField, Wait } from "../../ui/index.ts";
+import { Card, Disclosure, ErrorNote, Page, TextField, Wait } from "../../ui/index.ts";
 import { AboutWhom } from "./ask/about-whom.tsx";
+import { ChooseProvider } from "./ask/choose-provider.tsx";
 import { Prepare } from "./ask/prepare.tsx";
 import { type AskDraft, emptyDraft, parseDraft } from "./ask-draft.ts";
 import { readCard } from "./card.ts";
@@ -21,32 +20,23 @@ import { useDataset } from "./use-dataset.ts";
 
 /** The form for a new question. Its address can name the person, or ask for the demo question. */
 export default function AskPage(): ReactNode {
-  const { network, networkKey } = useSession();
+  const { network, isLocal } = useSession();
   const { card } = useParams<{ card?: string }>();
   const [parameters] = useAddressQuery();
-  const demo = useDemo();
-  const isDemo = demo !== undefined && parameters.has("demo");
-  const example = useQuery({
-    queryKey: ["demo-draft", networkKey],
-    enabled: isDemo,
-    queryFn: () => createDemoDraft(demo as Demo),
-  });
+  const demo = isLocal && parameters.has("demo") ? network.demo : undefined;
   const { draft, update, discard } = useAskDraft();
   const isLoaded = draft !== undefined;
   useEffect(() => {
-    const change = card === undefined ? isDemo && example.data : { card };
+    const change = card === undefined ? demo && createDemoDraft(demo) : { card };
     if (!change || !isLoaded) return;
     update(change);
     navigate("/ask", { replace: true });
-  }, [card, isDemo, example.data, isLoaded, update]);
+  }, [card, demo, isLoaded, update]);
 
   const renderContent = (): ReactNode => {
     if (network.queryMarket === undefined) return <NoQueryMarket />;
 
-    if (isDemo && example.error !== null)
-      return <ErrorNote error={example.error} onRetry={() => void example.refetch()} />;
-
-    if (draft === undefined || card !== undefined || isDemo)
+    if (draft === undefined || card !== undefined || demo !== undefined)
       return (
         // Changing the address mounts the page again, which would lose a press or a keystroke.
         <Wait>Loading your draft</Wait>
@@ -62,10 +52,8 @@ export default function AskPage(): ReactNode {
   );
 }
 
-async function createDemoDraft(demo: Demo): Promise<AskDraft> {
-  const { name, birthDate, documentNumber } = demo.person;
-  const card = JSON.stringify(toJson(await (await demo.subject()).card()));
-  return { ...emptyDraft, card, name, birthDate, documentNumber, label: `About ${name}`, value: "100000" };
+function createDemoDraft({ providerUrl, name, birthDate, documentNumber }: DemoPerson): AskDraft {
+  return { ...emptyDraft, providerUrl, name, birthDate, documentNumber, label: `About ${name}`, value: "100000" };
 }
 
 function useCard(text: string): { readonly card?: SubjectCard; readonly problem?: string } {
@@ -85,35 +73,27 @@ function useCard(text: string): { readonly card?: SubjectCard; readonly problem?
 function Form({ draft, update, discard }: AskDraftState & { readonly draft: AskDraft }): ReactNode {
   const domains = useDomains();
   const { card, problem } = useCard(draft.card);
-  // The card decides who is asked. Until there is one, the form shows what a known data provider can answer.
+  // A card decides who is asked.
   const known = card
     ? domains.find(({ info }) => info !== undefined && isAddressEqual(info.provider, card.provider))
-    : (domains.find(({ url }) => url === draft.providerUrl) ?? domains[0]);
-  const providerUrl = known?.url ?? card?.providerUrl ?? "";
+    : domains.find(({ url }) => draft.providerUrl === "" || url === draft.providerUrl);
+  const providerUrl = known?.url ?? (card ?? draft).providerUrl;
   const listed = known?.info?.datasets ?? [];
-  const dataset = useDataset(providerUrl, card?.dataset ?? (listed.length > 1 ? listed[0]?.dataset : undefined));
+  const datasetId = (card ?? draft).dataset ?? (listed.length > 1 ? listed[0]?.dataset : undefined);
+  const dataset = useDataset(providerUrl, datasetId);
+  const provider = (card ?? dataset.data)?.provider;
   // Encoding a scorecard takes a while, so typing is shown first.
   const shown = useDeferredValue(draft);
   const drafted = useMemo(() => dataset.data && parseDraft(shown, dataset.data.definition), [shown, dataset.data]);
   return (
     <>
       <Card isPlain title="Who is it about?">
-        <AboutWhom draft={draft} update={update} card={card} problem={problem} />
+        <AboutWhom draft={draft} update={update} card={card} problem={problem} identifier={dataset.data?.identifier} />
       </Card>
-      {card && <UnknownProvider providerUrl={providerUrl} provider={card.provider} />}
+      {provider && <UnknownProvider providerUrl={providerUrl} provider={provider} />}
       <Card isPlain title="What do you want to know?">
         <div className="stack">
-          {card !== undefined || domains.length < 2 ? undefined : (
-            <Select
-              label="Data provider"
-              value={providerUrl}
-              onChange={(url) => update({ providerUrl: url, topic: "", clauses: [], cutoff: "" })}
-              options={domains.map(({ url, signedName, info }) => ({
-                id: url,
-                label: signedName ?? info?.name ?? url,
-              }))}
-            />
-          )}
+          {card === undefined && <ChooseProvider providerUrl={providerUrl} dataset={datasetId} update={update} />}
           {dataset.isLoading ? <Wait>Asking the data provider what it can answer</Wait> : undefined}
           {dataset.error && <ErrorNote error={dataset.error} onRetry={() => void dataset.refetch()} />}
           {dataset.data && <StatementForm draft={draft} update={update} definition={dataset.data.definition} />}

@@ -20,7 +20,7 @@ import { Refusal } from "./consent/refusal.tsx";
 import { Review } from "./consent/review.tsx";
 import { consentSetting } from "./consent-file.ts";
 import { AsDemoPerson } from "./demo/as-demo-person.tsx";
-import { NoQueryMarket } from "./parts.tsx";
+import { NoQueryMarket, OwnKeyWarning } from "./parts.tsx";
 import { Unlock } from "./unlock.tsx";
 import { useReturnAddress } from "./use-return-address.ts";
 
@@ -170,17 +170,20 @@ function Request({
       );
 
     return (
-      <Unlock
-        domain={domain}
-        dataset={request.dataset}
-        title="What they'd learn"
-        label="Show me"
-        words="Open your record to see what the answer would be. You aren't agreeing to anything yet, and nothing is sent."
-        wallet="Connect the wallet that your records are linked to."
-        actions={<Button onPress={() => setDeclined(true)}>Decline</Button>}
-      >
-        {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
-      </Unlock>
+      <>
+        <OwnKeyWarning />
+        <Unlock
+          domain={domain}
+          dataset={request.dataset}
+          title="What they'd learn"
+          label="Show me"
+          words="Open your record to see what the answer would be. You aren't agreeing to anything yet, and nothing is sent."
+          wallet="Connect the wallet that your records are linked to."
+          actions={<Button onPress={() => setDeclined(true)}>Decline</Button>}
+        >
+          {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
+        </Unlock>
+      </>
     );
   };
 

@@ -56,6 +56,27 @@ export function UnknownProvider({
   );
 }
 
+/** Warns an asker whose link opens a web app, and not the data provider's own page. */
+export function HostWarning({ url }: { readonly url: string }): ReactNode {
+  return (
+    <Note tone="warn">
+      <p>They'll decide in the app at {new URL(url).host}, whose host could read their key and record.</p>
+    </Note>
+  );
+}
+
+/** The same for the person, before they use their key. */
+export function OwnKeyWarning(): ReactNode {
+  return (
+    <Note tone="warn">
+      <p>
+        Whoever runs {location.host} could read your key and your record. If that may be the asker, paste this page's
+        address into an app that you trust, under “I got a request”.
+      </p>
+    </Note>
+  );
+}
+
 /** The time left until `at`, in Unix seconds. */
 export function Deadline({ at }: { readonly at: number | undefined }): ReactNode {
   const now = useChainTime();

@@ -1,7 +1,7 @@
 import type { ConsentFile } from "@quorate/sdk/queries";
 import { lazy, type ReactNode, Suspense, useEffect } from "react";
 import { type Hex, isHex } from "viem";
-import { useParams } from "wouter";
+import { Redirect, useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
 import { useSession } from "../../connection/index.ts";
 import { useSetting } from "../../data/settings.ts";
@@ -9,6 +9,7 @@ import { formatStoredStatement } from "../../parts/statements.ts";
 import { useNews } from "../../parts/use-news.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Empty, ErrorNote, Page, Stepper, Wait } from "../../ui/index.ts";
+import { checkSetting, type OwnCheck } from "./check/stored.ts";
 import { consentSetting } from "./consent-file.ts";
 import { NoQueryMarket, QuestionText, UnknownProvider } from "./parts.tsx";
 import { About } from "./question/about.tsx";
@@ -18,20 +19,34 @@ import { Proving } from "./question/proving.tsx";
 import { Overdue, Unanswered } from "./question/refund.tsx";
 import { questionSteps } from "./words.ts";
 
+const Waiting = lazy(() => import("./check/waiting.tsx"));
 const Consent = lazy(() => import("./question/consent.tsx"));
 
 /** One question of the visitor: from the request for consent to the receipt. */
 export default function QuestionPage(): ReactNode {
   const { id = "" } = useParams<{ id: string }>();
   const { network } = useSession();
-  const isId = isHex(id) && id.length === 66;
-  if (network.queryMarket === undefined || !isId)
-    return <Frame>{network.queryMarket === undefined ? <NoQueryMarket /> : <Unknown />}</Frame>;
-  return <Loaded key={id} queryId={id.toLowerCase() as Hex} />;
+  if (network.queryMarket === undefined)
+    return (
+      <Frame>
+        <NoQueryMarket />
+      </Frame>
+    );
+
+  const isQueryId = isHex(id) && id.length === 66;
+  return isQueryId ? <Loaded key={id} queryId={id.toLowerCase() as Hex} /> : <Check key={id} id={id} />;
 }
 
-function Frame({ question, children }: { readonly question?: OwnQuestion; readonly children: ReactNode }): ReactNode {
-  const title = question?.record.label || "Your question";
+function Frame({
+  question,
+  label = question?.record.label,
+  children,
+}: {
+  readonly question?: OwnQuestion;
+  readonly label?: string | undefined;
+  readonly children: ReactNode;
+}): ReactNode {
+  const title = label || "Your question";
   const stage = question?.view.stage;
   const failure = stage === "overdue" || stage === "expired" ? "failed" : undefined;
   const ending = stage === "answered" ? "done" : failure;
@@ -64,6 +79,21 @@ function Unknown(): ReactNode {
       </p>
       <ButtonLink href={routes.questions}>Your questions</ButtonLink>
     </Empty>
+  );
+}
+
+function Check({ id }: { readonly id: string }): ReactNode {
+  const { networkKey } = useSession();
+  const { value: check, isLoaded } = useSetting<OwnCheck>(checkSetting(networkKey, id));
+  if (check === undefined) return <Frame>{isLoaded ? <Unknown /> : <Wait>Loading the question</Wait>}</Frame>;
+  if ("queryId" in check) return <Redirect to={`/questions/${check.queryId}`} replace />;
+
+  return (
+    <Frame label={check.form.label.trim()}>
+      <Suspense>
+        <Waiting check={check} />
+      </Suspense>
+    </Frame>
   );
 }
 

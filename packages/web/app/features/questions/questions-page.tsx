@@ -1,15 +1,19 @@
 import type { ReactNode } from "react";
 import { type OwnQuestion, useOwnQuestions } from "../../connection/asker.ts";
 import { AddressName, Amount, useSession } from "../../connection/index.ts";
+import { useSetting } from "../../data/settings.ts";
 import { formatInteger } from "../../lib/format.ts";
 import { useChainTime } from "../../market/index.ts";
 import { formatStoredStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
 import { Badge, ButtonLink, Card, ErrorNote, Page, Relative, Wait } from "../../ui/index.ts";
+import { useOpenChecks, useReply } from "./check/hooks.ts";
+import type { OpenCheck } from "./check/stored.ts";
+import { consentSetting } from "./consent-file.ts";
 import { Deadline, NoQueryMarket } from "./parts.tsx";
 import styles from "./questions.module.css";
 import { useAnswer } from "./use-answer.ts";
-import { stageBadges } from "./words.ts";
+import { replyBadges, stageBadges } from "./words.ts";
 
 /** The visitor's questions. */
 export default function QuestionsPage(): ReactNode {
@@ -59,11 +63,17 @@ export default function QuestionsPage(): ReactNode {
 
 function Own(): ReactNode {
   const { questions, error } = useOwnQuestions();
+  const { data: checks = [] } = useOpenChecks();
   if (questions === undefined) return error ? <ErrorNote error={error} /> : <Wait>Loading your questions</Wait>;
   return (
     <Card isPlain title="Your questions">
-      {questions.length === 0 ? <p className="soft">You haven't asked anything in this browser yet.</p> : undefined}
+      {questions.length + checks.length === 0 ? (
+        <p className="soft">You haven't asked anything in this browser yet.</p>
+      ) : undefined}
       <ul className={styles.questions}>
+        {checks.map((check) => (
+          <CheckRow key={check.started.id} check={check} />
+        ))}
         {questions.map((question) => (
           <Row key={question.view.queryId} question={question} />
         ))}
@@ -72,9 +82,28 @@ function Own(): ReactNode {
   );
 }
 
+function CheckRow({ check }: { readonly check: OpenCheck }): ReactNode {
+  const { started, statement, form } = check;
+  const { data: status = "pending" } = useReply(check, { wait: false });
+  const { title, tone } = replyBadges[status];
+  return (
+    <li>
+      <div className="row-apart">
+        <a href={routes.question(started.id)}>Is it true that {formatStoredStatement(statement)}?</a>
+        <Badge tone={tone}>{title}</Badge>
+      </div>
+      <div className="row soft small">
+        <span>{form.label || form.name}</span>
+        {status === "pending" && <Deadline at={started.deadline} />}
+      </div>
+    </li>
+  );
+}
+
 function Row({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {
   const now = useChainTime();
-  const { title, tone } = stageBadges[view.stage];
+  const consent = useSetting(consentSetting(view.queryId));
+  const { title, tone } = view.stage === "prepared" && consent.value ? replyBadges.agreed : stageBadges[view.stage];
   const { answer, keyRisk } = useAnswer(view).data ?? {};
   return (
     <li>

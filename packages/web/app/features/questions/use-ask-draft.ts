@@ -11,7 +11,11 @@ import { type AskDraft, emptyDraft } from "./ask-draft.ts";
 async function readAskDraft(): Promise<AskDraft> {
   const form = await ownForm("ask");
   const [stored] = await readDrafts([form]);
-  return { ...emptyDraft, ...(stored as Partial<AskDraft> | undefined) };
+  const draft = { ...emptyDraft, ...(stored as Partial<AskDraft> | undefined) };
+
+  // Earlier releases had more ways to leave out the ID details.
+  const card = draft.card.trim();
+  return { ...draft, card, identity: card !== "" && draft.identity === "nobody" ? "nobody" : "papers" };
 }
 
 /**

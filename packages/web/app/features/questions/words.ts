@@ -1,9 +1,20 @@
 import type { WarningCode } from "@quorate/proofs";
 import { getQueryStatus, type QueryStage, type QueryView } from "@quorate/sdk/queries";
 import type { Step, Tone } from "../../ui/index.ts";
+import type { ReplyStatus } from "./check/workflow.ts";
+
+type BadgeWords = { readonly title: string; readonly tone: Tone | "neutral" };
+
+/** The badge of a question before its payment. */
+export const replyBadges: Readonly<Record<ReplyStatus, BadgeWords>> = {
+  pending: { title: "Waiting for them", tone: "info" },
+  agreed: { title: "They agreed", tone: "info" },
+  declined: { title: "No consent", tone: "neutral" },
+  expired: { title: "Expired", tone: "neutral" },
+};
 
 /** The badge of each stage. */
-export const stageBadges: Readonly<Record<QueryStage, { readonly title: string; readonly tone: Tone | "neutral" }>> = {
+export const stageBadges: Readonly<Record<QueryStage, BadgeWords>> = {
   prepared: { title: "Not asked yet", tone: "info" },
   sent: { title: "No reply", tone: "warn" },
   refused: { title: "Can't be answered", tone: "bad" },

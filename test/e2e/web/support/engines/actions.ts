@@ -16,7 +16,7 @@ export function press(tab: Tab, name: string): Promise<void> {
   return expect.poll(() => tab.call(pressInPage, name), POLLING).toBeUndefined();
 }
 
-/** Waits for a link into a route of the app, and returns its URL. */
+/** Waits for a link that starts with a route or URL, and returns its URL. */
 export async function findLink(tab: Tab, route: string): Promise<string> {
   const read = (): Promise<string> =>
     tab.call((start) => document.querySelector<HTMLAnchorElement>(`a[href^="${start}"]`)?.href ?? "", route);

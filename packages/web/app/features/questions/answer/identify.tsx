@@ -7,6 +7,7 @@ import { useDomains } from "../../../connection/names.tsx";
 import { type SubjectDomain, useSubject, useSubjectDomains } from "../../../connection/subject.ts";
 import { Button, ButtonLink, Card, Note, Wait } from "../../../ui/index.ts";
 import { Refusal } from "../consent/refusal.tsx";
+import { OwnKeyWarning } from "../parts.tsx";
 import { AddProvider } from "../records/add-provider.tsx";
 import { Unlock } from "../unlock.tsx";
 import { Decide, type DecideProps } from "./decide.tsx";
@@ -62,7 +63,13 @@ function FindProvider(props: Omit<DecideProps, "subject">): ReactNode {
     );
   }
 
-  if (domain !== undefined) return <FindKey {...props} domain={domain} />;
+  if (domain !== undefined)
+    return (
+      <>
+        {page === undefined && <OwnKeyWarning />}
+        <FindKey {...props} domain={domain} />
+      </>
+    );
   if (isWaiting) return <Wait>Connecting to the data provider</Wait>;
 
   return (

@@ -1,37 +1,66 @@
+import type { Statement } from "@quorate/proofs";
 import {
   type FetchedDataset,
   findOffer,
   MAX_QUERY_LABEL,
-  type QueryClient,
+  type RequestConsentParameters,
   type SubjectCard,
 } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
-import { isAddressEqual } from "viem";
+import { type Hex, isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
-import { useQueryClient } from "../../../connection/query-client.ts";
 import { findIdentityProblem } from "../../../parts/identity-fields.tsx";
 import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.ts";
+import { useCheckSession } from "../check/hooks.ts";
+import type { CheckSession } from "../check/workflow.ts";
 import { NeedsWallet, Price, QuestionText, useCanSign } from "../parts.tsx";
 
 /** What is missing before a question can be prepared, in words. */
 function findMissing(
   draft: AskDraft,
+  providerUrl: string,
   card: SubjectCard | undefined,
   dataset: FetchedDataset | undefined,
   drafted: DraftedStatement | undefined,
 ): string | undefined {
-  if (card === undefined) return "Add the link of the person you're asking about.";
+  if (card === undefined && draft.card !== "") return "Their link doesn't work here. You can ask without it.";
+  if (providerUrl === "") return "This network lists no data provider. Ask whoever runs this site to add one.";
   if (dataset === undefined || drafted === undefined) return "The data provider isn't answering. Try again later.";
   if (drafted.statement === undefined) return drafted.problem;
-  if (!isAddressEqual(card.provider, dataset.provider) || card.dataset !== dataset.dataset) {
+  if (card && (!isAddressEqual(card.provider, dataset.provider) || card.dataset !== dataset.dataset)) {
     return "Their link doesn't match the data provider at its web address. Ask them for a new one.";
   }
   if (draft.askerName.length > MAX_QUERY_LABEL || draft.label.length > MAX_QUERY_LABEL) {
     return `Shorten your name and the title to ${MAX_QUERY_LABEL} characters.`;
   }
   return draft.identity === "papers" ? findIdentityProblem(draft) : undefined;
+}
+
+type Terms = Pick<RequestConsentParameters, "providerUrl" | "token" | "maxPrice" | "askerName"> & {
+  readonly dataset: Hex;
+  readonly statement: Statement;
+};
+
+/** Starts a check, or writes a request to the owner of a card. Returns the ID of its page. */
+async function ask(
+  session: CheckSession,
+  draft: AskDraft,
+  card: SubjectCard | undefined,
+  terms: Terms,
+): Promise<string> {
+  if (card === undefined) {
+    const { start } = await import("../check/workflow.ts");
+    return await start(session, draft, terms);
+  }
+
+  const { name, birthDate, documentNumber } = draft;
+  const papers = draft.identity === "papers" ? { name, birthDate, documentNumber } : undefined;
+  const label = draft.label.trim() || undefined;
+  const { requestConsent } = await import("../workflow.ts");
+  const { queryId } = await requestConsent(session.client, { ...terms, card, papers, label });
+  return queryId;
 }
 
 /** What it costs, and the button that prepares the question. */
@@ -56,40 +85,29 @@ export function Prepare({
   /** `drafted` hasn't caught up with `draft` yet. */
   readonly isTyping: boolean;
 }): ReactNode {
-  const client = useQueryClient();
+  const session = useCheckSession();
   const canSign = useCanSign();
   const [isAsked, setAsked] = useState(false);
-  const missing = findMissing(draft, card, dataset, drafted);
+  const missing = findMissing(draft, providerUrl, card, dataset, drafted);
   const circuit = drafted?.statement?.kind === "scorecard" ? "scorecard" : "sealed-answer";
   const offer = dataset === undefined ? undefined : findOffer(dataset, circuit);
   const preparing = useMutation({
     mutationFn: async () => {
-      if (card === undefined || dataset === undefined) return;
+      if (dataset === undefined) return;
       // The day may have changed since the draft was last shown.
       const { statement } = parseDraft(draft, dataset.definition);
       if (statement === undefined) return;
 
-      const getIdentity = () => {
-        if (draft.identity === "papers")
-          return { papers: { name: draft.name, birthDate: draft.birthDate, documentNumber: draft.documentNumber } };
-        if (draft.identity === "same") return { person: BigInt(draft.person) };
-        return {};
-      };
-      const identity = getIdentity();
-      const { requestConsent } = await import("../workflow.ts");
-      const { queryId } = await requestConsent(client as QueryClient, {
+      const id = await ask(session, draft, card, {
         providerUrl,
-        dataset,
+        dataset: dataset.dataset,
         statement,
-        card,
         token: offer?.token,
         maxPrice: offer?.price ?? null,
-        ...identity,
-        ...(draft.askerName.trim() === "" ? {} : { askerName: draft.askerName.trim() }),
-        ...(draft.label.trim() === "" ? {} : { label: draft.label.trim() }),
+        askerName: draft.askerName.trim() || undefined,
       });
       await discard();
-      navigate(`/questions/${queryId}`);
+      navigate(`/questions/${id}`);
     },
   });
   // A press waits until it's known whether anything is missing.

@@ -16,6 +16,10 @@ export function Paste(): ReactNode {
     const secret = /^[^#]+\/consent\/([\w-]{22})(\?|$)/.exec(text.trim())?.[1];
     if (secret !== undefined) return { href: routes.answer(secret) };
 
+    // A short link into another copy of the app.
+    const [route] = /#\/(answer|consent)\/[\w-]{22}(\?\S*)?$/.exec(text.trim()) ?? [];
+    if (route !== undefined) return { href: route };
+
     try {
       return { href: routes.consent(toLinkPart(consentRequestToJson(readRequest(text)))) };
     } catch (error) {

@@ -33,7 +33,7 @@ export function Question({
 }
 
 /** Who asks and who answers. */
-export function Parties({
+function Parties({
   request,
   back,
 }: {

@@ -16,9 +16,10 @@ export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
       await writeAskDraft({
         ...emptyDraft,
         ...toDraft(parseStatement(record.statement)),
-        card: JSON.stringify(toJson(card)),
-        identity: person === 0n ? "nobody" : "same",
-        person: person === 0n ? "" : person.toString(),
+        providerUrl,
+        dataset,
+        // A check needs ID details.
+        ...(person === 0n && { card: JSON.stringify(toJson(card)), identity: "nobody" }),
         askerName: record.askerName ?? "",
         label: record.label ?? "",
       });

@@ -2,9 +2,7 @@ import { consentRequestToJson } from "@quorate/proofs";
 import type { Asker } from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { navigate } from "wouter/use-hash-location";
 import { type OwnQuestion, useAsker } from "../../../connection/asker.ts";
-import { useDemo } from "../../../connection/demo.ts";
 import { useSession } from "../../../connection/index.ts";
 import { writeSetting } from "../../../data/settings.ts";
 import { explain } from "../../../lib/explain.ts";
@@ -12,11 +10,8 @@ import { downloadJson, toLinkPart } from "../../../lib/share.ts";
 import { SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Card, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
-import { Parties } from "../consent/question.tsx";
-import { Review } from "../consent/review.tsx";
 import { consentSetting, readConsentFile } from "../consent-file.ts";
-import { AsDemoPerson } from "../demo/as-demo-person.tsx";
-import { Deadline, TextOrFile } from "../parts.tsx";
+import { Deadline, HostWarning, TextOrFile } from "../parts.tsx";
 import { ShortLink, useConsentByRelay } from "./short-link.tsx";
 
 /** Hands the request to the person, and stores the consent that comes back. */
@@ -24,7 +19,6 @@ export default function Consent({ record, view }: OwnQuestion): ReactNode {
   const { queryId } = record;
   const asker = useAsker();
   const hasRelays = useSession().network.relays.length > 0;
-  const demo = useDemo();
   useConsentByRelay(record);
   const { data: request, error } = useQuery({
     queryKey: ["consent-request", queryId],
@@ -37,22 +31,11 @@ export default function Consent({ record, view }: OwnQuestion): ReactNode {
     mutationFn: async (pasted: string) => writeSetting(consentSetting(queryId), readConsentFile(pasted, queryId)),
   });
   if (request === undefined) return error ? <ErrorNote error={error} /> : <Wait>Writing the request</Wait>;
-  if (demo?.isAbout(record.subjectKey)) {
-    return (
-      <AsDemoPerson demo={demo}>
-        {(subject) => (
-          <>
-            <Parties request={request} />
-            <Review request={request} subject={subject} onDecline={() => navigate("/questions")} />
-          </>
-        )}
-      </AsDemoPerson>
-    );
-  }
   const json = consentRequestToJson(request);
   return (
     <Card title="Ask for their consent" aside={<Deadline at={view.deadline} />}>
       <div className="stack">
+        <HostWarning url={document.baseURI} />
         {hasRelays ? <ShortLink record={record} /> : undefined}
         <Disclosure title="Send it another way" isOpenAtFirst={!hasRelays}>
           <div className="stack">

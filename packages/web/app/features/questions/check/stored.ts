@@ -1,0 +1,32 @@
+// Checks that wait for a person. With their consent, a check becomes an ordinary question, which keeps only a title.
+import type { Statement } from "@quorate/proofs";
+import type { StartedCheck } from "@quorate/sdk/internal/checks";
+import type { Hex } from "viem";
+import { openDatabase } from "../../../data/db.ts";
+import type { AskDraft } from "../ask-draft.ts";
+
+/** A check without a consent. */
+export type OpenCheck = {
+  readonly version: 1;
+  readonly started: StartedCheck;
+  readonly statement: Statement;
+  readonly form: AskDraft;
+  /** In Unix milliseconds. */
+  readonly createdAt: number;
+};
+
+/** After the consent, only the way to the question remains. */
+export type OwnCheck = OpenCheck | { readonly version: 1; readonly queryId: Hex };
+
+/** The setting that holds an {@link OwnCheck}. */
+export function checkSetting(networkKey: string, id: string): string {
+  return `asked/${networkKey}/${id}`;
+}
+
+/** A network's checks without a consent, newest first. */
+export async function listOpenChecks(networkKey: string): Promise<readonly OpenCheck[]> {
+  const range = IDBKeyRange.bound(checkSetting(networkKey, ""), checkSetting(networkKey, "\uffff"));
+  const database = await openDatabase();
+  const checks = (await database.getAll("settings", range)) as OwnCheck[];
+  return checks.filter((check) => "started" in check).sort((a, b) => b.createdAt - a.createdAt);
+}
