@@ -1,14 +1,16 @@
 import {
   type Abi,
+  type AbiFunction,
   type Address,
   type Client,
   type ContractFunctionArgs,
   type ContractFunctionName,
   type ContractFunctionReturnType,
-  decodeFunctionResult,
-  type EncodeFunctionDataParameters,
-  encodeFunctionData,
+  concatHex,
+  decodeAbiParameters,
+  encodeAbiParameters,
   type Hex,
+  toFunctionSelector,
 } from "viem";
 
 /** Parameters of {@link readContract}. */
@@ -19,7 +21,7 @@ export type ReadContractParameters<
 > = { readonly address: Address; readonly abi: abi; readonly functionName: name; readonly args: args };
 
 /**
- * A minimal version of viem's `readContract`, whose name service, batching and overrides would be a sixth of a page's
+ * A minimal version of viem's `readContract`, whose name service, batching, overloads and overrides would be a sixth of a page's
  * bundle.
  *
  * @throws The client's errors, and viem's if the result can't be decoded.
@@ -30,17 +32,21 @@ export async function readContract<
   const args extends ContractFunctionArgs<abi, "view", name>,
 >(
   client: Client,
-  { address, ...called }: ReadContractParameters<abi, name, args>,
+  { address, abi, functionName, args }: ReadContractParameters<abi, name, args>,
 ): Promise<ContractFunctionReturnType<abi, "view", name, args>> {
-  const data = await callContract(
-    client,
-    address,
-    encodeFunctionData(called as unknown as EncodeFunctionDataParameters),
-  );
-  return decodeFunctionResult({ ...called, data } as never) as ContractFunctionReturnType<abi, "view", name, args>;
+  const called = abi.find((item) => item.type === "function" && item.name === functionName) as AbiFunction;
+  const data = await callContract(client, address, called, args as readonly unknown[]);
+  const values = decodeAbiParameters(called.outputs, data);
+  return (values.length === 1 ? values[0] : values) as ContractFunctionReturnType<abi, "view", name, args>;
 }
 
 /** Runs `eth_call` against the latest block. */
-export async function callContract(client: Client, to: Address, data: Hex): Promise<Hex> {
+export async function callContract(
+  client: Client,
+  to: Address,
+  called: AbiFunction,
+  args: readonly unknown[],
+): Promise<Hex> {
+  const data = concatHex([toFunctionSelector(called), encodeAbiParameters(called.inputs, args)]);
   return (await client.request({ method: "eth_call", params: [{ to, data }, "latest"] } as never)) as Hex;
 }

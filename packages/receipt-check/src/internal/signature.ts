@@ -3,7 +3,6 @@ import { revertData } from "@quorate/chain";
 import {
   type Address,
   type Client,
-  encodeFunctionData,
   type Hex,
   hashMessage,
   hexToBytes,
@@ -47,8 +46,8 @@ export async function isSignedBy(
   // Some wallets add deployment data even if the account already exists (ERC-6492).
   const own = isErc6492Signature(signature) ? parseErc6492Signature(signature).signature : signature;
   try {
-    const question = encodeFunctionData({ abi: accountAbi, args: [hash, own] });
-    return (await callContract(client, account, question)).startsWith(ERC1271_MAGIC_VALUE);
+    const result = await callContract(client, account, accountAbi[0], [hash, own]);
+    return result.startsWith(ERC1271_MAGIC_VALUE);
   } catch (error) {
     // A revert is a response.
     if (revertData(error) !== undefined) return false;
