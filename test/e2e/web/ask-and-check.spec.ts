@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Page } from "@playwright/test";
 import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs";
-import type { CheckedReceipt, CheckReceiptInput } from "@quorate/web/receipt-check";
+import type { CheckedReceipt, CheckReceiptInput } from "@quorate/receipt-check";
 import { build } from "esbuild";
 import { chooseFile } from "./support/files.ts";
 import { expect, test } from "./support/fixtures.ts";
@@ -23,6 +23,7 @@ const VIEWPORT = { width: 390, height: 664 };
 
 async function checkScreen(page: Page, name: string): Promise<void> {
   await page.setViewportSize(VIEWPORT);
+  await page.evaluate(() => scrollTo({ top: 0 }));
   await assertFits(page, name);
   await savePicture(page, `check-${name}`);
 }

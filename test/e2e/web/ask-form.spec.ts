@@ -78,7 +78,7 @@ test("an early press on an incomplete form says what's missing, and completing i
   await expect(page).toHaveURL(QUESTION_PAGE);
 });
 
-test("a press right after typing uses what was typed", async ({ visit }) => {
+test("a press right after typing uses what was typed, and canceling ends the link", async ({ visit }) => {
   const page = await openForm(visit);
   const button = await createButton(page).elementHandle();
   await page.getByRole("textbox", { name: "Value" }).focus();
@@ -90,6 +90,12 @@ test("a press right after typing uses what was typed", async ({ visit }) => {
   });
   await expect(page).toHaveURL(QUESTION_PAGE);
   await expect(page.getByText(/at least 90,000 USD/).first()).toBeVisible();
+
+  const link = await page.getByRole("link", { name: "Link for them" }).getAttribute("href");
+  await page.getByRole("button", { name: "Cancel and edit" }).click();
+  await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("90000");
+  const response = await fetch(`${link}`);
+  expect(await response.text()).toContain("work anymore");
 });
 
 test("the question form warns before a reload would lose a change", async ({ visit }) => {

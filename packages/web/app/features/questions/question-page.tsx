@@ -9,7 +9,7 @@ import { formatStoredStatement } from "../../parts/statements.ts";
 import { useNews } from "../../parts/use-news.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Empty, ErrorNote, Page, Stepper, Wait } from "../../ui/index.ts";
-import { checkSetting, type OwnCheck } from "./check/stored.ts";
+import { checkSetting, getTitle, type OwnCheck } from "./check/stored.ts";
 import { consentSetting } from "./consent-file.ts";
 import { NoQueryMarket, QuestionText, UnknownProvider } from "./parts.tsx";
 import { About } from "./question/about.tsx";
@@ -89,7 +89,7 @@ function Check({ id }: { readonly id: string }): ReactNode {
   if ("queryId" in check) return <Redirect to={`/questions/${check.queryId}`} replace />;
 
   return (
-    <Frame label={check.form.label.trim()}>
+    <Frame label={getTitle(check.form)}>
       <Suspense>
         <Waiting check={check} />
       </Suspense>

@@ -8,7 +8,7 @@ import { formatStoredStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
 import { Badge, ButtonLink, Card, ErrorNote, Page, Relative, Wait } from "../../ui/index.ts";
 import { useOpenChecks, useReply } from "./check/hooks.ts";
-import type { OpenCheck } from "./check/stored.ts";
+import { getTitle, type OpenCheck } from "./check/stored.ts";
 import { consentSetting } from "./consent-file.ts";
 import { Deadline, NoQueryMarket } from "./parts.tsx";
 import styles from "./questions.module.css";
@@ -93,7 +93,7 @@ function CheckRow({ check }: { readonly check: OpenCheck }): ReactNode {
         <Badge tone={tone}>{title}</Badge>
       </div>
       <div className="row soft small">
-        <span>{form.label || form.name}</span>
+        <span>{getTitle(form)}</span>
         {status === "pending" && <Deadline at={started.deadline} />}
       </div>
     </li>

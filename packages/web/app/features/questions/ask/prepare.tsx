@@ -10,6 +10,7 @@ import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
+import { count } from "../../../lib/format.ts";
 import { findIdentityProblem } from "../../../parts/identity-fields.tsx";
 import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.ts";
@@ -132,6 +133,12 @@ export function Prepare({
     <Card>
       <div className="stack">
         {drafted?.words && <QuestionText>{drafted.words}</QuestionText>}
+        {dataset?.maxRecordAgeS !== undefined && (
+          <p className="soft small">
+            The data provider says it only uses records confirmed within{" "}
+            {count(Math.ceil(dataset.maxRecordAgeS / 86_400), "day")}.
+          </p>
+        )}
         {offer && <Price {...offer} />}
         {problem ? (
           <Note tone="warn">

@@ -1,6 +1,8 @@
 // Checks that wait for a person. With their consent, a check becomes an ordinary question, which keeps only a title.
+
 import type { Statement } from "@quorate/proofs";
 import type { StartedCheck } from "@quorate/sdk/internal/checks";
+import { MAX_QUERY_LABEL } from "@quorate/sdk/queries";
 import type { Hex } from "viem";
 import { openDatabase } from "../../../data/db.ts";
 import type { AskDraft } from "../ask-draft.ts";
@@ -29,4 +31,9 @@ export async function listOpenChecks(networkKey: string): Promise<readonly OpenC
   const database = await openDatabase();
   const checks = (await database.getAll("settings", range)) as OwnCheck[];
   return checks.filter((check) => "started" in check).sort((a, b) => b.createdAt - a.createdAt);
+}
+
+/** A check's title. By default it names the person, since many may get the same question. */
+export function getTitle({ label, name }: AskDraft): string {
+  return label.trim() || `About ${name.trim()}`.slice(0, MAX_QUERY_LABEL);
 }

@@ -8,14 +8,14 @@ import {
   startCheck,
   toCheckKey,
 } from "@quorate/sdk/internal/checks";
-import { MAX_QUERY_LABEL, type QueryClient } from "@quorate/sdk/queries";
+import type { QueryClient } from "@quorate/sdk/queries";
 import type { RelayClient } from "@quorate/wire";
 import { putAllDurably } from "../../../data/db.ts";
 import { readSetting, writeSetting } from "../../../data/settings.ts";
 import { spending } from "../../../market/index.ts";
 import type { AskDraft } from "../ask-draft.ts";
 import { consentSetting } from "../consent-file.ts";
-import { checkSetting, type OpenCheck, type OwnCheck } from "./stored.ts";
+import { checkSetting, getTitle, type OpenCheck, type OwnCheck } from "./stored.ts";
 
 /** What checks need from the session. */
 export type CheckSession = { readonly client: QueryClient; readonly relays: RelayClient; readonly networkKey: string };
@@ -68,7 +68,7 @@ export async function erase(session: CheckSession, { started: { id }, form }: Op
 function toCheckClient({ client, relays }: CheckSession, form: AskDraft): Parameters<typeof eraseCheck>[0] {
   const { queryStore } = client;
   // The SDK labels a check's query with the check's ID, but here a label is the page's title.
-  const label = form.label.trim() || `About ${form.name.trim()}`.slice(0, MAX_QUERY_LABEL);
+  const label = getTitle(form);
 
   return {
     ...client,
