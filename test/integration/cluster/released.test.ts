@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import { getAgentStorage } from "@quorate/agent";
 import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/cluster";
-import { domainStatus, getDomainStorage } from "@quorate/domain";
-import { loadKeystore } from "@quorate/service";
-import { dumpSqlite } from "@quorate/testkit";
+import { createEnrollmentCodes, domainStatus, eraseSubject, getDomainStorage, replaceAgentKey } from "@quorate/domain";
+import { keyAccountFrom, loadKeystore } from "@quorate/service";
+import { dumpSqlite, testHash } from "@quorate/testkit";
 import { type StoredRelease, unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder } from "./servers.ts";
 
@@ -54,7 +54,7 @@ describe("folders of earlier releases", () => {
     ["c8374195", "data-provider/domain/data", "data-provider/keys/agent.json", readPassphrase("c8374195")],
     ["9c138307", "data-provider/domain/data", "data-provider/keys/domain-agent.json", readPassphrase("9c138307")],
   ] as const)
-    it(`are upgraded in PostgreSQL as they are in SQLite, with the key that they had: ${release}`, async () => {
+    it(`are upgraded in PostgreSQL as they are in SQLite, and then take a new key and an erasure: ${release}`, async () => {
       const account = await loadKeystore(join(released[release], key), secret);
       const [here, there] = [newFolder(join(released[release], folder)), newFolder(join(released[release], folder))];
       await moveToPostgres(getDomainStorage(there), { url: await newDatabase(), name: "domain" });
@@ -62,5 +62,15 @@ describe("folders of earlier releases", () => {
       const expected = await domainStatus({ dataDir: here, account });
       assert.ok(expected.subjects > 0);
       for (const dataDir of [there, other]) assert.deepEqual(await domainStatus({ dataDir, account }), expected);
+
+      const to = keyAccountFrom(testHash(1));
+      const access = { dataDir: there, account: to };
+      await replaceAgentKey({ dataDir: there, account, to });
+      const [first] = await Array.fromAsync(createEnrollmentCodes(access));
+      const { references, isOverwritten } = await eraseSubject({ ...access, reference: first?.reference ?? "" });
+      assert.equal(isOverwritten, false);
+
+      const standby = await domainStatus({ dataDir: other, account: to });
+      assert.equal(standby.subjects, expected.subjects - references.length);
     });
 });
