@@ -1,6 +1,7 @@
 // Whether imports still confirm the records. Times are in Unix seconds.
 import type { Dataset } from "../context.ts";
-import { IS_LIVE, type StoredRecord } from "./records.ts";
+import type { StoredRecord } from "./records.ts";
+import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";
 
 /** What a dataset's imports no longer confirm. */

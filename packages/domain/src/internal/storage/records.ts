@@ -13,6 +13,7 @@ import {
   valuesOf,
 } from "@quorate/proofs";
 import type { Dataset } from "../context.ts";
+import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";
 import type { StoredSubject, SubjectKeys } from "./subjects.ts";
 
@@ -104,9 +105,6 @@ export function computeLeaf(
 ): bigint | undefined {
   return keys === undefined ? undefined : leafOf(toRecordData(definition, body), keys);
 }
-
-/** The SQL condition for a record that is neither a copy nor removed. */
-export const IS_LIVE = "copy_of IS NULL AND leaf IS NOT '0'";
 
 /** The leaf of an empty slot. */
 const EMPTY = 0n;

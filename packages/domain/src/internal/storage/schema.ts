@@ -1,3 +1,6 @@
+/** The SQL condition for a record that is neither a copy nor removed. */
+export const IS_LIVE = "copy_of IS NULL AND leaf IS NOT '0'";
+
 /** Schema migrations, in order. Append only. */
 export const migrations: readonly string[] = [
   `

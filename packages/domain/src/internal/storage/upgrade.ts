@@ -1,9 +1,9 @@
 import { inTransaction } from "@quorate/chain/sqlite";
 import type { Quote } from "@quorate/core";
-import { nullifierOf, topicOf } from "@quorate/proofs";
+import { nullifierOf, type RecordMeta, topicOf } from "@quorate/proofs";
 import { decodeState } from "@quorate/service";
 import type { QuestionBody } from "./questions.ts";
-import { IS_LIVE, type RecordBody } from "./records.ts";
+import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";
 import { getFuzzyTag, getIdentityTags, keyTags, type StoredSubject } from "./subjects.ts";
 
@@ -34,7 +34,7 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   inTransaction(db, () => {
     for (let page = undated.all(); page.length > 0; page = undated.all()) {
       for (const { id, body } of page)
-        setDates.run(vault.open<RecordBody>(`record/${id}`, body as Uint8Array).validUntil, id as number);
+        setDates.run(vault.open<RecordMeta>(`record/${id}`, body as Uint8Array).validUntil, id as number);
     }
     for (let page = untagged.all(); page.length > 0; page = untagged.all()) {
       for (const { id, body } of page) {
