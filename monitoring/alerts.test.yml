@@ -21,6 +21,8 @@ tests:
       - { series: 'quorate_agent_seats_total{decision="taken",instance="well"}', values: 0+1x30 }
       - { series: 'quorate_agent_seats_total{decision="declined",instance="well"}', values: 4x10 0x19 }
       - { series: 'quorate_agent_seats_total{decision="declined",instance="ill"}', values: 0x10 1x19 }
+      - { series: 'quorate_domain_keys_replaced{instance="well"}', values: 1x10 0x19 }
+      - { series: 'quorate_domain_keys_replaced{instance="ill"}', values: 0x10 1x19 }
       - { series: 'quorate_domain_questions{phase="proven",instance="well"}', values: 2x30 }
       - { series: 'quorate_domain_questions{phase="answered",instance="well"}', values: 0+1x30 }
       - { series: 'quorate_domain_questions{phase="proven",instance="ill"}', values: 2x30 }
@@ -37,7 +39,7 @@ tests:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
-          - { labels: '{instance="ill"}', value: 11 }
+          - { labels: '{instance="ill"}', value: 12 }
 
   - name: a leader and its standby raise no alert, even when they swap
     interval: 1m

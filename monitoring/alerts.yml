@@ -74,6 +74,14 @@ groups:
           summary: "{{ $labels.instance }} was chosen for a job and declined it"
           description: "Look for panel_judged in its log, or run quorate provider explain JOB."
 
+      - alert: QuorateKeysReplaced
+        expr: quorate_domain_keys_replaced == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The market has new proving keys, so askers no longer pay {{ $labels.instance }}"
+          description: "Run quorate data-provider setup, which verifies the keys and moves to them."
+
       - alert: QuorateAnswersStuck
         expr: quorate_domain_questions{phase=~"asked|proven"} > 0 unless on (instance) delta(quorate_domain_questions{phase="answered"}[5m]) > 0
         for: 5m

@@ -42,5 +42,10 @@ export function assessKey(circuit: Circuit, key: VerificationPoints | undefined)
   if (key.contributors === undefined) return "unknown-origin";
   const names = new Set(key.contributors.map((name) => name.trim().toLowerCase()));
   if (names.size < 2) return "one-contributor";
-  return key.alpha[0] === PUBLIC_ALPHA ? undefined : "unknown-phase-1";
+  return isOnPublicPhase1(key) ? undefined : "unknown-phase-1";
+}
+
+/** Whether a key has the alpha of Perpetual Powers of Tau. Only verifying its proving key shows that it's built on it. */
+export function isOnPublicPhase1(key: VerificationPoints): boolean {
+  return key.alpha[0] === PUBLIC_ALPHA;
 }

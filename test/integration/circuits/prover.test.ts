@@ -6,9 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { type CircuitInputs, FIELD_MODULUS, type ProofWords, type Signals, verifyProof } from "@quorate/proofs";
-import { createProver, type Prover, proveSample } from "@quorate/proofs/node";
+import { circuitArtifacts, createProver, type Prover, proveSample } from "@quorate/proofs/node";
 import { assertCode, until } from "@quorate/testkit";
 import scorecardKey from "../../../circuits/keys/scorecard.json" with { type: "json" };
+import { createProverWith } from "../../../packages/proofs/src/prover/prover.ts";
 import { endWorkers } from "../../../scripts/circuits/compile.ts";
 import { scorecard, sealedAnswer } from "../../circuits/support/reference.ts";
 import vectors from "../../vectors/proofs.json" with { type: "json" };
@@ -34,6 +35,7 @@ after(async () => {
   rmSync(quick.artifactsDir, { recursive: true, force: true });
   await endWorkers();
 });
+const createQuickProver = async (options = {}) => createProverWith(await circuitArtifacts(quick.artifactsDir), options);
 const bits = (number: number): { readonly inputs: CircuitInputs; readonly signals: readonly bigint[] } => ({
   inputs: { in: BigInt(number) },
   signals: [0, 1, 2, 3].map((place) => BigInt((number >> place) & 1)),
@@ -102,7 +104,7 @@ describe("a prover", () => {
 describe("a prover's process", () => {
   let prover: Prover;
   before(async () => {
-    prover = await createProver(quick);
+    prover = await createQuickProver();
   });
   after(() => prover.close());
 
@@ -155,7 +157,7 @@ test("an idle prover does not keep a program alive, and close leaves no process"
         "--input-type=module",
         "-e",
         `import { createProver } from "@quorate/proofs/node";
-         const prover = await createProver(${JSON.stringify(quick)});
+         const prover = await createProver();
          await prover.warm();
          ${rest}`,
       ],
@@ -163,7 +165,7 @@ test("an idle prover does not keep a program alive, and close leaves no process"
     );
   assert.equal(run('process.stdout.write("warm");'), "warm");
   assert.equal(run('await prover.close(); process.stdout.write("closed");'), "closed");
-  const prover = await createProver(quick);
+  const prover = await createQuickProver();
   const running = prover.prove("sealed-answer", bits(1).inputs);
   const waiting = prover.prove("sealed-answer", bits(2).inputs);
   const [closing] = await Promise.all([
@@ -196,6 +198,12 @@ test("missing keys, or another verifier's, are rejected with a named error", asy
     write({ provingKeySha256: made.provingKeySha256 });
     await assertCode(createProver({ artifactsDir: folder }), "VERIFICATION_KEY_INVALID");
     write({ ...verificationKey, provingKeySha256: made.provingKeySha256 });
+    await assertCode(createProver({ artifactsDir: folder }), "PHASE1_MISSING");
+
+    // The shipped keys need no verification, and a folder's witness calculator never runs.
+    rmSync(join(folder, "sealed-answer.json"));
+    writeFileSync(join(folder, "sealed-answer.zkey"), readFileSync(join(artifacts, "sealed-answer.zkey")));
+    writeFileSync(join(folder, "scorecard.wasm"), "somebody else's code");
     const prover = await createProver({ artifactsDir: folder });
     const { signals } = await prover.prove("scorecard", scorecard().inputs);
     assert.equal(signals.length, 4);
@@ -236,13 +244,12 @@ describe("an external prover", () => {
 
   test("that fails, hangs or lies gives no proof", async () => {
     const { inputs } = bits(12);
-    const failing = await createProver({ ...quick, executable: executable("failing.cjs", "process.exit(3);") });
+    const failing = await createQuickProver({ executable: executable("failing.cjs", "process.exit(3);") });
     const error = await assertCode(failing.prove("sealed-answer", inputs), "PROVER_FAILED");
     assert.match(error.message, /ended with 3/);
     await failing.close();
 
-    const hanging = await createProver({
-      ...quick,
+    const hanging = await createQuickProver({
       executable: executable("hanging.cjs", "setInterval(() => {}, 1000);"),
       timeoutMs: 3_000,
     });

@@ -13,7 +13,7 @@ export type Phase1Source = { readonly url: string; readonly sha256: string };
 export type Phase1Options = { readonly phase1?: string | undefined; readonly hash?: string | undefined };
 
 /** Perpetual Powers of Tau after 80 contributions, prepared for 2^14 constraints. */
-const PUBLIC_PHASE1: Phase1Source = {
+export const PUBLIC_PHASE1: Phase1Source = {
   url: "https://pse-trusted-setup-ppot.s3.eu-central-1.amazonaws.com/pot28_0080/ppot_0080_14.ptau",
   sha256: "3ca1149e9349b22b0ee0649399cfb787677129b7b1189d1899fc0d615d9583db",
 };
@@ -69,6 +69,7 @@ async function fetchPhase1(url: string, signal: AbortSignal): Promise<Uint8Array
   return bytes;
 }
 
-function blake2b(bytes: Uint8Array): string {
+/** The hash by which a transcript names its phase 1. */
+export function blake2b(bytes: Uint8Array): string {
   return createHash("blake2b512").update(bytes).digest("hex");
 }

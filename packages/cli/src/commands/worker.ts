@@ -5,6 +5,7 @@ import { createLogger } from "@quorate/service";
 import { type Command, Option } from "commander";
 import { loadDataProvider } from "../data-provider/access.ts";
 import { dataProviderDataFolder } from "../data-provider/settings.ts";
+import { verifyProvingKeys } from "../data-provider/verify-keys.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -105,11 +106,12 @@ async function start(context: Context, options: WorkerOptions): Promise<void> {
     signal,
   );
   broken.signal.throwIfAborted();
-  const prover = await createProver({
-    executable: resolvePath(options.prover),
-    artifactsDir: resolvePath(options.provingKeys),
-    logger,
-  });
+
+  const artifactsDir = resolvePath(options.provingKeys);
+  const cacheDir = join(home, "cache", "verified-keys");
+  await verifyProvingKeys(context, artifactsDir, cacheDir, []);
+  const prover = await createProver({ executable: resolvePath(options.prover), artifactsDir, cacheDir, logger });
+
   const onReady = (): void =>
     output.result({ ready: true, pid: process.pid, slots, memoryBytes }, [
       `Ready for work: ${slots} at a time, with up to ${toSizeFlag(memoryBytes)} each. Press Ctrl-C to stop.`,

@@ -27,7 +27,7 @@ export async function chooseProver(
   if (executable === undefined) return known;
 
   const { createProver, proveSample } = await import("@quorate/proofs/node");
-  const prover = await createProver({ ...others, executable, timeoutMs: 60_000 });
+  const prover = await createProver({ executable, timeoutMs: 60_000 });
   try {
     output.progress(`trying ${executable}`);
     const { proveMs } = await proveSample(prover, signal);

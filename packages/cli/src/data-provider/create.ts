@@ -24,10 +24,12 @@ import {
   dataProviderDataFolder,
   dataProviderFolder,
   findDataProviderSettings,
+  verifiedKeysFolder,
   writeDataProviderSettings,
 } from "./settings.ts";
 import { defaults, type InitOptions, resolveHealthAddress, resolveListenAddress } from "./setup-options.ts";
 import { type PlannedTransaction, planDataset } from "./transactions.ts";
+import { verifyProvingKeys } from "./verify-keys.ts";
 
 /** `data-provider init` renews the signed profile. */
 const PROFILE_LIFETIME_S = 180 * 86_400;
@@ -86,6 +88,7 @@ export async function createDataProvider(
     codeHashes.push(await requireVerifier(context, client, circuit, verifier as Address));
   const knownProver = locateProvingKeys(dataProviderFolder(home), known?.prover);
   const keys = await chooseKeys(context, knownProver, options.ceremony, codeHashes);
+  await verifyProvingKeys(context, keys?.artifactsDir, verifiedKeysFolder(home), context.network().network.relays);
   const prover = await chooseProver(context, keys, options.prover);
 
   const agentKey = options.agentKey ?? known?.agentKey ?? defaults.agentKey;
@@ -119,8 +122,9 @@ export async function createDataProvider(
   const offers = hasNewKeys && isCurrent ? await replaceVerifiers(context, merged) : merged;
   if (known?.offers.some(({ verifier }, index) => verifier.toLowerCase() !== offers[index]?.verifier.toLowerCase()))
     output.warn(
-      "Your offers have a new verifier. If your agent is running, restart it while no quote or query is open: " +
-        "new keys can't answer those.",
+      hasNewKeys
+        ? "Your offers have new keys. A running agent restarts with them once no quote or query needs the old ones."
+        : "Your offers have a new verifier. If your agent is running, restart it while no quote or query is open.",
     );
 
   const named = { name: options.name, agent, lifetimeS: PROFILE_LIFETIME_S };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { testAddress, testHash } from "@quorate/testkit";
+import { testAddress } from "@quorate/testkit";
 import { type Address, keccak256 } from "viem";
-import { hasSameCurrentKeys, replaceVerifiers } from "./new-keys.ts";
+import { replaceVerifiers } from "./new-keys.ts";
 
 test("moves every dataset's offers from a replaced verifier, and leaves the operator's own", async () => {
   const [replaced, current, own] = [testAddress(1), testAddress(2), testAddress(3)];
@@ -22,11 +22,4 @@ test("moves every dataset's offers from a replaced verifier, and leaves the oper
     await replaceVerifiers(context, buildOffers([replaced, replaced, current, own])),
     buildOffers([current, current, current, own]),
   );
-});
-
-test("keys that the founders never adopted hold up a move only while they're the member's newest", () => {
-  const keys = (...numbers: number[]) => ({ verifiers: { scorecard: numbers.map((number) => testHash(number)) } });
-  assert.equal(hasSameCurrentKeys(keys(1, 2), keys(1)), false);
-  assert.equal(hasSameCurrentKeys(keys(1), {}), false);
-  assert.equal(hasSameCurrentKeys(keys(1, 2, 3), keys(1, 3)), true);
 });

@@ -1,6 +1,5 @@
 // After a new ceremony, offers and proving keys move together: a proof with the wrong keys costs a bond.
 
-import type { NetworkFile } from "@quorate/sdk";
 import { isVerifierReplaced } from "@quorate/sdk/internal";
 import { type Address, keccak256 } from "viem";
 import { findDirectory } from "../directory/store.ts";
@@ -8,16 +7,6 @@ import type { Context } from "../framework/context.ts";
 import { fetchKeyFiles, findKeyFolder } from "../network/key-files.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import type { OfferSettings } from "./settings.ts";
-
-type Keys = Pick<NetworkFile, "verifiers">;
-
-/** A member never forgets a verifier, so its earlier ones may differ from the market's. */
-export function hasSameCurrentKeys(own: Keys, { verifiers = {} }: Keys): boolean {
-  const circuits = Object.entries(verifiers);
-  return (
-    circuits.length > 0 && circuits.every(([circuit, hashes]) => own.verifiers?.[circuit]?.at(-1) === hashes.at(-1))
-  );
-}
 
 /** Returns the offers, with the network's current verifier in place of each replaced one. */
 export async function replaceVerifiers(
@@ -33,6 +22,25 @@ export async function replaceVerifiers(
     return isVerifierReplaced(network, offer.circuit, keccak256(code ?? "0x")) ? { ...offer, verifier } : offer;
   });
   return await Promise.all(replacing);
+}
+
+/** Whether askers no longer pay for some of these offers. */
+export async function hasReplacedKeys(context: Context, offers: readonly OfferSettings[]): Promise<boolean> {
+  const moved = await replaceVerifiers(context, offers);
+  return moved.some((offer, index) => offer !== offers[index]);
+}
+
+export function describeReplacedKeys({ next }: Context): string {
+  return (
+    "The market has new proving keys, so askers no longer pay for your offers. " +
+    `To verify them and move to them: ${next("data-provider setup")}`
+  );
+}
+
+/** Whether no open quote or query needs the current keys. */
+export async function isIdle(context: Context): Promise<boolean> {
+  const { readDomainWork } = await loadDataProvider();
+  return (await readDomainWork(await getDataAccess(context))).length === 0;
 }
 
 /** Returns the offers with the current verifiers if the data provider can move to their keys now. If not, it says why. */
@@ -51,8 +59,7 @@ export async function moveOffers(
   if (findKeyFolder(context) === undefined)
     return stay(`To move to the new ones: ${context.next("data-provider setup --ceremony FOLDER")}`);
 
-  const work = await (await loadDataProvider()).readDomainWork(await getDataAccess(context));
-  if (work.length > 0)
+  if (!(await isIdle(context)))
     return stay(`Open quotes or queries need them. Once those end, run: ${context.next("data-provider setup")}`);
   return moved;
 }

@@ -1,3 +1,4 @@
+import { pauseUnlessAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import { followDirectory } from "../directory/follow.ts";
 import { findDirectory } from "../directory/store.ts";
@@ -5,10 +6,22 @@ import { type Context, reloadContext } from "../framework/context.ts";
 import { warnUnlessReady } from "../server/read-health.ts";
 import { clearProcess, findProcess, recordProcess } from "../server/running.ts";
 import { loadDataProvider } from "./access.ts";
-import { moveToNewKeys, watchKeys } from "./follow-keys.ts";
-import { buildDataProviderConfig, dataProviderFolder, readDataProviderSettings } from "./settings.ts";
+import type { ProverSettings } from "./choose-prover.ts";
+import { describeReplacedKeys, hasReplacedKeys, isIdle } from "./new-keys.ts";
+import {
+  buildDataProviderConfig,
+  dataProviderFolder,
+  type OfferSettings,
+  readDataProviderSettings,
+  verifiedKeysFolder,
+} from "./settings.ts";
+import { verifyProvingKeys } from "./verify-keys.ts";
 
-/** Runs the agent until the command is stopped. Between queries, it restarts to move to the market's new keys. */
+type Config = ReturnType<typeof buildDataProviderConfig>;
+
+const TICK_MS = 5_000;
+
+/** Runs the agent until the command is stopped. Between queries, it restarts with keys that its operator has set up. */
 export async function start(context: Context): Promise<void> {
   const { output } = context;
   readDataProviderSettings(context.home);
@@ -17,38 +30,49 @@ export async function start(context: Context): Promise<void> {
   const { name: network } = context.network();
   const reload = (): Context => reloadContext(context, { network });
 
-  while (await run(reload(), reload)) {
-    output.step("restarting with the market's new query keys");
-    await moveToNewKeys(reload());
+  let config = buildDataProviderConfig(reload());
+  while (await run(config, reload)) {
+    // A quote that came in meanwhile needs the old keys.
+    if (!(await isIdle(reload()))) continue;
+
+    output.step("restarting with the proving keys that you set up");
+    config = buildDataProviderConfig(reload());
   }
   output.step("stopped. Open queries are waiting: start it again before their deadlines");
 }
 
 /** Returns whether it stopped for new keys. */
-async function run(context: Context, reload: () => Context): Promise<boolean> {
-  const { output, signal } = context;
-  const { agentKey } = readDataProviderSettings(context.home);
+async function run(config: Config, reload: () => Context): Promise<boolean> {
+  const context = reload();
+  const { home, output, signal } = context;
   const { runDomain } = await loadDataProvider();
-  const config = buildDataProviderConfig(context);
-  const account = await context.account(agentKey);
+  const account = await context.account(readDataProviderSettings(home).agentKey);
+  await verifyProvingKeys(context, getKeyFolder(config), verifiedKeysFolder(home), context.network().network.relays);
 
   // A second agent fails at the lock, and must leave the first one's record alone.
-  const folder = dataProviderFolder(context.home);
+  const folder = dataProviderFolder(home);
   if (findProcess(folder) === undefined) recordProcess(folder);
 
   const stopped = new AbortController();
   const running = AbortSignal.any([signal, stopped.signal]);
-  const canMove = watchKeys(() => ({ ...reload(), signal: running }));
+  const replacement = watchReplacement(config, () => ({ ...reload(), signal: running }));
   let [isReady, hasNewKeys] = [false, false];
-  const onTick = async (): Promise<void> => {
-    hasNewKeys ||= isReady && (await canMove());
+
+  const tick = async (): Promise<void> => {
+    const isChanged = getKeyFolder(buildDataProviderConfig(reload())) !== getKeyFolder(config);
+    hasNewKeys = isReady && isChanged && (await isIdle(reload()));
     if (hasNewKeys) stopped.abort();
+    else await replacement.update();
   };
-  const following = findDirectory(context) && followDirectory({ ...context, signal: running }, onTick);
+  const following =
+    findDirectory(context) === undefined
+      ? repeat(tick, running)
+      : followDirectory({ ...context, signal: running }, tick);
 
   await runDomain(config, running, {
     account,
     readConfig: () => buildDataProviderConfig(reload()),
+    hasReplacedKeys: replacement.isDue,
     logger: createLogger({ level: "info", stream: process.stderr }),
     onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
     onReady: ({ url, healthUrl }) => {
@@ -65,4 +89,35 @@ async function run(context: Context, reload: () => Context): Promise<boolean> {
     clearProcess(folder);
   });
   return hasNewKeys && !signal.aborted;
+}
+
+function getKeyFolder({ prover }: Config): string | undefined {
+  return (prover as ProverSettings | undefined)?.artifactsDir;
+}
+
+/** Tracks whether the market has replaced the running agent's keys. It reads the chain only when they change. */
+function watchReplacement({ offers }: Config, reload: () => Context): { update(): Promise<void>; isDue(): boolean } {
+  let checked: string | undefined;
+  let isDue = false;
+
+  return {
+    isDue: () => isDue,
+    async update() {
+      const context = reload();
+      const current = JSON.stringify(context.network().network.verifierAddresses);
+      if (current === checked) return;
+
+      isDue = await hasReplacedKeys(context, offers as readonly OfferSettings[]);
+      checked = current;
+      if (isDue) context.output.warn(describeReplacedKeys(context));
+    },
+  };
+}
+
+/** The agent itself logs broken settings and endpoints. */
+async function repeat(tick: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    await tick().catch(() => {});
+    await pauseUnlessAborted(TICK_MS, signal);
+  }
 }

@@ -108,6 +108,11 @@ export function dataProviderDataFolder(home: string): string {
   return join(dataProviderFolder(home), "data");
 }
 
+/** Where the agent remembers the proving keys that it has verified. */
+export function verifiedKeysFolder(home: string): string {
+  return join(dataProviderDataFolder(home), "verified-keys");
+}
+
 /** The agent's configuration: the network's settings, overridden by the operator's. */
 export function buildDataProviderConfig(context: Context): Readonly<Record<string, unknown>> {
   const { network } = context.network();

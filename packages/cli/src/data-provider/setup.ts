@@ -10,8 +10,10 @@ import { isSafe } from "../account/external-accounts.ts";
 import { writeSafeFile } from "../account/safe-file.ts";
 import { createSafeOption } from "../account/safe-option.ts";
 import { chooseToken, getDefaultAmounts } from "../chain/token.ts";
+import { findDirectory } from "../directory/store.ts";
+import { syncDirectory } from "../directory/sync.ts";
 import { action } from "../framework/action.ts";
-import type { Context } from "../framework/context.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
 import { parseDuration } from "../input/units.ts";
 import { fundServer, isRevoked, parseTarget, readGasTarget } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../server/guided-setup.ts";
@@ -80,7 +82,10 @@ export async function setup(typed: Context, named: string | undefined, options: 
     named ?? kept ?? (await ask(typed, "File with the definition of your data", "quorate data-provider setup FILE"));
   const definition = await readDefinition(file);
 
-  const context = await beginSetup(typed, options, known?.provider, "domain");
+  const begun = await beginSetup(typed, options, known?.provider, "domain");
+  if (known !== undefined && findDirectory(begun) !== undefined) await syncDirectory(begun);
+  const context = reloadContext(begun);
+
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
   const offered = options.ceremony === undefined ? (known?.offers ?? []) : [];
   const current = options.verifier === undefined ? await moveOffers(context, offered) : offered;

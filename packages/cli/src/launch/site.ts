@@ -15,7 +15,7 @@ import { readDirectory, readMembership } from "../directory/store.ts";
 import { addStatements } from "../directory/sync.ts";
 import { type Context, createContext, reloadContext } from "../framework/context.ts";
 import { buildNetworkFile, buildWebConfig, loadWeb } from "../network/file.ts";
-import { fetchKeyFiles, listKeyFiles } from "../network/key-files.ts";
+import { fetchKeyFiles, fetchPhase1, findKeyFolder, listKeyFiles } from "../network/key-files.ts";
 
 export type Site = {
   middleware(relay: RequestListener): RequestListener;
@@ -42,6 +42,14 @@ export async function createSite(typed: Context, trustProxy: number): Promise<Si
     await fetchKeyFiles(published, relays);
     keys = await listKeyFiles(published);
     keysOf = JSON.stringify(verifiers);
+
+    // Data providers need the phase 1 to verify the keys. It's large, so the server doesn't wait for it.
+    const folder = findKeyFolder(published);
+    if (folder !== undefined && !keys.has("phase1.ptau")) void addPhase1(folder, relays).catch(() => {});
+  };
+  const addPhase1 = async (folder: string, relays: readonly string[]): Promise<void> => {
+    await fetchPhase1(context, folder, relays);
+    keys = await listKeyFiles(getPublished(context));
   };
   await updateKeys().catch((error: Error) => {
     context.signal.throwIfAborted();

@@ -1,11 +1,13 @@
 // A ceremony's published files in the state folder. The network file pins the transcript and the proving keys, and the
-// transcript pins the rest, so any server may supply them.
+// transcript pins the rest, so any server may supply them. That doesn't make them safe: a prover verifies its keys.
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { download } from "@quorate/sdk/internal/node";
+import { blake2b, PUBLIC_PHASE1 } from "../ceremony/phase1.ts";
 import { listContributors, parseTranscript, sha256, TRANSCRIPT } from "../ceremony/transcript.ts";
 import type { Context } from "../framework/context.ts";
+import { readJsonFile } from "../input/json-file.ts";
 import { loadQueries } from "../query/queries.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import type { Network } from "../state/config.ts";
@@ -15,7 +17,8 @@ type KeyContext = Pick<Context, "home" | "network">;
 const CIRCUITS = ["sealed-answer", "scorecard"] as const;
 /** The transcript comes last, and marks a folder as complete. */
 const FILES = [...CIRCUITS.flatMap((name) => [`${name}.zkey`, `${name}.json`, `${name}.verifier.json`]), TRANSCRIPT];
-const KEY_LIMITS = { bytes: 32 * 2 ** 20, timeoutMs: 300_000 };
+const KEY_LIMITS = { bytes: 80 * 2 ** 20, timeoutMs: 300_000 };
+const PHASE1 = "phase1.ptau";
 const JSON_LIMITS = { bytes: 2 ** 20, timeoutMs: 20_000 };
 
 /** The folder with the files of the network's ceremony, if this home has them. */
@@ -28,7 +31,10 @@ export function findKeyFolder(context: KeyContext): string | undefined {
 /** The paths of the network's proving keys and transcript that this home has, by file name. */
 export async function listKeyFiles(context: KeyContext): Promise<ReadonlyMap<string, string>> {
   const folder = findKeyFolder(context);
-  if (folder !== undefined) return new Map(FILES.map((name) => [name, join(folder, name)]));
+  if (folder !== undefined) {
+    const paths = [...FILES, PHASE1].map((name) => [name, join(folder, name)] as const);
+    return new Map(paths.filter(([, path]) => existsSync(path)));
+  }
 
   const codeHash = context.network().network.verifiers?.["sealed-answer"]?.at(-1);
   if (codeHash === undefined) return new Map();
@@ -42,7 +48,11 @@ export async function listKeyFiles(context: KeyContext): Promise<ReadonlyMap<str
 /** Copies a ceremony's published files into the home, if the folder has all of them. */
 export async function keepKeyFiles(home: string, folder: string): Promise<void> {
   if (!FILES.every((name) => existsSync(join(folder, name)))) return;
-  await store(home, new Map(FILES.map((name) => [name, readFileSync(join(folder, name))])));
+
+  const files = new Map(FILES.map((name) => [name, readFileSync(join(folder, name))]));
+  const phase1 = join(folder, "..", PHASE1);
+  if (existsSync(phase1)) files.set(PHASE1, readFileSync(phase1));
+  await store(home, files);
 }
 
 /**
@@ -58,7 +68,7 @@ export async function fetchKeyFiles(
   const transcriptHash = getTranscriptHash(network);
   if (transcriptHash === undefined || findKeyFolder(context) !== undefined) return;
 
-  const transcript = await fetchPinned(servers, TRANSCRIPT, transcriptHash, context.signal);
+  const transcript = await fetchPinned(toUrls(servers, TRANSCRIPT), TRANSCRIPT, transcriptHash, context.signal);
   const records = parseTranscript(await new Response(Buffer.from(transcript)).json().catch(() => undefined));
   const files = new Map([[TRANSCRIPT, transcript]]);
 
@@ -74,27 +84,64 @@ export async function fetchKeyFiles(
 
     for (const name of FILES.filter((file) => file.startsWith(circuit))) {
       const hash = name.endsWith(".zkey") ? key?.provingKeySha256 : record[`${name} SHA-256`];
-      files.set(name, await fetchPinned(servers, name, hash, context.signal));
+      files.set(name, await fetchPinned(toUrls(servers, name), name, hash, context.signal));
     }
   }
   await store(context.home, files);
 }
 
-async function fetchPinned(
+/**
+ * Finds the phase 1 file that the transcript in a folder names: in the home, on the servers, or at its publisher.
+ *
+ * @returns Its path, or undefined if nobody has it.
+ */
+export async function fetchPhase1(
+  { home, signal }: Pick<Context, "home" | "signal">,
+  folder: string,
   servers: readonly string[],
+): Promise<string | undefined> {
+  const transcript = join(folder, TRANSCRIPT);
+  if (!existsSync(transcript)) return undefined;
+  const path = join(getFolder(home, sha256(readFileSync(transcript))), PHASE1);
+  if (existsSync(path)) return path;
+
+  const { phase1Blake2b } = Object(readJsonFile(transcript, "transcript")) as Record<string, unknown>;
+  if (typeof phase1Blake2b !== "string") return undefined;
+
+  const urls = [...toUrls(servers, PHASE1), ...((await hasPublicPhase1(folder)) ? [PUBLIC_PHASE1.url] : [])];
+  try {
+    safeWriteFile(path, await fetchPinned(urls, PHASE1, phase1Blake2b, signal));
+    return path;
+  } catch (error) {
+    if (isQuorateError(error, "FILE_UNREACHABLE")) return undefined;
+    throw error;
+  }
+}
+
+async function hasPublicPhase1(folder: string): Promise<boolean> {
+  const { isOnPublicPhase1, parseVerificationKey } = await import("@quorate/receipt-check/questions");
+  return isOnPublicPhase1(parseVerificationKey(readJsonFile(join(folder, "sealed-answer.json"), "verification key")));
+}
+
+function toUrls(servers: readonly string[], name: string): readonly string[] {
+  return servers.map((server) => `${server.replace(/\/$/, "")}/keys/${name}`);
+}
+
+async function fetchPinned(
+  urls: readonly string[],
   name: string,
   hash: unknown,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
-  const limits = name.endsWith(".zkey") ? KEY_LIMITS : JSON_LIMITS;
+  const limits = name.endsWith(".json") ? JSON_LIMITS : KEY_LIMITS;
+  const getHash = name === PHASE1 ? blake2b : sha256;
   const problems = [`No server has the ceremony's ${name}.`];
 
-  for (const server of servers) {
-    const url = `${server.replace(/\/$/, "")}/keys/${name}`;
+  for (const url of urls) {
     const timeout = AbortSignal.timeout(limits.timeoutMs);
     try {
       const bytes = await download(url, limits.bytes, AbortSignal.any([signal, timeout]), "error");
-      if (bytes !== undefined && sha256(bytes) === hash) return bytes;
+      if (bytes !== undefined && getHash(bytes) === hash) return bytes;
       if (bytes !== undefined) problems.push(`${url} has the wrong hash.`);
     } catch (error) {
       signal.throwIfAborted();
@@ -113,7 +160,8 @@ async function store(home: string, files: ReadonlyMap<string, Uint8Array>): Prom
   for (const { wasm } of Object.values(await circuitArtifacts()))
     safeWriteFile(join(folder, basename(wasm)), readFileSync(wasm));
 
-  for (const name of FILES) safeWriteFile(join(folder, name), files.get(name) as Uint8Array);
+  for (const name of [PHASE1, ...FILES].filter((each) => files.has(each)))
+    safeWriteFile(join(folder, name), files.get(name) as Uint8Array);
 }
 
 function getFolder(home: string, transcriptHash: string): string {

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { queryMarketAbi } from "@quorate/abi";
 import {
   formatGasMoney,
@@ -66,6 +67,8 @@ export type RunDomainPorts = {
   readonly clock?: Clock | undefined;
   /** Reads the latest configuration. The agent follows its prices and relays, and nothing else. */
   readonly readConfig?: (() => unknown) | undefined;
+  /** Whether the market has replaced the keys of its offers, for the metrics. */
+  readonly hasReplacedKeys?: (() => boolean) | undefined;
   /** Called when another agent is the leader and this one is on standby. */
   readonly onStandby?: (() => void) | undefined;
   /** Called when the agent has caught up and is serving requests, and again whenever it becomes the leader. */
@@ -94,14 +97,15 @@ const HEALTH_INFO = { name: "quorate-domain" };
  *
  * @param input The configuration, validated with `domainConfigSchema`.
  * @throws FatalError `DOMAIN_CONFIG`, `DOMAIN_MISMATCH`, `DATASET_UNKNOWN`, `ALREADY_RUNNING`, `STATE_KEY_WRONG`,
- *   `ARTIFACTS_MISSING`, `PORT_IN_USE`; what the follower throws, such as `CHAIN_RESET`.
+ *   `PORT_IN_USE`; what `createProver` throws; what the follower throws, such as `CHAIN_RESET`.
  */
 export async function runDomain(input: unknown, signal: AbortSignal, ports: RunDomainPorts = {}): Promise<void> {
   const settings = parseDomainConfig(input);
   await assertProfile(settings);
   const { logger = silentLogger, onStandby } = ports;
   const account = ports.account ?? (await loadAccount(settings));
-  const prover = ports.prover ?? (await createProver({ ...settings.prover, logger }));
+  const cacheDir = join(settings.dataDir, "verified-keys");
+  const prover = ports.prover ?? (await createProver({ ...settings.prover, cacheDir, signal, logger }));
   // An exiting child process doesn't keep Node's event loop alive.
   const awake = setInterval(() => {}, 60_000);
   const health = settings.health && { ...settings.health, info: HEALTH_INFO };
@@ -178,6 +182,9 @@ async function lead(
     });
     const meters = registerDomainMetrics(metrics, () => domain.status());
     registerFreshnessMetrics(metrics, state, config.maxRecordAgeS, clock);
+    metrics.gauge("domain_keys_replaced", "1 if the market has replaced its proving keys", [], () =>
+      Number(ports.hasReplacedKeys?.() === true),
+    );
     const imports = new Mutex();
     const maintenance = createMaintenanceWindow(domain, state, logger);
     const admin = await serveAdmin({

@@ -3,12 +3,13 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError, type Logger, type QuorateError, RetryableError, silentLogger } from "@quorate/core";
+import { FatalError, type QuorateError, RetryableError, silentLogger } from "@quorate/core";
 import type { ProofWords, Signals } from "@quorate/receipt-check/questions";
 import { CIRCUITS, type Circuit } from "@quorate/receipt-check/questions";
 import { assertFieldElements, type CircuitInputs } from "../inputs.ts";
-import { circuitArtifacts, withVerificationKeys } from "./artifacts.ts";
+import { type CircuitArtifacts, withVerificationKeys } from "./artifacts.ts";
 import type { ChildReply, ChildRequest, ChildSettings, ProofPoints } from "./messages.ts";
+import { getKeyHash, type KeyOptions, loadVerifiedArtifacts } from "./verify-keys.ts";
 
 /** A proof with its public signals. */
 export type Proof = {
@@ -30,6 +31,8 @@ export type ProveOptions = {
 
 /** Generates proofs one at a time, in FIFO order. */
 export type Prover = {
+  /** The SHA-256 hash of a circuit's proving key. */
+  getKeyHash?(circuit: Circuit): string;
   /**
    * Generates and verifies a proof.
    *
@@ -49,9 +52,7 @@ export type Prover = {
 };
 
 /** Options of {@link createProver}. */
-export type ProverOptions = {
-  /** The directory with witness calculators and keys. Default: this package's. */
-  readonly artifactsDir?: string | undefined;
+export type ProverOptions = KeyOptions & {
   /**
    * Absolute path of an external prover, called as `<path> <key> <witness> <proof> <public>`. Default: the built-in
    * prover.
@@ -59,7 +60,6 @@ export type ProverOptions = {
   readonly executable?: string | undefined;
   /** Timeout per proof. Default: 5 minutes. */
   readonly timeoutMs?: number | undefined;
-  readonly logger?: Logger | undefined;
 };
 
 type Task = {
@@ -77,11 +77,16 @@ const HEAP_MIB = 512;
  * Creates a prover that runs in a child process. The process starts with the first proof and stays loaded. It's killed
  * when a running proof is canceled, and never keeps an idle parent alive. If it crashes, the proof is retried once.
  *
- * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`.
+ * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`, `ARTIFACTS_UNVERIFIED`, `PHASE1_MISSING`.
  */
 export async function createProver(options: ProverOptions = {}): Promise<Prover> {
-  const { artifactsDir, executable, timeoutMs = DEFAULT_TIMEOUT_MS, logger = silentLogger } = options;
-  const files = withVerificationKeys(await circuitArtifacts(artifactsDir));
+  return await createProverWith(await loadVerifiedArtifacts(options), options);
+}
+
+/** Creates a prover for artifacts that are known to be safe. */
+export async function createProverWith(artifacts: CircuitArtifacts, options: ProverOptions = {}): Promise<Prover> {
+  const { executable, timeoutMs = DEFAULT_TIMEOUT_MS, logger = silentLogger } = options;
+  const files = withVerificationKeys(artifacts);
   const scratch = executable === undefined ? undefined : await mkdtemp(join(tmpdir(), "quorate-prove-"));
   const settings: ChildSettings = {
     kind: "settings",
@@ -225,6 +230,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
   };
 
   return {
+    getKeyHash: (circuit) => getKeyHash(circuit, artifacts),
     prove: async (circuit, inputs, { signal, signals: expected } = {}) => {
       // The calculator silently reduces values that are too large.
       assertFieldElements(inputs);

@@ -1,7 +1,7 @@
 /// <reference path="./snarkjs.d.ts" />
 // Runs one step of a trusted setup, then exits. A contributor's secret exists only in this process.
 import { createHash, randomBytes } from "node:crypto";
-import { zKey } from "snarkjs";
+import { powersOfTau, zKey } from "snarkjs";
 import { loadCurve } from "./curve.ts";
 import type { Contribution, SetupReply, SetupRequest, SetupSteps } from "./setup.ts";
 
@@ -9,9 +9,13 @@ import type { Contribution, SetupReply, SetupRequest, SetupSteps } from "./setup
 const log: string[] = [];
 const note = (text: string): void => void log.push(text);
 const logger = { info: note, warn: note, error: note, debug: () => {} };
-const getFailure = (): Error => new Error(log.at(-1)?.trim());
+const getFailure = (): Error => new Error(log.at(-1)?.trim() ?? "a contribution is invalid");
 
 const steps: SetupSteps = {
+  async verifyPhase1({ phase1 }) {
+    if (!(await powersOfTau.verify(phase1, logger))) throw getFailure();
+  },
+
   async initialize({ constraints, phase1, to }) {
     if ((await zKey.newZKey(constraints, phase1, to, logger)) === -1) throw getFailure();
   },

@@ -11,6 +11,8 @@ export type Contribution = { readonly name: string; readonly hash: string; reado
 
 /** The steps of a Groth16 phase 2 ceremony. Keys and phase 1 files are given by their paths. */
 export type SetupSteps = {
+  /** Fails unless the file's powers are consistent, and follow from its contributions. */
+  verifyPhase1(parameters: { phase1: string }): Promise<void>;
   /** Writes the key that has no contribution yet. */
   initialize(parameters: { constraints: Uint8Array; phase1: string; to: string }): Promise<void>;
   /** Adds a random secret, with `entropy` mixed in. */

@@ -16,6 +16,8 @@ export type ProverPort = {
     inputs: CircuitInputs,
     options: { readonly signal: AbortSignal },
   ): Promise<{ readonly proof: readonly bigint[]; readonly signals: readonly bigint[] }>;
+  /** The hash of a circuit's proving key. A worker's proof is used only if it was made with the same key. */
+  getKeyHash?(circuit: "sealed-answer" | "scorecard"): string;
   /** Maximum number of concurrent proofs. One by default. */
   slots?(): number;
   /** Stops the prover's processes. */

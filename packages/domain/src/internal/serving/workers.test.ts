@@ -4,8 +4,9 @@ import { silentLogger } from "@quorate/core";
 import type { ProverPort } from "./answer-context.ts";
 import { createWorkerProver, proofTasks } from "./workers.ts";
 
-test("proves on workers, and falls back to the local prover", async ({ signal }) => {
+test("proves on workers that have its keys, and falls back to the local prover", async ({ signal }) => {
   const proverOf = (mark: bigint): ProverPort => ({
+    getKeyHash: () => "ours",
     prove: async (_, inputs) => ({ proof: [mark], signals: [inputs as never] }),
   });
   const tasks = proofTasks(proverOf(1n));
@@ -14,6 +15,8 @@ test("proves on workers, and falls back to the local prover", async ({ signal })
   for (const [slots, run, mark] of [
     [4, working, 1n],
     [4, failing, 2n],
+    [4, async () => ({ proof: [1n], signals: [7n], keyHash: "theirs" }), 2n],
+    [4, async () => ({ proof: [1n], signals: [7n] }), 2n],
     [0, working, 2n],
   ] as const) {
     const prover = createWorkerProver({ slots: () => slots, run }, proverOf(2n), silentLogger);

@@ -8,7 +8,7 @@ const KIND = "prove";
 const QUEUE_MS = 5_000;
 
 type Task = readonly [circuit: Parameters<ProverPort["prove"]>[0], inputs: Parameters<ProverPort["prove"]>[1]];
-type Proved = Awaited<ReturnType<ProverPort["prove"]>>;
+type Proved = Awaited<ReturnType<ProverPort["prove"]>> & { readonly keyHash?: string | undefined };
 
 /** The data provider's side. It falls back to proving locally, because a late answer costs the bond. */
 export function createWorkerProver(
@@ -20,9 +20,13 @@ export function createWorkerProver(
     slots: () => Math.max(1, workers.slots(KIND)),
     async prove(circuit, inputs, { signal }) {
       try {
-        if (workers.slots(KIND) > 0)
-          return (await workers.run(KIND, [circuit, inputs] satisfies Task, { signal, queueMs: QUEUE_MS })) as Proved;
-        logger.warn("proving_here", { reason: "no worker is running" });
+        if (workers.slots(KIND) === 0) throw new Error("no worker is running");
+
+        const task: Task = [circuit, inputs];
+        const { keyHash, ...proved } = (await workers.run(KIND, task, { signal, queueMs: QUEUE_MS })) as Proved;
+        // Other keys cost the bond, and unverified ones can publish the record.
+        if (keyHash !== own.getKeyHash?.(circuit)) throw new Error("the worker has other keys, or needs an upgrade");
+        return proved;
       } catch (error) {
         signal.throwIfAborted();
         logger.warn("proving_here", { reason: (error as Error).message });
@@ -38,5 +42,10 @@ export function createWorkerProver(
  * @param prover From `createProver`, with the same proving keys as the data provider.
  */
 export function proofTasks(prover: ProverPort): Tasks {
-  return { [KIND]: ([circuit, inputs]: Task, signal) => prover.prove(circuit, inputs, { signal }) };
+  return {
+    [KIND]: async ([circuit, inputs]: Task, signal): Promise<Proved> => ({
+      ...(await prover.prove(circuit, inputs, { signal })),
+      keyHash: prover.getKeyHash?.(circuit),
+    }),
+  };
 }
