@@ -3,9 +3,11 @@ import { join } from "node:path";
 import { chainOf } from "@quorate/chain";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
+import { readMembership } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { requireQueryMarket } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
+import { countProxies } from "../server/proxies.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { locateProvingKeys } from "./proving-keys.ts";
@@ -123,6 +125,8 @@ export function buildDataProviderConfig(context: Context): Readonly<Record<strin
     coinRates: _rates,
     ...settings
   } = readDataProviderSettings(context.home);
+  const login = settings.login as { readonly redirectUri?: string } | undefined;
+
   return {
     chainId: network.chainId,
     market: requireQueryMarket(context),
@@ -135,6 +139,7 @@ export function buildDataProviderConfig(context: Context): Readonly<Record<strin
     finality: { confirmations: network.confirmations },
     relays: network.relays.length === 0 ? undefined : { urls: network.relays, market: network.market },
     workers: readWorkers(context.home),
+    trustProxy: countProxies(readMembership(context).dataProviderUrl, login?.redirectUri),
     ...settings,
     prover: locateProvingKeys(dataProviderFolder(context.home), settings.prover),
     dataDir: dataProviderDataFolder(context.home),

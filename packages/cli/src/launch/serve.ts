@@ -11,6 +11,7 @@ import { parsePort } from "../input/ports.ts";
 import { buildWebConfig, requireUrls } from "../network/file.ts";
 import type { WebOptions } from "../network/options.ts";
 import { ask } from "../server/guided-setup.ts";
+import { countProxies } from "../server/proxies.ts";
 import { readRelaySettings, relaySettingsFile } from "../server/relay-settings.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { choosePublicRpc } from "./public-rpc.ts";
@@ -71,11 +72,16 @@ export async function setUpServer(context: Context, options: ServeOptions & { re
   updateMembership(context, { server: url, web });
 }
 
-/** An HTTPS URL belongs to a proxy in front. Any other is the server's own. */
+/** Without a proxy in front, the URL is the server's own address. */
 function getListener(url: string, known: Readonly<Record<string, unknown>>): object {
-  const { protocol, hostname, port } = new URL(url);
-  if (protocol === "https:")
-    return { host: known.host ?? "127.0.0.1", port: known.port ?? DEFAULT_PORT, trustProxy: known.trustProxy || 1 };
+  const { hostname, port } = new URL(url);
+  const proxies = countProxies(url);
+  if (proxies > 0)
+    return {
+      host: known.host ?? "127.0.0.1",
+      port: known.port ?? DEFAULT_PORT,
+      trustProxy: known.trustProxy || proxies,
+    };
 
   const host = isLoopbackUrl(url) ? hostname.replace(/[[\]]/g, "") : "0.0.0.0";
   return { host, port: Number(port || 80), trustProxy: 0 };
