@@ -286,6 +286,7 @@ class DomainAgent implements Domain {
       config,
       clock,
       mailbox: ports.mailbox,
+      reader,
       replies: createReplies(state),
       requestRoot: () => {
         this.#isRootRequested = true;
@@ -323,6 +324,7 @@ class DomainAgent implements Domain {
     const { config, identity, signer, mailbox } = this.#ports;
     // A sign-in only works at the address that the login returns to.
     const url = config.login === undefined ? "consent/" : new URL(".", config.login.redirectUri).href;
+    const needsSignature = config.askers.mode === "listed" || undefined;
     return {
       ...identity,
       name: config.name,
@@ -331,7 +333,7 @@ class DomainAgent implements Domain {
       ...(config.profile === undefined ? {} : { profile: config.profile }),
       ...(config.identifier === undefined ? {} : { identifier: config.identifier }),
       ...(config.maxRecordAgeS === undefined ? {} : { maxRecordAgeS: config.maxRecordAgeS }),
-      ...(mailbox === undefined ? {} : { consentPage: { url, relays: mailbox.listRelays() } }),
+      ...(mailbox === undefined ? {} : { consentPage: { url, relays: mailbox.listRelays(), needsSignature } }),
       datasets: this.datasets.map((dataset) => {
         const root = this.#publications.current(dataset.id)?.root;
         return {

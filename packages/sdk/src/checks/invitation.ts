@@ -4,9 +4,10 @@ import { FatalError, utf8 } from "@quorate/core";
 import { type ConsentRequest, parseConsentRequest } from "@quorate/proofs";
 import { checkReturnAddress } from "@quorate/receipt-check/links";
 import { type CallOptions, handoverSecret, listHandovers, type RelayClient } from "@quorate/wire";
-import type { Hex } from "viem";
+import { type Hex, isHex } from "viem";
 import * as z from "zod";
 import { countSchema, hexSchema } from "../queries/schemas.ts";
+import { hashInvitation } from "./sign-invitation.ts";
 
 /** What a check's link stands for. */
 export type Invitation = {
@@ -24,6 +25,8 @@ export type Invitation = {
   readonly replyKey: Hex;
   readonly deadline: number;
   readonly returnUrl?: string | undefined;
+  /** The asker's signature over the rest, not yet verified. */
+  readonly signed?: { readonly digest: Hex; readonly signature: Hex } | undefined;
 };
 
 /** The link's secret is the invitation's hash, so nobody who has the link can substitute another one. */
@@ -68,5 +71,8 @@ function parseInvitation(json: unknown, secret: string): Invitation {
 
   const request = parseConsentRequest(data.request);
   const returnUrl = data.returnUrl === undefined ? undefined : checkReturnAddress(data.returnUrl, request.askerName);
-  return { ...data, secret, request, returnUrl };
+
+  const { signature, ...unsigned } = json as Record<string, unknown>;
+  const signed = isHex(signature) ? { digest: hashInvitation(request, unsigned), signature } : undefined;
+  return { ...data, secret, request, returnUrl, signed };
 }

@@ -15,6 +15,7 @@ import { expireKey } from "./one-time-key.ts";
 import { checkChanged, hashParameters, validateStart } from "./parameters.ts";
 import { playTestPerson } from "./play-test-person.ts";
 import { type CheckRecord, loadCheck, type StoredCheck, saveCheck, toCheckKey, viewCheck } from "./record.ts";
+import { signInvitation } from "./sign-invitation.ts";
 import type { CheckClient, StartCheckParameters, StartedCheck } from "./types.ts";
 
 /** See `Checks.startCheck`. */
@@ -94,7 +95,7 @@ async function createCheck(
   const person = page.isHosted ? generateSubjectNonce() : personOf(identityDocument);
   const blank = buildConsentRequest({ ...draft, person, subjectKey: [0n, 0n], root: 0n });
   const request = consentRequestToJson(blank);
-  const invitation = {
+  const unsigned = {
     version: 1,
     request,
     papers: await sealIdentity(identityDocument),
@@ -104,6 +105,9 @@ async function createCheck(
     deadline,
     returnUrl,
   };
+  const invitation = offered.listed.consentPage?.needsSignature
+    ? { ...unsigned, signature: await signInvitation(context, blank, unsigned) }
+    : unsigned;
 
   // Publish first, so that every stored check has a working link. Until this returns, nobody knows that link.
   await handOver(client.relays, toLinkSecret(invitation), { json: invitation, expiry: deadline }, { signal });

@@ -81,6 +81,8 @@ export type DomainInfo = MarketDomain & {
         readonly url: string;
         /** The origins of the relays where the page looks for invitations. */
         readonly relays: readonly string[];
+        /** Whether an invitation needs its asker's signature, because only listed askers are answered. */
+        readonly needsSignature?: boolean | undefined;
       }
     | undefined;
   readonly datasets: readonly DomainDataset[];
@@ -97,7 +99,9 @@ export const domainInfoSchema: z.ZodType<DomainInfo, unknown> = z.object({
   profile: profileSchema.optional(),
   identifier: line(80).optional(),
   maxRecordAgeS: uint(32).optional(),
-  consentPage: z.object({ url: line(512), relays: z.array(line(512)).max(16) }).optional(),
+  consentPage: z
+    .object({ url: line(512), relays: z.array(line(512)).max(16), needsSignature: z.boolean().optional() })
+    .optional(),
   datasets: z
     .array(
       z.object({

@@ -1,4 +1,5 @@
 import type { Clock, Logger } from "@quorate/core";
+import type { ChainReader } from "../chain/chain-reader.ts";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";
 import type { History } from "../storage/history.ts";
@@ -16,7 +17,7 @@ import type { Mailbox } from "./mailbox.ts";
 export type ConsentContext = {
   readonly config: Pick<
     DomainConfig,
-    "name" | "identifier" | "login" | "limits" | "thresholdsPerAsker" | "maxRecordAgeS" | "keyLifeS"
+    "name" | "askers" | "identifier" | "login" | "limits" | "thresholdsPerAsker" | "maxRecordAgeS" | "keyLifeS"
   >;
   readonly identity: Identity;
   readonly state: State;
@@ -30,6 +31,7 @@ export type ConsentContext = {
   readonly replies: Replies;
   readonly uses: Uses;
   readonly mailbox: Mailbox;
+  readonly reader: Pick<ChainReader, "isSigned">;
   /** Says that a person is waiting for the next Merkle root. */
   readonly requestRoot: () => void;
   /** The time that quotes use, in Unix seconds. */

@@ -88,6 +88,10 @@ export const english: Words = {
       "This link doesn't work anymore",
       "It was used, has expired or isn't complete. If you still need one, ask its sender.",
     ],
+    refused: [
+      "We don't answer this asker",
+      "They aren't on our list, or their software is too old to prove who they are. They learn nothing about you.",
+    ],
     lost: [
       "We couldn't finish your sign-in",
       "Allow cookies for this site, and open the asker's link again in this browser.",

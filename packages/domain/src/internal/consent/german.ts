@@ -95,6 +95,10 @@ export const german: Words = {
       "Dieser Link gilt nicht mehr",
       "Er ist verbraucht, abgelaufen oder unvollständig. Bitten Sie den Absender bei Bedarf um einen neuen.",
     ],
+    refused: [
+      "Dieser Stelle antworten wir nicht",
+      "Sie steht nicht auf unserer Liste, oder ihre Software ist zu alt, um sich auszuweisen. Wir geben ihr keine Auskunft.",
+    ],
     lost: [
       "Wir konnten Ihre Anmeldung nicht abschließen",
       "Erlauben Sie Cookies für diese Seite, und öffnen Sie den Link in diesem Browser erneut.",

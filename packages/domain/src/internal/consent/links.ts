@@ -12,7 +12,9 @@ import { type Invitation, openNamedIdentity } from "@quorate/sdk/internal/checks
 import { createRateLimiter } from "@quorate/service";
 import { domainError, isHandoverSecret } from "@quorate/wire";
 import { isAddressEqual } from "viem";
+import { isZeroAddress } from "../chain/chain-reader.ts";
 import type { Dataset } from "../context.ts";
+import { servesAsker } from "../serving/askers.ts";
 import { differingParts, type StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";
 
@@ -25,12 +27,15 @@ export type Link = Invitation & {
   readonly redeemed: Map<string, number>;
 };
 
+/** `refused` if the provider doesn't answer its asker. Undefined if it's unknown, invalid or past its deadline. */
+type Lookup = Link | "refused" | undefined;
+
 type Match = "exact" | "respelled" | "other";
 
 const MAX_CACHED_LINKS = 1_000;
 
-/** Creates the lookup of links. It returns undefined for one that is unknown, invalid or past its deadline. */
-export function createLinks(context: ConsentContext): (secret: string, source: string) => Promise<Link | undefined> {
+/** Creates the lookup of links. */
+export function createLinks(context: ConsentContext): (secret: string, source: string) => Promise<Lookup> {
   const cache = new Map<string, Link>();
   // Each lookup uses this server's quota at the relays.
   const lookups = createRateLimiter(context.config.limits.writesPerMinute);
@@ -40,6 +45,7 @@ export function createLinks(context: ConsentContext): (secret: string, source: s
     if (!cache.has(secret) && !lookups.spend(source)) throw domainError("RATE_LIMITED", "Too many links.");
 
     const link = cache.get(secret) ?? (await fetchLink(context, secret));
+    if (link === "refused") return link;
     if (link === undefined || link.deadline <= unixSeconds(context.clock)) return undefined;
 
     cache.set(secret, link);
@@ -48,14 +54,29 @@ export function createLinks(context: ConsentContext): (secret: string, source: s
   };
 }
 
-async function fetchLink(context: ConsentContext, secret: string): Promise<Link | undefined> {
+async function fetchLink(context: ConsentContext, secret: string): Promise<Lookup> {
   try {
-    return toLink(context, await context.mailbox.fetch(secret));
+    const link = toLink(context, await context.mailbox.fetch(secret));
+    const code = link && (await findAskerProblem(context, link));
+    if (code === undefined) return link;
+
+    context.logger.info("link_refused", { code, asker: link?.request.asker });
+    return "refused";
   } catch (error) {
     if (!isQuorateError(error) || error instanceof RetryableError) throw error;
     context.logger.info("link_refused", { code: error.code });
     return undefined;
   }
+}
+
+/** A consent tells its asker that the person is on file, even if no quote follows. */
+async function findAskerProblem({ config, reader }: ConsentContext, link: Link): Promise<string | undefined> {
+  const { asker } = link.request;
+  if (isZeroAddress(asker) || !servesAsker(config.askers, asker)) return "ASKER_REFUSED";
+  if (config.askers.mode === "any") return undefined;
+
+  if (link.signed === undefined) return "SIGNATURE_MISSING";
+  return (await reader.isSigned(asker, link.signed.digest, link.signed.signature)) ? undefined : "SIGNATURE_INVALID";
 }
 
 /** Anyone can write an invitation, so the page only words attributes that the dataset defines. */

@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import { describe, it } from "node:test";
 import { openIdentity, sealIdentity } from "@quorate/proofs";
-import { assertCode, testAddress } from "@quorate/testkit";
+import { assertCode, testAddress, testHash } from "@quorate/testkit";
+import { privateKeyToAccount } from "viem/accounts";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { FormBrowser } from "../../testing/form-browser.ts";
-import { day, income, papers, startS, type World } from "../../testing/world.ts";
+import { asker, day, income, papers, startS, type World } from "../../testing/world.ts";
 import { createEnrollmentCodes } from "../offline.ts";
 import type { IssuedCode } from "../operations.ts";
 import { sendAgreements } from "./decide.ts";
@@ -136,6 +137,21 @@ describe("the consent page", () => {
     }
     await browser.open(late.url, { "accept-language": "de-AT,en;q=0.5" });
     assert.equal(browser.title, "Dieser Link gilt nicht mehr");
+  });
+
+  it("opens no link of an asker that it wouldn't answer, or of someone who only claims a listed address", async (t) => {
+    const site = await ConsentSite.start(t, { askers: { mode: "listed", allow: [asker.address] } });
+    const stranger = privateKeyToAccount(testHash(7));
+    await assertCode(site.world.domain.key(site.world.contextOf(stranger.address), "test"), "CANNOT_ANSWER");
+
+    const open = async (claimed: typeof asker, signer?: typeof asker): Promise<number> => {
+      const { url, invitation } = await site.invite();
+      const signed = signer && { digest: testHash(1), signature: await signer.sign({ hash: testHash(1) }) };
+      Object.assign(invitation, { signed, request: { ...invitation.request, asker: claimed.address } });
+      return (await fetch(url)).status;
+    };
+    assert.equal(await open(asker, asker), 200);
+    assert.deepEqual([await open(stranger, stranger), await open(asker, stranger), await open(asker)], [403, 403, 403]);
   });
 
   it("takes a code once, and remembers a browser on request, until the person gets another", async (t) => {

@@ -49,6 +49,7 @@ export function createConsentPage(context: ConsentContext): Router {
     const form = isPost ? new URLSearchParams(`${await readBody(req, res, FORM)}`) : undefined;
     const link = await findLink(`${req.params.secret}`, source);
     if (link === undefined) return { kind: "ended" };
+    if (link === "refused") return { kind: link };
     return await (form === undefined ? showLink(visit, link, query) : submitForm(visit, link, form));
   };
 
@@ -65,6 +66,7 @@ export function createConsentPage(context: ConsentContext): Router {
     if (step.kind === "redirect") return res.redirect(303, step.url);
 
     if (step.kind === "ended" && step.link === undefined) res.status(404);
+    if (step.kind === "refused") res.status(403);
     if (step.kind === "sending") res.set("Refresh", `${REFRESH_S}`);
     const words = req.acceptsLanguages("en", "de") === "de" ? german : english;
     res.type("html").send(renderScreen(step, { ...config, words }));

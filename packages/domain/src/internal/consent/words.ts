@@ -4,7 +4,7 @@ import type { Obstacle } from "./review.ts";
 import type { CodeProblem } from "./sign-in.ts";
 
 /** The screens that only have a message. */
-export type Ending = "sending" | "delayed" | "sent" | "declined" | "ended" | "lost" | "failed";
+export type Ending = "sending" | "delayed" | "sent" | "declined" | "ended" | "refused" | "lost" | "failed";
 
 type Title = "startTitle" | "codeTitle" | "shareYes" | "shareNo";
 type Field = "question" | "asker" | "unnamed" | "record" | "code" | "remember" | "identifier";

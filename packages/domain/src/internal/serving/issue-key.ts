@@ -2,6 +2,7 @@ import { generateEncryptionKeyPair, type QuestionKey, questionKeyTypes, typedDom
 import { hasShare } from "@quorate/service";
 import { domainError, type KeyRequest, type SignedQuestionKey } from "@quorate/wire";
 import { isZeroAddress } from "../chain/chain-reader.ts";
+import { servesAsker } from "./askers.ts";
 import { getDataset, type QuoteContext } from "./quote-context.ts";
 
 const SUBJECT_KEY_LIFETIME_S = 600;
@@ -16,6 +17,11 @@ export async function issueKey(
   const { provider } = identity;
   const dataset = getDataset(ports, wanted);
   const now = ports.now();
+
+  if (!isZeroAddress(asker) && !servesAsker(policy.askers, asker)) {
+    ports.logger.info("key_refused", { asker, code: "ASKER_REFUSED" });
+    throw domainError("CANNOT_ANSWER", `This data provider doesn't answer ${asker}. Ask its operator to list you.`);
+  }
 
   const { openKeys: most, openKeysPerSource: mostOfSource } = policy.limits;
   // Key requests are unauthenticated, and askers hold their keys for a day, so subjects get a separate quota.

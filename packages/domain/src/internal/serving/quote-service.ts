@@ -23,6 +23,7 @@ import {
 } from "@quorate/wire";
 import type { DomainOfferConfig } from "../config.ts";
 import { type Dataset, findDataset } from "../context.ts";
+import { servesAsker } from "./askers.ts";
 import { createQuote } from "./create-quote.ts";
 import { issueKey } from "./issue-key.ts";
 import { getDataset, hashSealed, type QuoteContext, type QuoteServicePorts } from "./quote-context.ts";
@@ -30,7 +31,7 @@ import { refusal } from "./refusal.ts";
 
 /** Issues one-time keys and quotes. */
 export type QuoteService = {
-  /** @throws `UNKNOWN_DATASET`, `TOO_MANY_KEYS` */
+  /** @throws `UNKNOWN_DATASET`, `TOO_MANY_KEYS`, and `CANNOT_ANSWER` for an asker that isn't served */
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
   expireKey(request: KeyExpiry): void;
   /** @throws `UNKNOWN_DATASET`, `DOMAIN_BUSY`, and `CANNOT_ANSWER` for everything else, whatever the reason is */
@@ -178,9 +179,7 @@ async function judgeQuestion(
 
 function checkAsker(ports: QuoteContext, asker: Address, now: number): void {
   const { policy, questions } = ports;
-  const { mode, allow, deny } = policy.askers;
-  if (deny.includes(asker) || (mode === "listed" && !allow.includes(asker)))
-    throw refusal("ASKER_REFUSED", "The policy does not serve this asker.");
+  if (!servesAsker(policy.askers, asker)) throw refusal("ASKER_REFUSED", "The policy does not serve this asker.");
 
   const { open, since } = questions.countQuotes(asker, now - DAY_S);
   if (open >= policy.limits.openQuotesPerAsker)
