@@ -20,6 +20,7 @@ import { mergeOffers, parseOffers, requireVerifier } from "./offers.ts";
 import { keepProvingKeys, locateProvingKeys } from "./proving-keys.ts";
 import { planAgentRights, replaceAgent } from "./replace-agent.ts";
 import {
+  buildDataProviderConfig,
   type DataProviderSettings,
   dataProviderDataFolder,
   dataProviderFolder,
@@ -58,7 +59,7 @@ export async function createDataProvider(
   options: InitOptions,
 ): Promise<{ readonly files: DataProviderFiles; readonly transactionsToSend: readonly PlannedTransaction[] }> {
   const { home, output, signal } = context;
-  const { initDomain, signDomainProfile } = await loadDataProvider();
+  const { initDomain, parseDomainConfig, signDomainProfile } = await loadDataProvider();
   const definition = await readDefinition(file);
   const token = await chooseToken(context, options.token);
   const lifetime = parseDuration(options.valid, "--valid");
@@ -142,12 +143,15 @@ export async function createDataProvider(
     agentKey,
     name: options.name,
     identifier: options.identifier ?? known?.identifier,
+    privacyUrl: options.privacyUrl ?? known?.privacyUrl,
+    contact: options.contact ?? known?.contact,
     profile: profile && encodeProfile(profile),
     offers,
     ...(coinRate !== undefined && {
       coinRates: { ...known?.coinRates, [getAddress(token.address)]: String(coinRate) },
     }),
   };
+  parseDomainConfig(buildDataProviderConfig(context, settings));
   const settingsFile = writeDataProviderSettings(home, settings);
   safeWriteFile(getSavedDefinitionPath(home), `${JSON.stringify(definition, null, 2)}\n`);
 

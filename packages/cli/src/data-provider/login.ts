@@ -5,7 +5,12 @@ import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { loadDataProvider } from "./access.ts";
-import { buildDataProviderConfig, readDataProviderSettings, writeDataProviderSettings } from "./settings.ts";
+import {
+  buildDataProviderConfig,
+  type DataProviderSettings,
+  readDataProviderSettings,
+  writeDataProviderSettings,
+} from "./settings.ts";
 
 type LoginOptions = {
   readonly clientId: string;
@@ -51,6 +56,18 @@ async function connectLogin(context: Context, issuer: string, options: LoginOpti
     output.warn("On a shared device, the next user can now read the last person's record, and agree for them.");
   output.result({ redirectUri, settings: file }, [
     `Saved in ${file}. At the issuer, allow this redirect URI: ${redirectUri}`,
+    ...describeMissingLinks(context, settings),
     "Then restart your server, and try a check about yourself.",
   ]);
+}
+
+/** A line for an operator whose consent page lacks a link that people need. */
+export function describeMissingLinks(
+  { next }: Context,
+  { privacyUrl, contact }: DataProviderSettings,
+): readonly string[] {
+  if (privacyUrl !== undefined && contact !== undefined) return [];
+
+  const command = next("data-provider setup --privacy-url URL --contact ADDRESS");
+  return [`Link your consent page to your privacy notice and contact: ${command}`];
 }

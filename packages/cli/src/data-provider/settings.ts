@@ -116,7 +116,10 @@ export function verifiedKeysFolder(home: string): string {
 }
 
 /** The agent's configuration: the network's settings, overridden by the operator's. */
-export function buildDataProviderConfig(context: Context): Readonly<Record<string, unknown>> {
+export function buildDataProviderConfig(
+  context: Context,
+  stored: DataProviderSettings = readDataProviderSettings(context.home),
+): Readonly<Record<string, unknown>> {
   const { network } = context.network();
   const {
     version: _version,
@@ -124,7 +127,7 @@ export function buildDataProviderConfig(context: Context): Readonly<Record<strin
     formerAgents: _formerAgents,
     coinRates: _rates,
     ...settings
-  } = readDataProviderSettings(context.home);
+  } = stored;
   const login = settings.login as { readonly redirectUri?: string } | undefined;
 
   return {

@@ -5,6 +5,8 @@ import { parsePort } from "../input/ports.ts";
 export type InitOptions = {
   readonly name: string;
   readonly identifier?: string;
+  readonly privacyUrl?: string;
+  readonly contact?: string;
   readonly verifier?: readonly string[];
   readonly price?: string;
   readonly coinRate?: string;
@@ -35,6 +37,8 @@ export const defaults = {
 export function withDataProviderOptions(command: Command): Command {
   return command
     .option("--identifier <text>", 'the kind of ID number in your records, such as "tax number" (default: no change)')
+    .option("--privacy-url <url>", "your privacy notice, which the consent page links to (default: no change)")
+    .option("--contact <address>", "email address or URL where people reach you (default: no change)")
     .option("--verifier <circuit=address...>", "verifier contracts, by circuit (default: the network's)")
     .option(
       "--ceremony <folder>",

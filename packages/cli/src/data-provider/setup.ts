@@ -19,12 +19,10 @@ import { fundServer, isRevoked, parseTarget, readGasTarget } from "../server/fun
 import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../server/guided-setup.ts";
 import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
-import { loadDataProvider } from "./access.ts";
 import { createDataProvider, getSavedDefinitionPath, readDefinition } from "./create.ts";
 import { moveOffers } from "./new-keys.ts";
 import { getNeededCircuits } from "./offers.ts";
 import {
-  buildDataProviderConfig,
   dataProviderDataFolder,
   dataProviderFolder,
   findDataProviderSettings,
@@ -118,8 +116,6 @@ export async function setup(typed: Context, named: string | undefined, options: 
   const urgent = planned.filter(({ isUrgent }) => isUrgent === true && !hasSafe);
   const transactionsToSend = planned.filter((transaction) => !urgent.includes(transaction));
   const sentFirst = urgent.length === 0 ? [] : await sendAll(context, urgent);
-
-  (await loadDataProvider()).parseDomainConfig(buildDataProviderConfig(context));
 
   const problems = (await Promise.all([findRpcProblems(context), findClockProblems(context)])).flat();
   for (const problem of problems) output.warn(`${problem}.`);

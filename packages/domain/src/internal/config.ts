@@ -114,6 +114,10 @@ export type DomainConfig = {
     | undefined;
   /** The consent page's login. Without it, people need enrollment codes. */
   readonly login?: LoginConfig | undefined;
+  /** URL of your privacy notice, which the consent page links to. */
+  readonly privacyUrl?: string | undefined;
+  /** An email address or URL where people reach you, which the consent page links to. */
+  readonly contact?: string | undefined;
   /** Where askers and subjects reach the agent. Put a TLS proxy in front. */
   readonly listen: {
     /** Address to listen on. */
@@ -266,6 +270,8 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
   identifier: line(80).optional(),
   relays: z.strictObject({ urls: z.array(urlSetting).min(1).max(16), market: address }).optional(),
   login: loginSchema.optional(),
+  privacyUrl: secureUrl.optional(),
+  contact: z.union([z.email(), secureUrl], "expected an email address or an https:// URL").optional(),
   listen: z.strictObject({ host, port: port.default(7_500) }).default({ host: "127.0.0.1", port: 7_500 }),
   trustProxy: z.int().min(0).max(8).default(0),
   health: z.strictObject({ host, port }).optional(),

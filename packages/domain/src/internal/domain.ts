@@ -82,6 +82,8 @@ export type DomainPorts = {
     | "profile"
     | "identifier"
     | "login"
+    | "privacyUrl"
+    | "contact"
     | "offers"
     | "quoteLifeS"
     | "keyLifeS"

@@ -17,7 +17,16 @@ import type { Mailbox } from "./mailbox.ts";
 export type ConsentContext = {
   readonly config: Pick<
     DomainConfig,
-    "name" | "askers" | "identifier" | "login" | "limits" | "thresholdsPerAsker" | "maxRecordAgeS" | "keyLifeS"
+    | "name"
+    | "askers"
+    | "privacyUrl"
+    | "contact"
+    | "identifier"
+    | "login"
+    | "limits"
+    | "thresholdsPerAsker"
+    | "maxRecordAgeS"
+    | "keyLifeS"
   >;
   readonly identity: Identity;
   readonly state: State;

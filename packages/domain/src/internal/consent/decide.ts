@@ -23,7 +23,7 @@ export async function agree(context: ConsentContext, link: Link, review: Review)
   const query = queryOfQuestion({ ...request, subjectKey: key.publicKey, person: subject.person });
   const consent = { query, leaf, notAfter, signature: key.sign(consentMessage(query, leaf)) };
   const sealed = await sealConsent(consent, encryptionKey, { ...identity, dataset: dataset.dataset, asker });
-  const papers = review.isRespelled && subject.papers !== undefined ? await sealIdentity(subject.papers) : undefined;
+  const papers = review.sentPapers && (await sealIdentity(review.sentPapers));
 
   // An asker may collect consents before paying for any, so they count from now.
   context.history.add(subject, query, { statement, asker, record, validFrom: record.validFrom }, context.now());

@@ -15,6 +15,10 @@ export const german: Words = {
     code: "Ihr Code",
     remember: "Auf meinem Gerät angemeldet bleiben",
     identifier: "In die Anfrage gehört Ihre",
+    signedInAs: "Angemeldet als",
+    sentName: "Wir geben auch Ihren Namen weiter, wie er bei uns steht",
+    privacy: "Datenschutz",
+    contact: "Kontakt",
     signIn: "Anmelden",
     useCode: "Ich habe einen Code",
     next: "Weiter",
@@ -34,6 +38,8 @@ export const german: Words = {
     recordChanged: "Ihr Eintrag hat sich gerade geändert, daher wurde nichts gesendet. Bitte prüfen Sie ihn erneut.",
     closingIn: "Vorsicht: Die Fragen grenzen Ihren genauen Wert ein.",
     together: "Wer alle Ihre Antworten kennt, weiß dann:",
+    alsoSent:
+      "Wir bestätigen damit auch Ihre Ausweisdaten und senden eine Nummer mit, die in all unseren Antworten für Sie steht.",
     forever:
       "Willigen Sie nur ein, wenn Ihr Eintrag stimmt. Die Antwort lässt sich jedem beweisen und nicht zurücknehmen.",
     noReason: "Wenn Sie ablehnen, endet die Anfrage. Den Grund geben wir nicht weiter.",

@@ -26,7 +26,10 @@ const STYLE = `
 body { display: flex; flex-direction: column; max-width: 28rem; min-height: min(100dvh, 46rem); margin: auto;
   padding: 0 20px; background: var(--ground); color: var(--ink); font: 1rem/1.4 system-ui, sans-serif;
   overflow-wrap: anywhere }
-header { padding: 16px 0; color: var(--accent); font-weight: 600 }
+header { display: flex; flex-wrap: wrap; justify-content: space-between; align-items: baseline; gap: 0 12px; padding: 16px 0 }
+header b { color: var(--accent); font-weight: 600 }
+nav { display: flex; justify-content: center; font-size: .875rem }
+nav a { flex: none; min-height: 24px; padding: 2px 8px; text-decoration: underline }
 main { flex: 1; display: grid; gap: 12px; align-content: start }
 h1 { font-size: 1.375rem; line-height: 1.25 }
 dl, .alert { padding: 12px 14px; border-radius: 10px; background: var(--card) }
@@ -49,8 +52,11 @@ export const STYLE_HASH: string = `sha256-${hash("sha256", STYLE, "base64")}`;
 /** A screen's parts. The first action is the main one, and all of them stay in view. */
 export type Content = { readonly title: string; readonly body: Html; readonly actions: readonly Part[] };
 
+/** What stands around every screen. */
+type Frame = { readonly provider: string; readonly language: string; readonly session: Part; readonly links: Part };
+
 /** Writes a whole page. Its window title is the same on every screen, since browsers keep it in their history. */
-export function renderPage(provider: string, language: string, { title, body, actions }: Content): string {
+export function renderPage({ provider, language, session, links }: Frame, { title, body, actions }: Content): string {
   return html`<!doctype html>
 <html lang="${language}">
 <meta charset="utf-8">
@@ -58,8 +64,8 @@ export function renderPage(provider: string, language: string, { title, body, ac
 <title>${provider}</title>
 <link rel="icon" href="data:,">
 <style>${{ markup: STYLE }}</style>
-<header>${provider}</header>
+<header><b>${provider}</b>${session}</header>
 <main><h1>${title}</h1>${body}</main>
-<footer><form id="form" method="post">${actions}</form></footer>
+<footer><form id="form" method="post">${actions}</form>${links}</footer>
 </html>`.markup;
 }

@@ -154,6 +154,13 @@ describe("the consent page", () => {
     assert.deepEqual([await open(stranger, stranger), await open(asker, stranger), await open(asker)], [403, 403, 403]);
   });
 
+  it("names who is signed in, and links to the operator's privacy notice and contact", async (t) => {
+    const site = await ConsentSite.start(t, { privacyUrl: "https://pay.example/privacy", contact: "help@pay.example" });
+    const { html } = await site.signIn(await site.invite());
+    assert.match(html, /Signed in as <bdi>Ada Lovelace.*"https:\/\/pay.example\/privacy".*"mailto:help@pay.example"/s);
+    assert.doesNotMatch(html, /also get your name/);
+  });
+
   it("takes a code once, and remembers a browser on request, until the person gets another", async (t) => {
     const site = await ConsentSite.start(t);
     const [check, code] = [await site.invite(), site.createCode()];
@@ -218,7 +225,9 @@ describe("the consent page", () => {
       identity: undefined,
       papers: await sealIdentity({ ...papers, name: "LOVELACE, Ada" }),
     });
-    await (await site.signIn(check)).submit({ action: "agree" });
+    const browser = await site.signIn(check);
+    assert.match(browser.html, /also get your name.*Ada Lovelace/s);
+    await browser.submit({ action: "agree" });
     await site.deliver();
     assert.deepEqual(await openIdentity((check.replies[0] as { papers: string }).papers, papers), papers);
   });

@@ -31,8 +31,8 @@ export type Review = {
   readonly signedInId: number;
   /** Whose record it is. Several jobs are added up under one of the person's references. */
   readonly subject: StoredSubject;
-  /** Whether the asker spells their ID details differently. */
-  readonly isRespelled: boolean;
+  /** The ID details on file, if the asker spells them differently. It needs them to verify the proof. */
+  readonly sentPapers: StoredSubject["papers"];
   readonly key: HostedKey;
   readonly stored: StoredRecord;
   readonly record: RecordData;
@@ -85,7 +85,7 @@ export async function reviewLink(
     signedInId: signedIn.id,
     stored,
     subject,
-    isRespelled: match === "respelled",
+    sentPapers: match === "respelled" ? subject.papers : undefined,
     key,
     record,
     leaf,

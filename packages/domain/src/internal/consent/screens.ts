@@ -9,19 +9,31 @@ import type { CodeProblem } from "./sign-in.ts";
 import type { Ending, Words } from "./words.ts";
 
 /** What the consent page shows. */
-export type Screen =
+export type Screen = { readonly signedInAs?: string } & (
   | { readonly kind: "start"; readonly link: Link; readonly problem: LoginProblem | undefined }
   | { readonly kind: "code"; readonly link: Link; readonly problem?: CodeProblem }
   | { readonly kind: "review"; readonly link: Link; readonly review: Review; readonly hasChanged: boolean }
   | { readonly kind: "obstacle"; readonly link: Link; readonly obstacle: Obstacle }
-  | { readonly kind: Ending; readonly link?: Link };
+  | { readonly kind: Ending; readonly link?: Link }
+);
 
-type Site = Pick<DomainConfig, "name" | "identifier" | "login"> & { readonly words: Words };
+type Site = Pick<DomainConfig, "name" | "identifier" | "login" | "privacyUrl" | "contact"> & { readonly words: Words };
 type ScreenOfKind<Kind> = Extract<Screen, { readonly kind: Kind }>;
 
 /** Writes a screen as a whole page. */
 export function renderScreen(screen: Screen, site: Site): string {
-  return renderPage(site.name, site.words.locale, getContent(screen, site));
+  const { name: provider, words } = site;
+  const session = screen.signedInAs && html`<small>${words.labels.signedInAs} <bdi>${screen.signedInAs}</bdi></small>`;
+  return renderPage({ provider, language: words.locale, session, links: showLinks(site) }, getContent(screen, site));
+}
+
+function showLinks({ privacyUrl, contact, words: { labels } }: Site): Html | undefined {
+  if (privacyUrl === undefined && contact === undefined) return undefined;
+
+  const showLink = (url: string | undefined, label: string) =>
+    url && html`<a href="${url}" target="_blank" rel="noreferrer">${label}</a>`;
+  const contactUrl = contact && (URL.canParse(contact) ? contact : `mailto:${contact}`);
+  return html`<nav>${showLink(privacyUrl, labels.privacy)}${showLink(contactUrl, labels.contact)}</nav>`;
 }
 
 function getContent(screen: Screen, site: Site): Content {
@@ -76,7 +88,8 @@ function showCode({ link, problem }: ScreenOfKind<"code">, { words, login }: Sit
 function showReview({ link, review, hasChanged }: ScreenOfKind<"review">, site: Site): Content {
   const { words } = site;
   const { labels, sentences } = words;
-  const { record, answer, token } = review;
+  const { record, answer, token, sentPapers } = review;
+  const sentName = sentPapers && html`<dt>${labels.sentName}</dt><dd><bdi>${sentPapers.name}</bdi></dd>`;
 
   const fields = record.kind === "attribute" ? [record.attribute] : record.scorecard.fields;
   const values = fields.map((field, index) => {
@@ -87,9 +100,9 @@ function showReview({ link, review, hasChanged }: ScreenOfKind<"review">, site: 
   return {
     title: answer ? labels.shareYes : labels.shareNo,
     body: html`${hasChanged && showAlert(sentences.recordChanged)}${showWarning(review, words)}
-      ${showQuestion(link, words)}
+      ${showQuestion(link, words, sentName)}
       <dl><dt>${labels.record}</dt>${values}</dl>
-      <small>${sentences.forever}</small>
+      <small>${sentences.alsoSent} ${sentences.forever}</small>
       <input form="form" type="hidden" name="token" value="${token}">`,
     actions: [showButton("agree", labels.agree), showButton("decline", labels.decline), showSwitch(site)],
   };
@@ -131,12 +144,12 @@ function showEnding(ending: Ending, link: Link | undefined, { words }: Site): Co
   return { title, body, actions: [back && html`<a href="${back}">${words.labels.backTo} ${new URL(back).host}</a>`] };
 }
 
-function showQuestion({ request, returnUrl }: Link, words: Words): Html {
+function showQuestion({ request, returnUrl }: Link, words: Words, more?: Html): Html {
   const { labels } = words;
   const site = returnUrl && html` <small>${new URL(returnUrl).host}</small>`;
   return html`<dl>
     <dt>${labels.question}</dt><dd><b>${formatStatement(request.statement, words)}</b></dd>
-    <dt>${labels.asker}</dt><dd><bdi>${request.askerName ?? labels.unnamed}</bdi>${site}</dd>
+    <dt>${labels.asker}</dt><dd><bdi>${request.askerName ?? labels.unnamed}</bdi>${site}</dd>${more}
   </dl>`;
 }
 

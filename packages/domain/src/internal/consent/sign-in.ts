@@ -22,13 +22,15 @@ export function findSession(
   { subjects, clock }: ConsentContext,
   link: Link,
   cookies: Cookies,
-): { readonly subject: StoredSubject | undefined } | undefined {
+): { readonly subject: StoredSubject | undefined; readonly reference: string } | undefined {
   const login = cookies.get("login");
-  if (login?.secret === link.secret) return { subject: subjects.byReference(login.reference) };
+  if (login?.secret === link.secret)
+    return { subject: subjects.byReference(login.reference), reference: login.reference };
 
   const redeemed = cookies.get("code");
   const code = redeemed?.secret === link.secret ? redeemed.code : cookies.get("device");
-  return code === undefined ? undefined : subjects.byCode(code, unixSeconds(clock));
+  const subject = code === undefined ? undefined : subjects.byCode(code, unixSeconds(clock))?.subject;
+  return subject && { subject, reference: subject.reference };
 }
 
 /** Signs a browser in with a single-use code. As in every enrollment, the ID details must match: here, the link's. */

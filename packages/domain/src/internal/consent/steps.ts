@@ -39,8 +39,9 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
   }
 
   const review = await reviewLink(visit, link, session.subject);
-  if (typeof review === "string") return { kind: "obstacle", link, obstacle: review };
-  return { kind: "review", link, review, hasChanged: query.has("agreed") };
+  const signedInAs = session.subject?.papers?.name ?? session.reference;
+  if (typeof review === "string") return { kind: "obstacle", link, signedInAs, obstacle: review };
+  return { kind: "review", link, signedInAs, review, hasChanged: query.has("agreed") };
 }
 
 /** Handles a button. */

@@ -7,7 +7,17 @@ import type { CodeProblem } from "./sign-in.ts";
 export type Ending = "sending" | "delayed" | "sent" | "declined" | "ended" | "refused" | "lost" | "failed";
 
 type Title = "startTitle" | "codeTitle" | "shareYes" | "shareNo";
-type Field = "question" | "asker" | "unnamed" | "record" | "code" | "remember" | "identifier";
+type Field =
+  | "question"
+  | "asker"
+  | "unnamed"
+  | "record"
+  | "code"
+  | "remember"
+  | "identifier"
+  | "signedInAs"
+  | "sentName";
+type Reference = "privacy" | "contact";
 type Action = "signIn" | "useCode" | "next" | "agree" | "decline" | "switchAccount" | "signOut" | "retry" | "backTo";
 type Sentence =
   | "seeFirst"
@@ -17,6 +27,7 @@ type Sentence =
   | "recordChanged"
   | "closingIn"
   | "together"
+  | "alsoSent"
   | "forever"
   | "noReason";
 type Message = readonly [title: string, advice: string];
@@ -24,7 +35,7 @@ type Message = readonly [title: string, advice: string];
 /** Everything that the consent page says, in one language. "We" is the data provider. */
 export type Words = {
   readonly locale: string;
-  readonly labels: Readonly<Record<Title | Field | Action, string>>;
+  readonly labels: Readonly<Record<Title | Field | Reference | Action, string>>;
   readonly sentences: Readonly<Record<Sentence, string>>;
   readonly loginProblems: Readonly<Record<LoginProblem, string>>;
   readonly codeProblems: Readonly<Record<CodeProblem, string>>;
