@@ -40,8 +40,7 @@ export async function startDataProvider(chain: Chain, operator: Member, people: 
   for (const { log } of await Promise.all(joining)) assert.match(log, /Test keys: answers can be forged/);
 
   operator.write("payroll.json", JSON.stringify(DEFINITION));
-  const { settings } = await runJson(operator, "data-provider setup payroll.json --name Harbor --port 0 --yes");
-  operator.write(settings, JSON.stringify({ ...JSON.parse(operator.read(settings)), publish: { everyS: 0 } }));
+  await runJson(operator, "data-provider setup payroll.json --name Harbor --port 0 --yes");
 
   operator.write("payroll.csv", "employee,income\nE-1,950\n");
   await operator.run("data-provider import payroll.csv --yes");

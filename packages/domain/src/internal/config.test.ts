@@ -1,11 +1,21 @@
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertParser, testAddress } from "@quorate/testkit";
 import { parseDomainConfig } from "./config.ts";
 import { parseImportMapping } from "./offline.ts";
 
+const site = { chainId: 1, market: testAddress(1), provider: testAddress(2) };
+const least = { ...site, rpcUrls: ["http://127.0.0.1:8545"], dataDir: "data" };
+
+test("a person waits five seconds for a root, unless the operator has set an interval", () => {
+  assert.deepEqual(parseDomainConfig(least).publish, { everyS: 60, requestedEveryS: 5 });
+  assert.deepEqual(parseDomainConfig({ ...least, publish: { everyS: 60 } }).publish, {
+    everyS: 60,
+    requestedEveryS: 60,
+  });
+});
+
 test("parses settings unchanged, or rejects them with an error code", () => {
-  const site = { chainId: 1, market: testAddress(1), provider: testAddress(2) };
-  const least = { ...site, rpcUrls: ["http://127.0.0.1:8545"], dataDir: "data" };
   const offer = { dataset: "payroll", circuit: "scorecard", verifier: testAddress(3), token: testAddress(4) };
   const more = {
     ...least,

@@ -179,8 +179,10 @@ export type DomainConfig = {
   readonly limits: DomainLimits;
   /** How changed records reach the chain. */
   readonly publish: {
-    /** Minimum seconds between two Merkle roots. 0 publishes at once. */
+    /** Minimum seconds between two Merkle roots, 60 if omitted. 0 publishes at once. */
     readonly everyS: number;
+    /** The same while a person waits for one. If omitted, 5, or `everyS` if you set that. */
+    readonly requestedEveryS?: number | undefined;
   };
   /** How answers reach the chain. */
   readonly answer: {
@@ -213,6 +215,10 @@ const amount = z
   ])
   .refine((value) => value < 1n << 96n, "does not fit into 96 bits");
 const count = z.int().min(1).max(1_000_000_000);
+const interval = z
+  .int()
+  .min(0)
+  .max(30 * 86_400);
 const port = z.int().min(0).max(65_535);
 const host = z.string().min(1).max(255).default("127.0.0.1");
 
@@ -322,14 +328,12 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
   maxRecordAgeS: count.min(3_600).optional(),
   limits: limitsSchema.default(defaultDomainLimits),
   publish: z
-    .strictObject({
-      everyS: z
-        .int()
-        .min(0)
-        .max(30 * 86_400)
-        .default(60),
-    })
-    .default({ everyS: 60 }),
+    .strictObject({ everyS: interval.optional(), requestedEveryS: interval.optional() })
+    .transform(({ everyS, requestedEveryS }) => ({
+      everyS: everyS ?? 60,
+      requestedEveryS: requestedEveryS ?? everyS ?? 5,
+    }))
+    .prefault({}),
   answer: z
     .strictObject({
       batch: z.boolean().default(false),

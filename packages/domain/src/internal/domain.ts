@@ -369,7 +369,10 @@ class DomainAgent implements Domain {
 
   async subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply> {
     const reply = await this.#subjectService.handle(action, message);
-    if (action === "enrol") this.#pulse.fire();
+    if (action === "enrol") {
+      this.#isRootRequested = true;
+      this.#pulse.fire();
+    }
     return reply;
   }
 
@@ -583,8 +586,11 @@ class DomainAgent implements Domain {
 
   /** Publishes periodically. If a person is waiting, only the time since the last root counts. */
   #publishOnSchedule(): void {
-    const sinceMs = this.#isRootRequested ? this.#publishedAtMs : this.#checkedAtMs;
-    if (performance.now() - sinceMs < this.#ports.config.publish.everyS * 1_000) return;
+    const { everyS, requestedEveryS = everyS } = this.#ports.config.publish;
+    const dueAtMs = this.#isRootRequested
+      ? this.#publishedAtMs + requestedEveryS * 1_000
+      : this.#checkedAtMs + everyS * 1_000;
+    if (performance.now() < dueAtMs) return;
 
     this.publishDue();
     this.#isRootRequested = false;

@@ -7,6 +7,8 @@ export class FormBrowser {
   response: Response = new Response();
   /** The bodies that it has received, in bytes. */
   downloaded = 0;
+  /** Sent with every request. */
+  headers: Record<string, string> = {};
   readonly #cookies = new Map<string, { readonly pair: string; readonly path: string }>();
 
   /** The page's heading. */
@@ -22,7 +24,7 @@ export class FormBrowser {
     this.url = url;
     this.response = await fetch(url, {
       redirect: "manual",
-      headers: { ...headers, cookie },
+      headers: { ...this.headers, ...headers, cookie },
       ...(body && { method: "POST", body }),
     });
     this.html = await this.response.text();

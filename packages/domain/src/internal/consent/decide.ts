@@ -1,4 +1,4 @@
-import { unixSeconds } from "@quorate/core";
+import { createSemaphore, unixSeconds } from "@quorate/core";
 import { consentMessage, queryOfQuestion, sealIdentity } from "@quorate/proofs";
 import { toConsentFile } from "@quorate/sdk/queries";
 import { sealConsent } from "@quorate/wire";
@@ -7,6 +7,9 @@ import type { Agreement } from "../storage/replies.ts";
 import type { ConsentContext } from "./context.ts";
 import type { Link } from "./links.ts";
 import type { Review } from "./review.ts";
+
+/** Sending a backlog all at once makes every send time out, and each retry adds to the load. */
+const MAX_CONCURRENT_SENDS = 8;
 
 /** Signs and stores a consent. {@link sendAgreements} delivers it, even if the person closes the page. */
 export async function agree(context: ConsentContext, link: Link, review: Review): Promise<void> {
@@ -48,10 +51,15 @@ export async function decline({ mailbox, replies }: ConsentContext, link: Link):
 /** Sends the consents whose leaves are published. The others wait for the next call, until their deadlines. */
 export async function sendAgreements(context: ConsentContext): Promise<void> {
   const { replies, clock, logger } = context;
-  const unsent = replies.listUnsent(unixSeconds(clock));
+  const unsent = replies.listUnsent(unixSeconds(clock)).toSorted((a, b) => a.agreedAt - b.agreedAt);
+  const slots = createSemaphore(MAX_CONCURRENT_SENDS);
 
-  const onError = (error: unknown): void => logger.info("consent_not_sent", { error });
-  await Promise.all(unsent.map((agreement) => sendIfPublished(context, agreement).catch(onError)));
+  const send = async (agreement: Agreement): Promise<void> => {
+    const leave = await slots.enter();
+    await sendIfPublished(context, agreement).catch((error: unknown) => logger.info("consent_not_sent", { error }));
+    leave();
+  };
+  await Promise.all(unsent.map(send));
 }
 
 async function sendIfPublished(context: ConsentContext, agreement: Agreement): Promise<void> {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import { describe, it } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { openIdentity, sealIdentity } from "@quorate/proofs";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
@@ -63,6 +64,24 @@ describe("the consent page", () => {
     await site.deliver();
     await browser.open();
     assert.deepEqual([browser.title, check.replies.length], ["Your consent was sent", 1]);
+  });
+
+  it("sends a backlog of consents a few at a time", async (t) => {
+    const site = await ConsentSite.start(t);
+    const { mailbox, replies } = site.world.domain.consent ?? assert.fail();
+    await (await site.signIn(await site.invite())).submit({ action: "agree" });
+    const [first = assert.fail()] = replies.listUnsent(0);
+    for (let copy = 1; copy < 20; copy += 1)
+      replies.addAgreement({ ...first, invitation: { ...first.invitation, secret: `${copy}` } });
+
+    const inFlight = { now: 0, max: 0 };
+    t.mock.method(mailbox, "send", async () => {
+      inFlight.max = Math.max(inFlight.max, ++inFlight.now);
+      await setImmediate();
+      inFlight.now -= 1;
+    });
+    await site.deliver();
+    assert.deepEqual([inFlight.max, replies.listUnsent(0)], [8, []]);
   });
 
   it("never answers from another record than the one that it showed", async (t) => {
