@@ -1,21 +1,24 @@
-// `npm run bench -- consent`: the time from an applicant's sign-in to the lender's answer, at a large data provider.
+// `npm run bench -- consent`: how long an applicant waits at a large data provider, and how many it answers in an hour.
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { domainStatus } from "@quorate/domain";
 import { connect } from "@quorate/sdk/node";
 import { testWallet } from "@quorate/sdk/testing";
 import { FormBrowser } from "../packages/domain/src/testing/form-browser.ts";
 import { startWebMarket } from "../test/e2e/web/support/local-market.ts";
-import { createJob, importJobs, type Job, openPayroll } from "../test/e2e/web/support/payroll.ts";
+import { createJob, type Job } from "../test/e2e/web/support/payroll.ts";
 import { getCpuSeconds } from "./lib/latency.ts";
 import { pickSize, readBenchOptions } from "./lib/options.ts";
+import { startPayroll } from "./lib/payroll.ts";
 
 const USAGE = `usage: npm run bench -- consent [options]
 
-Starts a local market and adds people to its payroll. Five of them then sign in for the first time and agree at once.
-Shows the seconds since "Sign in", the processor time of all processes together, and the download. Needs Linux.
+Starts a local market, and a data provider with the shipped defaults. All applicants sign in for the first time.
+Five agree in a row, each as soon as the last consent is sent. Then 100 agree at once, and one lender buys all answers.
+Shows the seconds since "I agree", and processor time. Needs Linux.
 
-  --people N   people to add (default 50000)`;
+  --people N   other people on the payroll (default 50000)`;
+
+type Applicant = { readonly id: string; readonly browser: FormBrowser };
 
 const options = readBenchOptions(USAGE, { people: { type: "string" } });
 const count = Number(options.people ?? pickSize(50_000, 1));
@@ -24,40 +27,80 @@ if (!Number.isInteger(count) || count < 1) {
   process.exit(64);
 }
 
-await using market = await startWebMarket();
-const payroll = await openPayroll(market);
-const jobs = Array.from({ length: count }, (_, index) => createJob(100_000 + index));
-await importJobs(payroll, jobs);
+const createJobs = (length: number): readonly Job[] => Array.from({ length }, (_, index) => createJob(100_000 + index));
+const [inRow, atOnce] = [createJobs(pickSize(5, 1)), createJobs(pickSize(100, 2))];
+const jobs = [...inRow, ...atOnce, ...createJobs(count)];
 
+await using market = await startWebMarket();
+await using payroll = await startPayroll(market, jobs);
 const network = join(market.folder, "network.json");
 const lender = await connect({ network, wallet: testWallet(), home: join(market.folder, "bench"), onWarning() {} });
-const runs = [];
-for (const job of jobs.slice(-5)) runs.push(await measureCheck(job));
 
-const { subjects, enrolled } = await domainStatus(payroll);
-console.log(`${subjects} people, of whom ${enrolled} are enrolled`);
-console.table(runs);
+console.log(`${jobs.length} people. ${inRow.length} applicants in a row:`);
+console.table(await measureRow(await signInAll(inRow)));
+console.log(`${atOnce.length} applicants at once:`);
+console.table(await measureRush(await signInAll(atOnce)));
+console.log("The lender had to come back for:", payroll.countRefusals());
 
-async function measureCheck({ reference, papers }: Job): Promise<Record<string, number>> {
-  const statement = { attribute: "annual income", atLeast: "100000 USD" };
-  const { id, url } = await lender.startCheck({ statement, identityDocument: papers, maxPrice: "1" });
-  const browser = new FormBrowser();
-  await browser.open(url);
+async function signInAll(applicants: readonly Job[]): Promise<readonly Applicant[]> {
+  const terms = { statement: { attribute: "annual income", atLeast: "100000 USD" }, maxPrice: "1" };
+  const signedIn: Applicant[] = [];
 
-  const [startMs, startCpuS] = [performance.now(), getCpuSeconds(process.pid)];
-  const round = (value: number): number => Number(value.toFixed(1));
-  const getSeconds = (): number => round((performance.now() - startMs) / 1_000);
+  for (const job of applicants) {
+    const { id, url } = await lender.startCheck({ ...terms, providerUrl: payroll.url, identityDocument: job.papers });
+    const browser = new FormBrowser();
+    browser.headers = { "x-forwarded-for": `198.51.100.${jobs.indexOf(job)}` };
 
-  await browser.submit({ action: "login" });
-  await browser.submit({ employee: reference });
-  const review = getSeconds();
+    await browser.open(url);
+    await browser.submit({ action: "login" });
+    await browser.submit({ employee: job.reference });
+    signedIn.push({ id, browser });
+  }
+  return signedIn;
+}
 
+async function measureRow(applicants: readonly Applicant[]): Promise<readonly object[]> {
+  const rows: Promise<object>[] = [];
+  for (const applicant of applicants) {
+    const startMs = performance.now();
+    const consentS = await agree(applicant, startMs);
+    const downloadKiB = round(applicant.browser.downloaded / 1_024);
+    rows.push(buyAnswer(applicant, startMs).then((answerS) => ({ consentS, answerS, downloadKiB })));
+  }
+  return await Promise.all(rows);
+}
+
+async function measureRush(applicants: readonly Applicant[]): Promise<object> {
+  const startMs = performance.now();
+  const [allCpuS, providerCpuS] = [getCpuSeconds(process.pid), getCpuSeconds(payroll.pid)];
+  const [consents, answers] = await Promise.all([
+    Promise.all(applicants.map((applicant) => agree(applicant, startMs))),
+    Promise.all(applicants.map((applicant) => buyAnswer(applicant, startMs))),
+  ]);
+
+  const answered = answers.length;
+  return {
+    answered,
+    lastConsentS: Math.max(...consents),
+    lastAnswerS: Math.max(...answers),
+    checksPerHour: Math.round((3_600 * answered) / Math.max(...answers)),
+    cpuSPerCheck: round((getCpuSeconds(process.pid) - allCpuS) / answered),
+    providerCpuSPerCheck: round((getCpuSeconds(payroll.pid) - providerCpuS) / answered),
+  };
+}
+
+async function agree({ browser }: Applicant, startMs: number): Promise<number> {
   await browser.submit({ action: "agree" });
   await browser.followRefreshes();
   assert.equal(browser.title, "Your consent was sent");
-  const consent = getSeconds();
+  return round((performance.now() - startMs) / 1_000);
+}
 
+async function buyAnswer({ id }: Applicant, startMs: number): Promise<number> {
   assert.equal((await lender.finishCheck(id)).status, "yes");
-  const cpuS = round(getCpuSeconds(process.pid) - startCpuS);
-  return { review, consent, answer: getSeconds(), cpuS, downloadKiB: round(browser.downloaded / 1_024) };
+  return round((performance.now() - startMs) / 1_000);
+}
+
+function round(value: number): number {
+  return Number(value.toFixed(1));
 }

@@ -1,0 +1,74 @@
+// A data provider that its operator's commands set up, so that it has the shipped defaults.
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { startTestLogin } from "../../packages/devnet/src/queries/test-login.ts";
+import { root } from "../../scripts/lib/workspace.ts";
+import { freePorts } from "../../test/e2e/support/free-ports.ts";
+import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
+import type { Job } from "../../test/e2e/web/support/payroll.ts";
+
+type Payroll = AsyncDisposable & {
+  readonly url: string;
+  readonly pid: number;
+  /** How often it has asked the lender to come back later, by reason. */
+  countRefusals(): Record<string, number>;
+};
+
+const INCOME = { name: "annual income", unit: "USD", scale: 0, signed: false, description: "Gross pay in a year" };
+const DEFINITION = { version: 1, name: "payroll", history: false, attributes: [INCOME], scorecards: [] };
+
+/** Starts it with these people. As with an HTTPS URL, it tells visitors apart by `X-Forwarded-For`. */
+export async function startPayroll(market: WebMarket, jobs: readonly Job[]): Promise<Payroll> {
+  const cwd = join(market.folder, "operator");
+  mkdirSync(cwd);
+  const options = { cwd, env: { ...process.env, QUORATE_HOME: join(cwd, "home"), QUORATE_PASSPHRASE: "benchmark only" } };
+  const toArguments = (line: string): string[] => [join(root, "scripts/quorate.ts"), ...line.split(" "), "--json"];
+  const run = async (line: string) =>
+    JSON.parse((await promisify(execFile)(process.execPath, toArguments(line), options)).stdout);
+
+  await run("network add market --file ../network.json");
+  await market.fund((await run("account new operator")).address, 1_000);
+
+  const port = await freePorts(1);
+  const url = `http://127.0.0.1:${port}`;
+  const [{ verifier }] = JSON.parse(readFileSync(join(market.folder, "payroll/domain.json"), "utf8")).offers;
+  writeFileSync(join(cwd, "payroll.json"), JSON.stringify(DEFINITION));
+  const terms = `--name Payroll --port ${port} --verifier sealed-answer=${verifier}`;
+  const { settings } = await run(`data-provider setup payroll.json ${terms} --yes`);
+
+  const rows = jobs.map(({ reference, papers, income }) => [reference, ...Object.values(papers), income]);
+  writeFileSync(join(cwd, "payroll.csv"), ["employee,name,birth date,document number,annual income", ...rows].join("\n"));
+  await run("data-provider import payroll.csv --yes");
+
+  const login = await startTestLogin([url]);
+  const stored = JSON.parse(readFileSync(settings, "utf8"));
+  writeFileSync(settings, JSON.stringify({ ...stored, login: login.getConfig(url), trustProxy: 1 }));
+
+  const agent = spawn(process.execPath, toArguments("data-provider start"), options);
+  const ended = once(agent, "close");
+  let log = "";
+  agent.stderr.on("data", (text: Buffer) => {
+    log += text;
+  });
+  await Promise.race([once(agent.stdout, "data"), ended]);
+
+  return {
+    url,
+    pid: agent.pid as number,
+    countRefusals() {
+      const counts: Record<string, number> = {};
+      for (const line of log.split("\n").filter((each) => each.includes('"question_refused"'))) {
+        const { code } = JSON.parse(line);
+        counts[code] = (counts[code] ?? 0) + 1;
+      }
+      return counts;
+    },
+    async [Symbol.asyncDispose]() {
+      agent.kill("SIGINT");
+      await Promise.all([ended, login.stop()]);
+    },
+  };
+}
