@@ -24,7 +24,10 @@ const DEFINITION = { version: 1, name: "payroll", history: false, attributes: [I
 export async function startPayroll(market: WebMarket, jobs: readonly Job[]): Promise<Payroll> {
   const cwd = join(market.folder, "operator");
   mkdirSync(cwd);
-  const options = { cwd, env: { ...process.env, QUORATE_HOME: join(cwd, "home"), QUORATE_PASSPHRASE: "benchmark only" } };
+  const options = {
+    cwd,
+    env: { ...process.env, QUORATE_HOME: join(cwd, "home"), QUORATE_PASSPHRASE: "benchmark only" },
+  };
   const toArguments = (line: string): string[] => [join(root, "scripts/quorate.ts"), ...line.split(" "), "--json"];
   const run = async (line: string) =>
     JSON.parse((await promisify(execFile)(process.execPath, toArguments(line), options)).stdout);
@@ -40,7 +43,10 @@ export async function startPayroll(market: WebMarket, jobs: readonly Job[]): Pro
   const { settings } = await run(`data-provider setup payroll.json ${terms} --yes`);
 
   const rows = jobs.map(({ reference, papers, income }) => [reference, ...Object.values(papers), income]);
-  writeFileSync(join(cwd, "payroll.csv"), ["employee,name,birth date,document number,annual income", ...rows].join("\n"));
+  writeFileSync(
+    join(cwd, "payroll.csv"),
+    ["employee,name,birth date,document number,annual income", ...rows].join("\n"),
+  );
   await run("data-provider import payroll.csv --yes");
 
   const login = await startTestLogin([url]);

@@ -1,7 +1,7 @@
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
-import { numberToHex } from "viem";
 import { getDataAccess, loadDataProvider } from "../data-provider/access.ts";
+import { audit } from "../data-provider/audit.ts";
 import { codesCommand } from "../data-provider/codes.ts";
 import { earnings } from "../data-provider/earnings.ts";
 import { eraseCommand } from "../data-provider/erase.ts";
@@ -15,7 +15,7 @@ import { buildDataProviderConfig, dataProviderFolder, readDataProviderSettings }
 import { setupCommands } from "../data-provider/setup.ts";
 import { hasJoined, readMembership } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
-import { parseDay, parseDuration } from "../input/units.ts";
+import { parseDuration } from "../input/units.ts";
 import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
 import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
 import { leaveCommand } from "../server/leave.ts";
@@ -179,28 +179,8 @@ export function dataProviderCommand(command: Command): void {
 
   command
     .command("audit")
-    .description("list who asked what, when, and how it ended")
+    .description("list who asked what, who agreed, and how it ended")
     .option("--subject <reference>", "only queries about this person")
     .option("--since <date>", "only queries since this day, YYYY-MM-DD")
-    .action(
-      action(async (context, options: { subject?: string; since?: string }) => {
-        // Midnight in the user's time zone.
-        const since =
-          options.since === undefined
-            ? undefined
-            : new Date(`${parseDay(options.since, "--since")}T00:00:00`).getTime() / 1_000;
-        const { auditLog } = await loadDataProvider();
-        const entries = await auditLog({ ...(await getDataAccess(context)), reference: options.subject, since });
-        context.output.result(
-          { entries },
-          entries.length === 0
-            ? ["The log has no such query."]
-            : entries.map(
-                ({ reference, asker, outcome, reason, quotedAt, query }) =>
-                  `${new Date(quotedAt * 1_000).toISOString()}  ${reference}  ${asker}  ` +
-                  `${outcome}${reason === undefined ? "" : ` (${reason})`}  ${numberToHex(query, { size: 32 })}`,
-              ),
-        );
-      }),
-    );
+    .action(action(audit));
 }

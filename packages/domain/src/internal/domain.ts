@@ -40,6 +40,7 @@ import type { QuoteSigner } from "./serving/quote-context.ts";
 import { createQuoteService, type QuoteService } from "./serving/quote-service.ts";
 import { createSubjectService, type SubjectService } from "./serving/subject-service.ts";
 import { listSeveralRecords } from "./several-records.ts";
+import { createConsentLog } from "./storage/consent-log.ts";
 import { createHistory, type History } from "./storage/history.ts";
 import { createHostedKeys } from "./storage/hosted-keys.ts";
 import { createPublications, type Publication, type Publications, type SendRoot } from "./storage/publications.ts";
@@ -256,6 +257,7 @@ class DomainAgent implements Domain {
       datasets: this.datasets,
       subjects: this.#subjects,
       history: this.#history,
+      consents: createConsentLog(state),
       hostedKeys: createHostedKeys(state, this.#subjects, identity.provider),
       records: this.#records,
       publications: this.#publications,

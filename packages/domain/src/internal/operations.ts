@@ -9,6 +9,7 @@ import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
 import { listSeveralRecords } from "./several-records.ts";
+import { createConsentLog, type LoggedConsent } from "./storage/consent-log.ts";
 import { eraseSubjects, purgeDeleted } from "./storage/erase.ts";
 import { countUnconfirmed, type Unconfirmed } from "./storage/freshness.ts";
 import { getCurrentRoot } from "./storage/publications.ts";
@@ -208,15 +209,37 @@ export type AuditCommand = {
 };
 
 /** An entry of the audit log with the subject's reference. */
-export type AuditLogEntry = Omit<AuditEntry, "subjectId"> & { readonly reference: string };
+export type AuditLogEntry = Omit<AuditEntry, "subjectId" | "outcome"> & {
+  readonly reference: string;
+  /** `consented` until an asker uses the consent. `quotedAt` is then the time of the consent. */
+  readonly outcome: AuditEntry["outcome"] | "consented";
+  /** Absent before 0.5.0, and once the person is erased. */
+  readonly consent?: LoggedConsent | undefined;
+};
 
 /** Reads the audit log of an open state. */
-export function readAuditEntries(state: State, { reference, since, limit }: AuditCommand): readonly AuditLogEntry[] {
+export function readAuditEntries(
+  state: State,
+  { reference, since, limit = 1_000 }: AuditCommand,
+): readonly AuditLogEntry[] {
   const subjects = createSubjects(state);
   const subject = reference === undefined ? undefined : subjects.byReference(reference);
   if (reference !== undefined && subject === undefined) return [];
-  return createQuestions(state)
-    .audit({ since, limit, ...(subject === undefined ? {} : { subjectId: subject.id }) })
+
+  const filter = { since, limit, ...(subject && { subjectId: subject.id }) };
+  const consents = createConsentLog(state);
+  const addConsent = (entry: AuditEntry) => {
+    const consent = consents.find(entry.consentHash);
+    return consent === undefined ? entry : { ...entry, consent };
+  };
+  const used = createQuestions(state).audit(filter).map(addConsent);
+  const unused = consents
+    .listUnused(filter)
+    .map((entry) => ({ ...entry, outcome: "consented" as const, quotedAt: entry.consent.at }));
+
+  return [...used, ...unused]
+    .sort((a, b) => b.quotedAt - a.quotedAt)
+    .slice(0, limit)
     .map(({ subjectId, ...entry }) => ({ reference: subjects.byId(subjectId).reference, ...entry }));
 }
 

@@ -2,6 +2,7 @@ import type { Clock, Logger } from "@quorate/core";
 import type { ChainReader } from "../chain/chain-reader.ts";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";
+import type { ConsentLog } from "../storage/consent-log.ts";
 import type { History } from "../storage/history.ts";
 import type { HostedKeys } from "../storage/hosted-keys.ts";
 import type { Publications } from "../storage/publications.ts";
@@ -34,6 +35,7 @@ export type ConsentContext = {
   readonly subjects: Subjects;
   readonly hostedKeys: HostedKeys;
   readonly history: History;
+  readonly consents: ConsentLog;
   readonly records: Records;
   readonly publications: Publications;
   readonly questions: Questions;

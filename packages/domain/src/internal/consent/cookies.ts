@@ -1,13 +1,13 @@
 import { isQuorateError, unixSeconds } from "@quorate/core";
 import type { Request, Response } from "express";
 import type { ConsentContext } from "./context.ts";
-import type { LoginChecks } from "./login.ts";
+import type { LoginAccount, LoginChecks } from "./login.ts";
 
 type Contents = {
   /** A sign-in that has begun. */
   readonly attempt: { readonly secret: string; readonly checks: LoginChecks };
-  /** A sign-in, which is valid for one link. */
-  readonly login: { readonly secret: string; readonly reference: string };
+  /** A sign-in, which is valid for one link. Before 0.5.0 it had no `account`, and needn't have been fresh. */
+  readonly login: { readonly secret: string; readonly reference: string; readonly account?: LoginAccount | undefined };
   /** A redeemed code, which is valid for one link. */
   readonly code: { readonly secret: string; readonly code: string };
   /** The code of a browser that stays signed in, until the person gets another one. */

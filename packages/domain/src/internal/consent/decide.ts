@@ -1,7 +1,8 @@
 import { createSemaphore, unixSeconds } from "@quorate/core";
 import { consentMessage, queryOfQuestion, sealIdentity } from "@quorate/proofs";
 import { toConsentFile } from "@quorate/sdk/queries";
-import { sealConsent } from "@quorate/wire";
+import { consentHashOf, sealConsent } from "@quorate/wire";
+import type { SignIn } from "../storage/consent-log.ts";
 import { isPlaced } from "../storage/publications.ts";
 import type { Agreement } from "../storage/replies.ts";
 import type { ConsentContext } from "./context.ts";
@@ -12,11 +13,11 @@ import type { Review } from "./review.ts";
 const MAX_CONCURRENT_SENDS = 8;
 
 /** Signs and stores a consent. {@link sendAgreements} delivers it, even if the person closes the page. */
-export async function agree(context: ConsentContext, link: Link, review: Review): Promise<void> {
+export async function agree(context: ConsentContext, link: Link, review: Review, signIn: SignIn): Promise<void> {
   const { identity, replies, logger } = context;
   const { request, dataset, secret, replyKey, deadline } = link;
   const { signedInId, subject, key, record, leaf } = review;
-  const { asker, statement } = request;
+  const { asker, askerName, statement } = request;
   const { encryptionKey, expiry: notAfter } = request.questionKey.key;
 
   // Before anything is awaited, so that an import in between removes this copy.
@@ -30,6 +31,16 @@ export async function agree(context: ConsentContext, link: Link, review: Review)
 
   // An asker may collect consents before paying for any, so they count from now.
   context.history.add(subject, query, { statement, asker, record, validFrom: record.validFrom }, context.now());
+
+  const logged = { at: context.now(), signIn, askerName, statement };
+  context.consents.add({
+    subjectId: subject.id,
+    query,
+    leaf,
+    asker,
+    consentHash: consentHashOf(consent),
+    consent: logged,
+  });
   replies.addAgreement({
     invitation: { secret, replyKey, deadline },
     datasetId: dataset.id,

@@ -4,6 +4,7 @@ import { silentLogger } from "@quorate/core";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { FormBrowser } from "../../testing/form-browser.ts";
 import { type IssuerBehavior, startIssuer } from "../../testing/strict-issuer.ts";
+import { readAuditEntries } from "../operations.ts";
 import { createLogin, readReference } from "./login.ts";
 
 const CLIENT = {
@@ -26,11 +27,39 @@ async function signIn(t: TestContext, behavior: IssuerBehavior, settings: object
   await browser.submit({ action: "login" });
 
   const logged = info.mock.calls.find(({ arguments: [event] }) => event === "login_failed")?.arguments[1];
-  return { showsRecord: browser.html.includes("52,000"), html: browser.html, log: JSON.stringify(logged) };
+  return {
+    site,
+    check,
+    browser,
+    issuer,
+    showsRecord: browser.html.includes("52,000"),
+    html: browser.html,
+    log: JSON.stringify(logged),
+  };
 }
 
 test("every sign-in asks for a new login, whatever the issuer's clock says", async (t) => {
   assert.ok((await signIn(t, { sessionAgeS: 60, clockOffsetS: -300 })).showsRecord);
+});
+
+test("a consent's audit entry says when, which login, which asker and which question, bought or not", async (t) => {
+  const { site, check, browser, issuer } = await signIn(t, {});
+  const { asker, statement } = check.invitation.request;
+  const consent = { at: site.world.now(), signIn: { method: "login", issuer, account: "E1" }, statement };
+  const assertLogged = (outcome: string): void => {
+    const [entry, ...others] = readAuditEntries(site.world.state, {});
+    assert.partialDeepStrictEqual(entry, { reference: "E1", outcome, asker, consent });
+    assert.deepEqual(others, []);
+  };
+
+  await Promise.all([browser.submit({ action: "agree" }), browser.submit({ action: "agree" })]);
+  assertLogged("consented");
+  await site.deliver();
+  await check.quote();
+  assertLogged("quoted");
+
+  await site.world.quote();
+  assert.deepEqual(readAuditEntries(site.world.state, { limit: 1 })[0]?.consent?.signIn, { method: "own key" });
 });
 
 test("a session that someone left open shows no record, and both the page and the log say why", async (t) => {

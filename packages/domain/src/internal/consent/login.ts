@@ -11,12 +11,15 @@ export type LoginChecks = {
   readonly startedAt: number;
 };
 
+/** Who logged in: the ID token's `iss` and `sub`. */
+export type LoginAccount = { readonly issuer: string; readonly account: string };
+
 /** The data provider's own login, through OpenID Connect's authorization code flow with PKCE. */
 export type Login = {
   /** @param isSwitching Asks for a new login even with `allowStaleLogin`. */
   start(isSwitching: boolean): Promise<{ readonly url: string; readonly checks: LoginChecks }>;
   /** Redeems the callback's query string, and returns the person's reference. */
-  finish(search: string, checks: LoginChecks): Promise<string>;
+  finish(search: string, checks: LoginChecks, onLogin?: (account: LoginAccount) => void): Promise<string>;
 };
 
 /** One for each way of sending the secret, with the likelier one first. */
@@ -85,13 +88,14 @@ export function createLogin(config: LoginConfig, clock: Clock = systemClock): Lo
       return { url: oidc.buildAuthorizationUrl(clients[0], parameters).href, checks };
     },
 
-    async finish(search, checks) {
+    async finish(search, checks, onLogin) {
       clients ??= await discover(config);
       const tokens = await redeem(clients, new URL(search, redirectUri), checks);
 
       // Expecting a nonce requires an ID token.
       const idToken = tokens.claims() as oidc.IDToken;
       if (!allowStaleLogin) requireFresh(idToken, unixSeconds(clock) - checks.startedAt);
+      onLogin?.({ issuer: idToken.iss, account: idToken.sub });
 
       const [client] = clients;
       const claims = claim in idToken ? idToken : await oidc.fetchUserInfo(client, tokens.access_token, idToken.sub);

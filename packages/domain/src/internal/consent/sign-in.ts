@@ -1,6 +1,7 @@
 import { unixSeconds } from "@quorate/core";
 import { NOBODY } from "@quorate/proofs";
 import { parseEnrollmentCode } from "@quorate/sdk/queries";
+import type { SignIn } from "../storage/consent-log.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";
 import type { Cookies } from "./cookies.ts";
@@ -22,15 +23,19 @@ export function findSession(
   { subjects, clock }: ConsentContext,
   link: Link,
   cookies: Cookies,
-): { readonly subject: StoredSubject | undefined; readonly reference: string } | undefined {
+):
+  | { readonly subject: StoredSubject | undefined; readonly signIn: Exclude<SignIn, { method: "own key" }> }
+  | undefined {
   const login = cookies.get("login");
-  if (login?.secret === link.secret)
-    return { subject: subjects.byReference(login.reference), reference: login.reference };
+  if (login?.secret === link.secret && login.account !== undefined) {
+    const { reference, account } = login;
+    return { subject: subjects.byReference(reference), signIn: { method: "login", reference, ...account } };
+  }
 
   const redeemed = cookies.get("code");
   const code = redeemed?.secret === link.secret ? redeemed.code : cookies.get("device");
   const subject = code === undefined ? undefined : subjects.byCode(code, unixSeconds(clock))?.subject;
-  return subject && { subject, reference: subject.reference };
+  return subject && { subject, signIn: { method: "code", reference: subject.reference } };
 }
 
 /** Signs a browser in with a single-use code. As in every enrollment, the ID details must match: here, the link's. */

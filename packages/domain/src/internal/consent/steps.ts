@@ -4,7 +4,7 @@ import type { ConsentContext } from "./context.ts";
 import type { Cookies } from "./cookies.ts";
 import { agree, decline } from "./decide.ts";
 import { findLinkKey, type Link } from "./links.ts";
-import { classifyLoginError, LOGIN_PROBLEMS, type Login, readRefusal } from "./login.ts";
+import { classifyLoginError, LOGIN_PROBLEMS, type Login, type LoginAccount, readRefusal } from "./login.ts";
 import { reviewLink } from "./review.ts";
 import type { Screen } from "./screens.ts";
 import { findSession, redeemCode, signOut } from "./sign-in.ts";
@@ -39,7 +39,7 @@ export async function showLink(visit: Visit, link: Link, query: URLSearchParams)
   }
 
   const review = await reviewLink(visit, link, session.subject);
-  const signedInAs = session.subject?.papers?.name ?? session.reference;
+  const signedInAs = session.subject?.papers?.name ?? session.signIn.reference;
   if (typeof review === "string") return { kind: "obstacle", link, signedInAs, obstacle: review };
   return { kind: "review", link, signedInAs, review, hasChanged: query.has("agreed") };
 }
@@ -61,9 +61,10 @@ export async function submitForm(visit: Visit, link: Link, form: URLSearchParams
       return problem === undefined ? reload(link) : { kind: "code", link, problem };
     }
     case "agree": {
-      const review = await reviewLink(visit, link, findSession(visit, link, cookies)?.subject);
+      const session = findSession(visit, link, cookies);
+      const review = await reviewLink(visit, link, session?.subject);
       const isAsShown = typeof review !== "string" && review.token === form.get("token");
-      if (isAsShown) await agree(visit, link, review);
+      if (isAsShown && session !== undefined) await agree(visit, link, review, session.signIn);
       return reload(link, "?agreed");
     }
     case "decline":
@@ -82,7 +83,13 @@ export async function finishLogin(visit: Visit, query: URLSearchParams): Promise
 
   cookies.clear("attempt");
   try {
-    cookies.set("login", { secret: attempt.secret, reference: await login.finish(`?${query}`, attempt.checks) });
+    let account: LoginAccount | undefined;
+    const reference = await login.finish(`?${query}`, attempt.checks, (found) => {
+      account = found;
+    });
+
+    cookies.set("login", { secret: attempt.secret, reference, account });
+    visit.logger.info("signed_in", { subject: visit.subjects.byReference(reference)?.id });
     return reload(attempt);
   } catch (error) {
     return failLogin(visit, attempt, error);

@@ -5,6 +5,7 @@ import type { ChainReader } from "../chain/chain-reader.ts";
 import type { Liabilities } from "../chain/liabilities.ts";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";
+import type { ConsentLog } from "../storage/consent-log.ts";
 import type { History } from "../storage/history.ts";
 import type { HostedKeys } from "../storage/hosted-keys.ts";
 import type { Publications } from "../storage/publications.ts";
@@ -35,6 +36,7 @@ export type QuoteServicePorts = {
   readonly subjects: Subjects;
   readonly hostedKeys: HostedKeys;
   readonly history: History;
+  readonly consents: ConsentLog;
   readonly records: Records;
   readonly publications: Publications;
   readonly questions: Questions;

@@ -142,8 +142,15 @@ async function judgeQuestion(
     checkAsker(ports, asker, now);
     liabilities.assertCovered(balances, offer);
 
-    const subject = subjects.byKey(content.subjectKey) ?? ports.hostedKeys.findSubject(content.subjectKey);
+    const keyOwner = subjects.byKey(content.subjectKey);
+    const subject = keyOwner ?? ports.hostedKeys.findSubject(content.subjectKey);
     if (subject === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
+
+    // The consent page logs its own consents.
+    const entry = { subjectId: subject.id, leaf: consent.leaf, query, asker, consentHash: consentHashOf(consent) };
+    if (keyOwner !== undefined)
+      ports.consents.add({ ...entry, consent: { at: now, signIn: { method: "own key" }, statement } });
+
     try {
       return await createQuote(ports, {
         message,
@@ -159,16 +166,7 @@ async function judgeQuestion(
       });
     } catch (error) {
       const reason = isQuorateError(error) ? error.code : "INTERNAL";
-      const { leaf } = consent;
-      questions.refused({
-        subjectId: subject.id,
-        leaf,
-        query,
-        asker,
-        consentHash: consentHashOf(consent),
-        reason,
-        quotedAt: now,
-      });
+      questions.refused({ ...entry, reason, quotedAt: now });
       // A problem with a record must be indistinguishable from any other refusal.
       throw isQuorateError(error) && !(error instanceof RetryableError)
         ? error

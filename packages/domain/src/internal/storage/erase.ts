@@ -14,6 +14,7 @@ const ERASURES = [
   "UPDATE record SET body = x'', leaf = '0', confirmed_at = NULL, valid_until = NULL WHERE subject_id = ?",
   // Whoever can derive the hosted key could test guesses of the value against a leaf.
   "UPDATE audit SET leaf = '0' WHERE subject_id = ?",
+  "DELETE FROM consent_log WHERE subject_id = ?",
   "DELETE FROM history WHERE subject_id = ?",
   "DELETE FROM enrolment_code WHERE subject_id = ?",
   "DELETE FROM held_key WHERE subject_id = ?",

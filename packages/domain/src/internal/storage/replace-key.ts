@@ -14,6 +14,7 @@ const SEALED = [
   { table: "record", column: "body", prefix: "record", key: "id" },
   { table: "question", column: "key", prefix: "question-key", key: "id" },
   { table: "history", column: "body", prefix: "history", key: "query" },
+  { table: "consent_log", column: "body", prefix: "consent", key: "hash" },
 ] as const;
 
 /** Voids whatever a thief could use, or could have issued. */

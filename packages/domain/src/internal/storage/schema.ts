@@ -153,4 +153,12 @@ CREATE TABLE missing (
   PRIMARY KEY (dataset_id, topic)
 ) STRICT, WITHOUT ROWID;
 `,
+  `
+-- hash: of the consent; body: its sign-in, asker and statement
+CREATE TABLE consent_log (
+  id INTEGER PRIMARY KEY, hash TEXT NOT NULL UNIQUE, query TEXT NOT NULL,
+  subject_id INTEGER NOT NULL REFERENCES subject, at INTEGER NOT NULL, body BLOB NOT NULL
+) STRICT;
+CREATE INDEX consent_log_by_subject ON consent_log (subject_id);
+`,
 ];
