@@ -8,8 +8,9 @@ import { eraseCommand } from "../data-provider/erase.ts";
 import { describeUnconfirmed } from "../data-provider/freshness.ts";
 import { importCommand } from "../data-provider/import.ts";
 import { leaveQueryMarket } from "../data-provider/leave.ts";
-import { loginCommand } from "../data-provider/login.ts";
+import { describeMissingLinks, loginCommand } from "../data-provider/login.ts";
 import { mappingCommand } from "../data-provider/mapping.ts";
+import { checkForNewKeys, describeReplacedKeys } from "../data-provider/new-keys.ts";
 import { start } from "../data-provider/run.ts";
 import { buildDataProviderConfig, dataProviderFolder, readDataProviderSettings } from "../data-provider/settings.ts";
 import { setupCommands } from "../data-provider/setup.ts";
@@ -140,16 +141,21 @@ export function dataProviderCommand(command: Command): void {
     .action(
       action(async (context) => {
         const { domainStatus } = await loadDataProvider();
-        const { maxRecordAgeS } = readDataProviderSettings(context.home);
+        const settings = readDataProviderSettings(context.home);
+        const { maxRecordAgeS } = settings;
         const status = await domainStatus({ ...(await getDataAccess(context)), maxRecordAgeS });
         const { datasets, subjects, enrolled, sharing, severalRecords = [], toEnrol: toEnroll, questions } = status;
-        context.output.result(status, [
+        const keysReplaced = await checkForNewKeys(context, settings.offers);
+
+        context.output.result({ ...status, ...(keysReplaced && { keysReplaced }) }, [
           ...datasets.map(({ name, records, pending }) => `${name}: ${records} records, ${pending} not published yet`),
           `${subjects} people, ${enrolled} enrolled`,
           `Queries: ${Object.entries(questions)
             .map(([phase, count]) => `${count} ${phase}`)
             .join(", ")}`,
+          ...(keysReplaced ? [describeReplacedKeys(context)] : []),
           ...datasets.flatMap(describeUnconfirmed),
+          ...describeMissingLinks(context, settings),
           ...(toEnroll.length === 0
             ? []
             : [

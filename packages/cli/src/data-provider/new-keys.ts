@@ -3,7 +3,8 @@
 import { isVerifierReplaced } from "@quorate/sdk/internal";
 import { type Address, keccak256 } from "viem";
 import { findDirectory } from "../directory/store.ts";
-import type { Context } from "../framework/context.ts";
+import { syncListing } from "../directory/sync.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
 import { fetchKeyFiles, findKeyFolder } from "../network/key-files.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import type { OfferSettings } from "./settings.ts";
@@ -28,6 +29,20 @@ export async function replaceVerifiers(
 export async function hasReplacedKeys(context: Context, offers: readonly OfferSettings[]): Promise<boolean> {
   const moved = await replaceVerifiers(context, offers);
   return moved.some((offer, index) => offer !== offers[index]);
+}
+
+/** The same after reading the market's news. It only warns if it can't, since a status has to work offline. */
+export async function checkForNewKeys(context: Context, offers: readonly OfferSettings[]): Promise<boolean> {
+  try {
+    if (findDirectory(context) !== undefined) await syncListing(context);
+    return await hasReplacedKeys(reloadContext(context), offers);
+  } catch (error) {
+    context.signal.throwIfAborted();
+    context.output.warn(
+      `Can't tell whether the market has replaced your keys. ${(error as Error).message.split("\n")[0]}`,
+    );
+    return false;
+  }
 }
 
 export function describeReplacedKeys({ next }: Context): string {

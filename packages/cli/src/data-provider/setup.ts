@@ -86,7 +86,9 @@ export async function setup(typed: Context, named: string | undefined, options: 
 
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
   const offered = options.ceremony === undefined ? (known?.offers ?? []) : [];
-  const current = options.verifier === undefined ? await moveOffers(context, offered) : offered;
+  // Replacing a stolen agent key is urgent, and verifying new proving keys takes minutes.
+  const isNewAgent = options.agentKey !== undefined && options.agentKey !== known?.agentKey;
+  const current = options.verifier === undefined && !isNewAgent ? await moveOffers(context, offered) : offered;
   const verifier = await askVerifiers(context, definition, options.verifier ?? [], current);
   const { symbol } = await chooseToken(context, options.token);
   const price =
