@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type RequestListener } from "node:http";
+import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
 import { type AddressInfo, Socket } from "node:net";
 import { FatalError } from "@quorate/core";
 import { getNetwork } from "./callers.ts";
@@ -43,6 +43,21 @@ function closeIfUnread(request: IncomingMessage): void {
   }, LINGER.stepMs);
 }
 
+/** What a request has to bring in each period, or 32 kbit/s. Several uploads may share a slow link. */
+const PROGRESS = { bytes: 120_000, periodMs: 30_000 };
+
+/** Disconnects a client whose body stalls or only drips. */
+function requireProgress(request: IncomingMessage, response: ServerResponse): void {
+  const { socket } = request;
+  let due = socket.bytesRead + PROGRESS.bytes;
+  const timer = setInterval(() => {
+    if (!request.complete && socket.bytesRead < due) socket.destroy();
+    if (request.complete || socket.destroyed) clearInterval(timer);
+    due = socket.bytesRead + PROGRESS.bytes;
+  }, PROGRESS.periodMs).unref();
+  response.once("close", () => clearInterval(timer));
+}
+
 /**
  * Starts a server for the public internet. It disconnects slow clients, and keeps a few from taking all connections.
  *
@@ -60,10 +75,11 @@ export async function listenHttp(listener: RequestListener, options: ListenOptio
     response.once("finish", () => {
       if (!request.complete) closeIfUnread(request);
     });
+    requireProgress(request, response);
     listener(request, response);
   });
   server.headersTimeout = 10_000;
-  server.requestTimeout = 30_000;
+  server.requestTimeout = 300_000;
   // Load balancers reuse a connection for 60 s. A server that closes it first turns the next request into a 502.
   server.keepAliveTimeout = 75_000;
   server.maxHeadersCount = 64;

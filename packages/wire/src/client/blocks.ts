@@ -5,7 +5,8 @@ import { MAX_MESSAGE_BYTES } from "../limits.ts";
 import { blockStateSchema } from "../pages.ts";
 import { routes, routeUrl } from "../routes.ts";
 import type { FanOut } from "./fan-out.ts";
-import { badResponse, exchangeBytes, parseJson } from "./transport.ts";
+import { MIN_RATES } from "./progress.ts";
+import { badResponse, type Exchange, exchangeBytes, parseJson } from "./transport.ts";
 import type { CallOptions, PutBlockOptions, RelayClient } from "./types.ts";
 
 /** Creates a relay client's calls for blocks. */
@@ -14,7 +15,15 @@ export function createBlockCalls(
   fetch_: typeof fetch,
   timeoutMs: number,
 ): Pick<RelayClient, "putBlock" | "getBlock" | "checkBlock"> {
-  async function fetchBlock(url: string, cid: string, signal: AbortSignal): Promise<Uint8Array> {
+  /** The size of all uploads that share the link right now. */
+  let uploadingBytes = 0;
+
+  async function fetchBlock(
+    cid: string,
+    url: string,
+    signal: AbortSignal,
+    onBytes: Exchange["onBytes"],
+  ): Promise<Uint8Array> {
     const target = routeUrl(url, routes.getBlock, { cid }, { format: "raw" });
     const bytes = await exchangeBytes(fetch_, {
       url: target,
@@ -22,6 +31,8 @@ export function createBlockCalls(
       headers: { accept: "application/vnd.ipld.raw" },
       signal,
       timeoutMs,
+      minRate: MIN_RATES.block,
+      onBytes,
       maxBytes: MAX_BLOCK_BYTES,
     });
 
@@ -42,6 +53,25 @@ export function createBlockCalls(
     }
   }
 
+  /** Gives an upload the time that a slow link needs for it and the others, for as long as it `isAwaited`. */
+  async function upload(url: string, body: Blob, signal: AbortSignal, isAwaited: () => boolean): Promise<void> {
+    const startedAt = performance.now();
+    let sharedBytes = 0;
+    const mayBeUploading = (): boolean => {
+      sharedBytes = Math.max(sharedBytes, uploadingBytes);
+      return isAwaited() && performance.now() - startedAt < Math.min(sharedBytes / MIN_RATES.link, 30 * timeoutMs);
+    };
+
+    const headers = { "content-type": "application/vnd.ipld.raw", accept: "application/json" };
+    const limits = { timeoutMs: 3 * timeoutMs, mayBeUploading, maxBytes: MAX_MESSAGE_BYTES };
+    uploadingBytes += body.size;
+    try {
+      await exchangeBytes(fetch_, { url, method: "PUT", headers, body, signal, ...limits });
+    } finally {
+      uploadingBytes -= body.size;
+    }
+  }
+
   return {
     putBlock: async (cid, bytes, { signal, until }: PutBlockOptions = {}) => {
       if (!(await verifyBlockAsync(cid, bytes))) {
@@ -50,26 +80,22 @@ export function createBlockCalls(
 
       // It's read when sent, so a page's main thread copies it once for all relays.
       const body = new Blob([new Uint8Array(bytes)]);
-      return writeAll(`The block ${cid}`, signal, async (url, inner) => {
-        if (until !== undefined && (await getBlockExpiry(url, cid, inner)) >= until) return;
+      // Uploads that share a link end at about the same time. One that lags far behind has a hung relay.
+      let storedAt = Infinity;
+      const isAwaited = (): boolean => performance.now() < storedAt + timeoutMs;
 
-        await exchangeBytes(fetch_, {
-          url: routeUrl(url, routes.putBlock, { cid }),
-          method: "PUT",
-          headers: { "content-type": "application/vnd.ipld.raw", accept: "application/json" },
-          body,
-          signal: inner,
-          timeoutMs: 3 * timeoutMs,
-          maxBytes: MAX_MESSAGE_BYTES,
-        });
+      return writeAll(`The block ${cid}`, signal, async (url, inner) => {
+        const isKept = until !== undefined && (await getBlockExpiry(url, cid, inner)) >= until;
+        if (!isKept) await upload(routeUrl(url, routes.putBlock, { cid }), body, inner, isAwaited);
+        storedAt = performance.now();
       });
     },
 
-    getBlock: (cid, { signal }: CallOptions = {}) => askAny(cid, signal, fetchBlock),
+    getBlock: (cid, { signal }: CallOptions = {}) => askAny(cid, signal, (...from) => fetchBlock(cid, ...from)),
 
     checkBlock: (cid, { signal }: CallOptions = {}) =>
-      askAny(cid, signal, async (...where) => {
-        if ((await getBlockExpiry(...where)) === 0) await fetchBlock(...where);
+      askAny(cid, signal, async (url, inner, onBytes) => {
+        if ((await getBlockExpiry(url, cid, inner)) === 0) await fetchBlock(cid, url, inner, onBytes);
       }),
   };
 }

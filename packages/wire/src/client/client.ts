@@ -17,7 +17,7 @@ import { encodeTerms, type TermsStatement } from "../provider-terms.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { createBlockCalls } from "./blocks.ts";
 import { watchClocks } from "./clocks.ts";
-import { createFanOut } from "./fan-out.ts";
+import { createFanOut, RelayHealth } from "./fan-out.ts";
 import { isMissingRoute, newestRecords, newestTerms, readProfile, readProfiles, readTermsList } from "./profiles.ts";
 import { createSubscription } from "./subscription.ts";
 import { noneAnswered, readTopic, VerifiedMessages } from "./topic.ts";
@@ -33,6 +33,9 @@ import type {
 
 /** Maximum relays per client. */
 const MAX_RELAYS = 16;
+
+/** So that a hung relay costs a process one timeout, however many clients it creates. */
+const sharedHealth = new RelayHealth();
 
 /** Anyone can post to a topic, so one relay's messages say nothing about the others'. */
 const neverSufficient = (): boolean => false;
@@ -65,7 +68,9 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   const clocks = watchClocks(given, clock);
   const fetch_ = clocks.fetch;
   const verified = new VerifiedMessages();
-  const fanOut = createFanOut({ getUrls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
+  const isCustom = (options.fetch ?? options.timeoutMs ?? options.graceMs) !== undefined;
+  const health = isCustom ? undefined : sharedHealth;
+  const fanOut = createFanOut({ health, getUrls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
   const { withSignal, probeAll, askAll, writeAll } = fanOut;
 
   function send(method: "POST" | "PUT", url: string, json: string, signal: AbortSignal): Promise<unknown> {
@@ -99,8 +104,8 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     list: (topic, { signal, cursors } = {}) =>
       withSignal(signal, async (inner) => {
         const { values, errors } = await askAll(inner, neverSufficient, (url) =>
-          withDeadline(inner, timeoutMs, async (limited) => {
-            const request = { fetch: fetch_, url, topic, after: cursors?.get(url), timeoutMs, signal: limited };
+          withDeadline(fetch_, inner, timeoutMs, async (limited) => {
+            const request = { url, topic, after: cursors?.get(url), timeoutMs, ...limited };
             return { url, ...(await readTopic(request, domain, unixSeconds(clock), verified)) };
           }),
         );
@@ -144,8 +149,8 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll<ReadonlyMap<string, TermsStatement>>(inner, hasEntries, (url) =>
-          withDeadline(inner, 2 * timeoutMs, (limited) =>
-            readTermsList({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: limited }),
+          withDeadline(fetch_, inner, 2 * timeoutMs, (limited) =>
+            readTermsList({ url, domain, nowS, timeoutMs, ...limited }),
           ),
         );
         if (values.length === 0) throw noneAnswered("The terms", errors);
@@ -156,8 +161,8 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       withSignal(signal, async (inner) => {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll(inner, hasProfiles, (url) =>
-          withDeadline(inner, 2 * timeoutMs, (limited) =>
-            readProfiles({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: limited }),
+          withDeadline(fetch_, inner, 2 * timeoutMs, (limited) =>
+            readProfiles({ url, domain, nowS, timeoutMs, ...limited }),
           ),
         );
         if (values.length === 0) throw noneAnswered("The profiles", errors);
@@ -169,9 +174,12 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         const nowS = unixSeconds(clock);
         const { values, errors } = await askAll(inner, hasProfile, async (url) => {
           try {
-            return await withDeadline(inner, timeoutMs, (limited) =>
-              withRetries(attempts, limited, () =>
-                readProfile({ fetch: fetch_, url, domain, nowS, timeoutMs, signal: limited }, provider),
+            return await withDeadline(fetch_, inner, timeoutMs, (limited) =>
+              withRetries(
+                attempts,
+                AbortSignal.any([inner, AbortSignal.timeout(timeoutMs)]),
+                () => readProfile({ url, domain, nowS, timeoutMs, ...limited }, provider),
+                { logger },
               ),
             );
           } catch (error) {
@@ -231,23 +239,27 @@ function assertSize(json: string, maxBytes: number, code: "INVALID_MESSAGE" | "I
   if (size > maxBytes) throw relayError(code, `The ${what} has ${size} bytes as JSON, but the limit is ${maxBytes}.`);
 }
 
-/** Runs a call that may take several exchanges under one deadline. */
+/** Runs a call that may take several exchanges. One that is under way may finish, but none begins after the deadline. */
 async function withDeadline<T>(
+  fetch_: typeof fetch,
   signal: AbortSignal,
   deadlineMs: number,
-  call: (signal: AbortSignal) => Promise<T>,
+  call: (limited: { readonly fetch: typeof fetch; readonly signal: AbortSignal }) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
   const onAbort = (): void => controller.abort(signal.reason);
   signal.addEventListener("abort", onAbort, { once: true });
-  const timer = setTimeout(
-    () => controller.abort(new RetryableError("RELAY_TIMEOUT", `A relay did not finish within ${deadlineMs} ms.`)),
-    deadlineMs,
-  );
+
+  const dueAt = performance.now() + deadlineMs;
+  const fetchInTime: typeof fetch = (input, init) => {
+    if (performance.now() < dueAt) return fetch_(input, init);
+    controller.abort(new RetryableError("RELAY_TIMEOUT", `A relay did not finish within ${deadlineMs} ms.`));
+    throw controller.signal.reason;
+  };
+
   try {
-    return await call(controller.signal);
+    return await call({ fetch: fetchInTime, signal: controller.signal });
   } finally {
-    clearTimeout(timer);
     signal.removeEventListener("abort", onAbort);
   }
 }

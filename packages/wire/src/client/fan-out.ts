@@ -1,6 +1,7 @@
 // Spreads a call over several relays, and remembers which of them are healthy.
 import { FatalError, type Logger, Pulse, type QuorateError, RetryableError } from "@quorate/core";
-import { hedgeRequests } from "./hedge.ts";
+import { type Download, hedgeRequests } from "./hedge.ts";
+import { MIN_RATES } from "./progress.ts";
 import { asQuorateError, withRetries } from "./transport.ts";
 import type { PublishReport } from "./types.ts";
 
@@ -16,6 +17,20 @@ type Outcome<T> = { readonly url: string; readonly value?: T; readonly error?: Q
  */
 type Lag = "slow" | "overdue" | "silent";
 
+/** What is known about relays, by URL. */
+export class RelayHealth {
+  /** Consecutive failures. */
+  readonly failures: Map<string, number> = new Map();
+  readonly lags: Map<string, Lag> = new Map();
+  /** How long its last block took to begin. */
+  readonly latenciesMs: Map<string, number> = new Map();
+  /** How long its last block took, if that was long. */
+  readonly transfersMs: Map<string, number> = new Map();
+}
+
+/** How long a block may make no progress before the next relay is asked, on top of two round trips. */
+const HEDGE_MS = 1_000;
+
 /** The share of the grace period that an unresponsive relay gets, in case it has recovered. */
 const SHORT_GRACE = 0.1;
 
@@ -25,6 +40,7 @@ type FanOutOptions = {
   readonly timeoutMs: number;
   readonly attempts: number;
   readonly graceMs: number;
+  readonly health?: RelayHealth | undefined;
   /** Ends every call. */
   readonly signal: AbortSignal | undefined;
 };
@@ -47,11 +63,7 @@ export type FanOut = {
     call: (url: string) => Promise<T>,
   ): Promise<{ values: readonly T[]; errors: readonly QuorateError[] }>;
   /** Asks about a block until one relay has it. */
-  askAny<T>(
-    cid: string,
-    signal: AbortSignal | undefined,
-    ask: (url: string, cid: string, signal: AbortSignal) => Promise<T>,
-  ): Promise<T>;
+  askAny<T>(cid: string, signal: AbortSignal | undefined, download: Download<T>): Promise<T>;
   /** Writes to every relay. Once one accepts, the others get only a grace period. */
   writeAll(
     what: string,
@@ -63,9 +75,8 @@ export type FanOut = {
 /** Creates the fan-out of one client. */
 export function createFanOut(options: FanOutOptions): FanOut {
   const { getUrls, logger, timeoutMs, attempts, graceMs } = options;
-  /** Consecutive failures per relay. Blocks are requested from healthy relays first. */
-  const failures = new Map<string, number>();
-  const lags = new Map<string, Lag>();
+  const { failures, lags, latenciesMs, transfersMs } = options.health ?? new RelayHealth();
+  let downloads = 0;
 
   const isUnresponsive = (url: string): boolean => lags.get(url) === "overdue" || lags.get(url) === "silent";
   const getGraceMs = (url: string): number => (isUnresponsive(url) ? SHORT_GRACE * graceMs : graceMs);
@@ -175,19 +186,42 @@ export function createFanOut(options: FanOutOptions): FanOut {
     }
   }
 
-  function askAny<T>(
-    cid: string,
-    signal: AbortSignal | undefined,
-    ask: (url: string, cid: string, signal: AbortSignal) => Promise<T>,
-  ): Promise<T> {
-    const order = [...getUrls()].sort((a, b) => (failures.get(a) ?? 0) - (failures.get(b) ?? 0));
-    return withSignal(signal, (inner) =>
-      hedgeRequests(cid, order, inner, async (url, limited) => {
-        const outcome = await attempt(url, () => withRetries(attempts, limited, () => ask(url, cid, limited)));
-        if (outcome.error !== undefined) throw outcome.error;
-        return outcome.value as T;
-      }),
-    );
+  async function askAny<T>(cid: string, signal: AbortSignal | undefined, download: Download<T>): Promise<T> {
+    const compare = (by: ReadonlyMap<string, number>, a: string, b: string) => (by.get(a) ?? 0) - (by.get(b) ?? 0);
+    const order = getUrls().toSorted((a, b) => compare(failures, a, b) || compare(transfersMs, a, b));
+    const latencies = order.flatMap((url) => latenciesMs.get(url) ?? []);
+    const delayMs = HEDGE_MS + (latencies.length === 0 ? 0 : Math.min(2 * Math.min(...latencies), timeoutMs / 2));
+    const getMinRate = (): number => MIN_RATES.link / downloads;
+
+    downloads += 1;
+    try {
+      return await withSignal(signal, (inner) =>
+        hedgeRequests(cid, order, { signal: inner, delayMs, getMinRate }, observe(download)),
+      );
+    } finally {
+      downloads -= 1;
+    }
+  }
+
+  /** Retries a download, and records how its relay did. */
+  function observe<T>(download: Download<T>): Download<T> {
+    return async (url, signal, onBytes) => {
+      const startedAt = performance.now();
+      let hasBegun = false;
+      const count = (bytes: number): void => {
+        if (!hasBegun) latenciesMs.set(url, performance.now() - startedAt);
+        hasBegun = true;
+        onBytes(bytes);
+      };
+
+      const retrying = () => withRetries(attempts, signal, () => download(url, signal, count), { logger });
+      const { value, error } = await attempt(url, retrying);
+      if (error !== undefined) throw error;
+
+      const tookMs = performance.now() - startedAt;
+      transfersMs.set(url, tookMs > HEDGE_MS ? tookMs : 0);
+      return value as T;
+    };
   }
 
   async function writeAll(
@@ -199,12 +233,10 @@ export function createFanOut(options: FanOutOptions): FanOut {
       // Retrying a hung relay in the background would keep a finished command from exiting.
       let hasReturned = false;
       const writeTo = (url: string): Promise<unknown> =>
-        withRetries(
-          attempts,
-          inner,
-          () => write(url, inner),
-          () => hasReturned && isUnresponsive(url),
-        );
+        withRetries(attempts, inner, () => write(url, inner), {
+          isHopeless: () => hasReturned && isUnresponsive(url),
+          logger,
+        });
 
       const outcomes = await gather(inner, writeTo, getGraceMs);
       hasReturned = true;

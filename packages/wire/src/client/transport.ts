@@ -1,6 +1,16 @@
-import { FatalError, getBackoffMs, isQuorateError, pause, QuorateError, RetryableError, readJson } from "@quorate/core";
+import {
+  FatalError,
+  getBackoffMs,
+  isQuorateError,
+  type Logger,
+  pause,
+  QuorateError,
+  RetryableError,
+  readJson,
+} from "@quorate/core";
 import { domainErrors } from "../domain/errors.ts";
 import { relayErrorBodySchema, relayErrors } from "../errors.ts";
+import { MIN_RATES, startProgressTimer } from "./progress.ts";
 
 /** The kind of server, for error messages. */
 export type Party = "relay" | "domain";
@@ -14,8 +24,13 @@ export type Exchange = {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | Blob | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Covers everything from connecting to the response's last byte. */
+  /** How long the exchange may go without progress. */
   readonly timeoutMs: number;
+  /** What counts as progress, in bytes of the response per millisecond. */
+  readonly minRate?: number | undefined;
+  /** `fetch` doesn't report an upload's progress, so this decides whether it gets another timeout. */
+  readonly mayBeUploading?: (() => boolean) | undefined;
+  readonly onBytes?: ((count: number) => void) | undefined;
   /** Maximum response size. */
   readonly maxBytes: number;
 };
@@ -39,7 +54,7 @@ function describeParty(party: Party | undefined, host: string): string {
  */
 export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): Promise<Uint8Array<ArrayBuffer>> {
   const host = new URL(exchange.url).host;
-  const { party, signal, timeoutMs } = exchange;
+  const { party, signal, timeoutMs, minRate = MIN_RATES.response } = exchange;
   signal?.throwIfAborted();
   const controller = new AbortController();
   const timeout = (): RetryableError =>
@@ -48,7 +63,14 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
       `The ${describeParty(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. ` +
         `Try again${party === "domain" ? "" : ", or use other relays"}.`,
     );
-  const timer = setTimeout(() => controller.abort(timeout()), timeoutMs);
+
+  const onStall = (): void => (exchange.mayBeUploading?.() ? progress.restart() : controller.abort(timeout()));
+  const progress = startProgressTimer(timeoutMs, () => minRate, onStall);
+  const onBytes = (count: number): void => {
+    progress.count(count);
+    exchange.onBytes?.(count);
+  };
+
   const onAbort = (): void => controller.abort(signal?.reason);
   signal?.addEventListener("abort", onAbort, { once: true });
   // Race against the signal, in case `fetch` ignores it.
@@ -57,7 +79,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   });
   aborted.catch(() => {});
   try {
-    return await Promise.race([perform(fetch_, exchange, controller.signal, host), aborted]);
+    return await Promise.race([perform(fetch_, { ...exchange, onBytes }, controller.signal, host), aborted]);
   } catch (error) {
     // Close the connection if the response wasn't fully read.
     controller.abort();
@@ -70,7 +92,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
       { cause: error },
     );
   } finally {
-    clearTimeout(timer);
+    progress.stop();
     signal?.removeEventListener("abort", onAbort);
   }
 }
@@ -91,7 +113,7 @@ async function perform(
     credentials: "omit",
     referrerPolicy: "no-referrer",
   });
-  if (response.ok) return readBounded(response, exchange.maxBytes, host, exchange.party);
+  if (response.ok) return readBounded(response, exchange.maxBytes, host, exchange.party, exchange.onBytes);
   throw await toResponseError(response, host, exchange.party);
 }
 
@@ -133,6 +155,7 @@ async function readBounded(
   maxBytes: number,
   host: string,
   party: Party | undefined,
+  onBytes?: Exchange["onBytes"],
 ): Promise<Uint8Array<ArrayBuffer>> {
   const tooLarge = (): FatalError =>
     new FatalError(
@@ -156,6 +179,7 @@ async function readBounded(
       throw tooLarge();
     }
     chunks.push(value);
+    onBytes?.(value.byteLength);
   }
   const bytes = new Uint8Array(size);
   let offset = 0;
@@ -209,7 +233,7 @@ export async function withRetries<T>(
   attempts: number,
   signal: AbortSignal | undefined,
   call: () => Promise<T>,
-  isHopeless: () => boolean = () => false,
+  { isHopeless, logger }: { readonly isHopeless?: () => boolean; readonly logger?: Logger } = {},
 ): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -217,7 +241,9 @@ export async function withRetries<T>(
     } catch (error) {
       // "Not found" is a definite response, so an immediate retry wouldn't help.
       const final = !(error instanceof RetryableError) || error.details?.status === 404 || attempt >= attempts;
-      if (final || signal?.aborted || isHopeless()) throw error;
+      if (final || signal?.aborted || isHopeless?.()) throw error;
+
+      logger?.info("request_retried", { attempt, code: error.code, reason: error.message });
       const asked = error.details?.retryAfterMs;
       await pause(Math.max(getJitteredBackoffMs(attempt, 200, 5_000), typeof asked === "number" ? asked : 0), signal);
     }

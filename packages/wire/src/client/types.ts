@@ -18,7 +18,7 @@ export type RelayClientOptions = {
   readonly logger?: Logger | undefined;
   /** Aborts all of the client's calls. */
   readonly signal?: AbortSignal | undefined;
-  /** Timeout per request, including the response. A long poll adds its wait. Default: 10,000. */
+  /** How long a request may go without progress. A long poll adds its wait. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /** Attempts per request before a relay counts as failed. Default: 3. */
   readonly attempts?: number | undefined;
