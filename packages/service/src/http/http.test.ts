@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import { after, test } from "node:test";
 import { isQuorateError } from "@quorate/core";
@@ -85,4 +86,24 @@ test("treats an aborted upload as a client error", async () => {
   socket.write("half", () => socket.resetAndDestroy());
   await until(() => refused.length > 0);
   assert.deepEqual(refused, ["MALFORMED_URL"]);
+});
+
+test("keeps a slow upload for as long as it makes progress, and drops one that only drips", async (t) => {
+  const { promise: arrived, resolve } = Promise.withResolvers<IncomingMessage>();
+  const server = await listenHttp(resolve, { host: "127.0.0.1", port: 0, connections: 1 });
+  servers.push(server);
+  t.mock.timers.enable({ apis: ["setInterval"] });
+
+  const client = connect(Number(new URL(server.url).port), "127.0.0.1").on("error", () => {});
+  client.write("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n\r\n");
+  const { socket } = (await arrived).resume();
+
+  const survives = async (bytes: number): Promise<boolean> => {
+    const expected = socket.bytesRead + bytes;
+    client.write(Buffer.alloc(bytes));
+    await until(() => socket.bytesRead === expected);
+    t.mock.timers.tick(30_000);
+    return !socket.destroyed;
+  };
+  assert.deepEqual([await survives(120_000), await survives(120_000), await survives(119_999)], [true, true, false]);
 });

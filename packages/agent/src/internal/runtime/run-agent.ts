@@ -36,8 +36,8 @@ import { PublicStatus } from "./public-status.ts";
 import { readReadiness } from "./readiness.ts";
 import { createWorkersPort } from "./workers.ts";
 
-/** Relay timeout in health checks, so that a hanging relay doesn't hide the responsive ones. */
-const HEALTH_RELAY_TIMEOUT_MS = 3_000;
+/** How long a health check waits for the other relays, once one has answered. */
+const HEALTH_GRACE_MS = 1_000;
 
 /** Overrides for the defaults of {@link runAgent}. */
 export type RunAgentPorts = {
@@ -203,7 +203,7 @@ async function lead(
           domain,
           clock,
           signal: inner,
-          timeoutMs: HEALTH_RELAY_TIMEOUT_MS,
+          graceMs: HEALTH_GRACE_MS,
         }),
         account: account.address,
         problem: local.problem,

@@ -1,5 +1,5 @@
 import { encryptedBytes, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
-import { findTermsProblem, limitSignal } from "@quorate/sdk/internal";
+import { findTermsProblem } from "@quorate/sdk/internal";
 import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import {
   compareTerms,
@@ -18,9 +18,6 @@ import { toDurationFlag, toSizeFlag } from "../../input/units.ts";
 import { getRelayClient } from "../../network/relay-client.ts";
 import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
-
-/** How long to wait for providers' terms. A job can be requested without them. */
-const TIMEOUT_MS = 5_000;
 
 /** Formats the option that sets a job parameter to a given value. */
 export function createOptionFormatter(token: Pick<Token, "decimals">): (change: TermsChange) => string {
@@ -64,7 +61,7 @@ function describeWork(pkg: Package): Omit<PlannedJob, "wishes"> {
 }
 
 async function onlineProviders(context: Context): Promise<readonly KnownProvider[] | undefined> {
-  const signal = limitSignal(context.signal, TIMEOUT_MS);
+  const { signal } = context;
   try {
     return (await listProviders(getRelayClient(context), { signal })).filter(({ isOnline }) => isOnline);
   } catch {

@@ -2,7 +2,6 @@
 
 import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
-import { limitSignal } from "@quorate/sdk/internal";
 import {
   type CheckedResult,
   type CollectResultOptions,
@@ -277,12 +276,8 @@ async function deliverResult({ home }: Context, jobId: Hex, print: () => Promise
   }
 }
 
-/** A result is shown as it is if its package takes longer than this to fetch. */
-const PACKAGE_TIMEOUT_MS = 5_000;
-
 export function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex): PackageSource {
-  return () =>
-    requester.fetchPackage(jobId, { signal: limitSignal(signal, PACKAGE_TIMEOUT_MS) }).catch(() => undefined);
+  return () => requester.fetchPackage(jobId, { signal }).catch(() => undefined);
 }
 
 /** The token that a job is paid in. */

@@ -1,5 +1,5 @@
 import { fetchInvitation, type Invitation, type Reply, sendReply } from "@quorate/sdk/internal/checks";
-import { createRelayClient, type RelayClient } from "@quorate/wire";
+import { createRelayClient } from "@quorate/wire";
 import type { DomainConfig } from "../config.ts";
 import type { Agreement } from "../storage/replies.ts";
 
@@ -11,9 +11,6 @@ export type Mailbox = {
   fetch(secret: string): Promise<Invitation>;
   send(invitation: Agreement["invitation"], reply: Reply): Promise<void>;
 };
-
-/** A person is waiting, so a silent relay gets little time. */
-const TIMEOUT_MS = 5_000;
 
 /**
  * Creates the mailbox on the configured relays. A link never names a server to contact.
@@ -37,12 +34,11 @@ export function createMailbox(
     }
     return urls;
   };
-  const connect = (): RelayClient =>
-    createRelayClient({ urls: readUrls(), domain, signal, timeoutMs: TIMEOUT_MS, attempts: 1 });
+  const client = createRelayClient({ urls, getUrls: readUrls, domain, signal });
 
   return {
     listRelays: () => readUrls().map((url) => new URL(url).origin),
-    fetch: (secret) => fetchInvitation(connect(), secret),
-    send: (invitation, reply) => sendReply(connect(), invitation, reply),
+    fetch: (secret) => fetchInvitation(client, secret),
+    send: (invitation, reply) => sendReply(client, invitation, reply),
   };
 }

@@ -42,7 +42,7 @@ export async function prepareRun(
   const price = async (work: SizedWork): Promise<RunTerms> => {
     const priced = await priceRun(client, draft, work, call);
     // A batch's jobs queue at the providers, so they keep the long windows.
-    const terms = "tasks" in draft ? priced : await withWindows(client, priced, work.pkg);
+    const terms = "tasks" in draft ? priced : await withWindows(client, call, priced, work.pkg);
     if (opensNow) await requireTakers(client, work.pkg, resolveRunTerms(terms).options, call);
     return terms;
   };
@@ -61,17 +61,25 @@ export async function prepareRun(
   if (client.contract === undefined) await checkSeed(client.client, sized.pkg, requireAccount(client.client).address);
 
   const plan = { ...sized, options: terms.options };
-  await draft.hooks?.confirmPlan?.(plan, await compareWithTrusted(client, sized.pkg, resolveRunTerms(terms).options));
+  await draft.hooks?.confirmPlan?.(
+    plan,
+    await compareWithTrusted(client, sized.pkg, resolveRunTerms(terms).options, call),
+  );
   return plan;
 }
 
 /** Fills in the windows that the caller left open. Like the settlement fee, they aren't part of a run's identity. */
-async function withWindows(client: JobClient, terms: RunTerms, pkg: Package): Promise<RunTerms> {
+async function withWindows(
+  client: JobClient,
+  call: Pick<RunOptions, "signal">,
+  terms: RunTerms,
+  pkg: Package,
+): Promise<RunTerms> {
   const fitted = fitWindows({
     chainId: client.client.chainId,
     wallTimeMs: pkg.manifest.limits.wallTimeMs,
     packageBytes: encryptedBytes(pkg),
-    providers: await listTrusted(client),
+    providers: await listTrusted(client, call),
     limits: await getWindowLimits(getContext(client)),
   });
 

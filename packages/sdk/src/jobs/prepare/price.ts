@@ -37,31 +37,43 @@ export async function priceRun(client: JobClient, draft: DraftTerms, work: Work,
 
   const priceCeiling =
     draft.options.priceCeiling ?? earlier?.priceCeiling ?? (await suggestPrice(client, draft, pkg, call));
-  return addFees(client, { ...draft, package: pkg, options: { ...draft.options, priceCeiling } }, jobs, earlier);
+  return addFees(client, { ...draft, package: pkg, options: { ...draft.options, priceCeiling } }, jobs, earlier, call);
 }
 
 /** Fills in the fees that follow gas. At the price of an earlier request, they stay as they were. */
-export async function addFees(client: JobClient, terms: RunTerms, jobs: number, earlier?: Request): Promise<RunTerms> {
+export async function addFees(
+  client: JobClient,
+  terms: RunTerms,
+  jobs: number,
+  earlier?: Request,
+  call: Call = {},
+): Promise<RunTerms> {
   const agreed = earlier?.priceCeiling === terms.options.priceCeiling ? earlier : undefined;
-  return addNoResultFee(client, await addSettlementFee(client, terms, jobs, agreed), agreed);
+  return addNoResultFee(client, call, await addSettlementFee(client, call, terms, jobs, agreed), agreed);
 }
 
 /** Raises the default to what settling costs if `maxTotal` has room. Otherwise providers add the rest to their prices. */
-async function addSettlementFee(client: JobClient, terms: RunTerms, jobs: number, agreed?: Request): Promise<RunTerms> {
+async function addSettlementFee(
+  client: JobClient,
+  call: Call,
+  terms: RunTerms,
+  jobs: number,
+  agreed?: Request,
+): Promise<RunTerms> {
   if (terms.options.carrierFee !== undefined) return terms;
 
   const { carrierFee: minimum, ...options } = resolveRunTerms(terms).options;
-  const carrierFee = agreed?.carrierFee ?? suggestSettlementFee(await listTrusted(client), options);
+  const carrierFee = agreed?.carrierFee ?? suggestSettlementFee(await listTrusted(client, call), options);
 
   const isRaised = carrierFee > minimum && fitsTotal({ ...options, carrierFee }, { jobs, maxTotal: terms.maxTotal });
   return isRaised ? { ...terms, options: { ...terms.options, carrierFee } } : terms;
 }
 
-async function addNoResultFee(client: JobClient, terms: RunTerms, agreed?: Request): Promise<RunTerms> {
+async function addNoResultFee(client: JobClient, call: Call, terms: RunTerms, agreed?: Request): Promise<RunTerms> {
   if (terms.options.calloutBps !== undefined) return terms;
 
   const { calloutBps: minimum, ...options } = resolveRunTerms(terms).options;
-  const calloutBps = agreed?.calloutBps ?? suggestNoResultFee(await listTrusted(client), options);
+  const calloutBps = agreed?.calloutBps ?? suggestNoResultFee(await listTrusted(client, call), options);
   return calloutBps > minimum ? { ...terms, options: { ...terms.options, calloutBps } } : terms;
 }
 

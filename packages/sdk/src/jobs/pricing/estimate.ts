@@ -33,12 +33,6 @@ export type JobEstimate = CostEstimate & {
   readonly providers: TermsComparison;
 };
 
-/** How long to wait for relays if the job has a price, and so can be requested without them. */
-const TIMEOUT_MS = 5_000;
-
-/** Without a price, the relay client's own timeouts have to come first. */
-const UNPRICED_TIMEOUT_MS = 45_000;
-
 /**
  * Estimates what a run will cost, from the terms that providers publish. It uploads and pays nothing. If no relay
  * answers, it still gives the maximums for the price that you set.
@@ -57,14 +51,13 @@ export async function estimateJob(
   const { signal } = call;
 
   const hasPrice = parameters.options.priceCeiling !== undefined;
-  const timeout = AbortSignal.timeout(hasPrice ? TIMEOUT_MS : UNPRICED_TIMEOUT_MS);
   const providers = await listProviders(client.relays, {
-    signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
+    signal,
     node: client.client?.public,
     ...(client.clock && { clock: client.clock }),
   }).catch((cause: unknown) => {
     signal?.throwIfAborted();
-    if (!timeout.aborted && !isQuorateError(cause)) throw cause;
+    if (!isQuorateError(cause)) throw cause;
     if (hasPrice) return [];
     throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.", { cause });
   });

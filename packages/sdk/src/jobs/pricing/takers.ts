@@ -1,5 +1,5 @@
 import { readGasPrice } from "@quorate/chain";
-import { encryptedBytes, FatalError, RetryableError, requirementsOf } from "@quorate/core";
+import { encryptedBytes, FatalError, Pulse, RetryableError, requirementsOf } from "@quorate/core";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { getFeeLimit } from "../../internal/sending/fee-limit.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
@@ -15,15 +15,28 @@ import type { JobClient } from "../client.ts";
 import { formatAmount } from "../engine/checks.ts";
 import type { RunOptions, RunParameters } from "../types.ts";
 
-/** How long to wait for providers' terms, and how long calls share them. A job can be requested without them. */
+/** How long calls share providers' terms. */
 const TERMS_MS = 5_000;
+
+type Call = Pick<RunOptions, "signal">;
 
 const LIMITS: readonly string[] = ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"];
 
 /** The trusted providers that are online. None if no relay answers. */
-export async function listTrusted({ client, relays, trustPolicy }: JobClient): Promise<readonly KnownProvider[]> {
-  const list = () => listProviders(relays, { signal: AbortSignal.timeout(TERMS_MS), node: client.public });
-  const providers = await shareRead(client, `providers ${relays.urls}`, TERMS_MS, list).catch(() => []);
+export async function listTrusted(
+  { client, relays, trustPolicy }: JobClient,
+  { signal }: Call,
+): Promise<readonly KnownProvider[]> {
+  const list = () => listProviders(relays, { node: client.public });
+  const listing = shareRead(client, `providers ${relays.urls}`, TERMS_MS, list).catch(() => []);
+
+  // Other calls share the read, so an abort only ends this one's wait.
+  const listed = new Pulse();
+  void listing.then(() => listed.fire());
+  if (signal !== undefined) await listed.wait(signal);
+  signal?.throwIfAborted();
+
+  const providers = await listing;
   return filterTrusted(providers, trustPolicy).filter(({ isOnline }) => isOnline);
 }
 
@@ -32,8 +45,9 @@ export async function compareWithTrusted(
   client: JobClient,
   { manifest, files }: RunParameters["package"],
   options: PlannedJob["wishes"],
+  call: Call,
 ): Promise<TermsComparison> {
-  const trusted = await listTrusted(client);
+  const trusted = await listTrusted(client, call);
   const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
   const isOrdered = client.contract !== undefined;
   return compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes, isOrdered });
@@ -48,9 +62,9 @@ export async function requireTakers(
   client: JobClient,
   pkg: RunParameters["package"],
   options: PlannedJob["wishes"],
-  call: Pick<RunOptions, "diagnose">,
+  call: Pick<RunOptions, "diagnose" | "signal">,
 ): Promise<void> {
-  const comparison = await compareWithTrusted(client, pkg, options);
+  const comparison = await compareWithTrusted(client, pkg, options, call);
 
   const describe = (change: TermsChange): string =>
     call.diagnose?.describe?.(change) ?? describeChange(change, (amount) => formatAmount(amount, call));

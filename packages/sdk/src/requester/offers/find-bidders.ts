@@ -1,16 +1,13 @@
 import { Flag } from "@quorate/core";
 import type { RelayClient } from "@quorate/wire";
 import type { Address } from "viem";
-import { limitSignal } from "../../internal/limit-signal.ts";
 import type { TrustPolicy } from "../../trust/policy.ts";
 import { compareTerms } from "../request/compare-terms.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
 
-const TIMEOUT_MS = 5_000;
-
 /**
- * Lists the online providers that the trust policy may accept. Empty if no relay answers in time.
+ * Lists the online providers that the trust policy may accept. Empty if no relay answers.
  *
  * @param job Leaves out those that publish a price above its maximum.
  */
@@ -20,8 +17,7 @@ export async function findBidders(
   signal: AbortSignal | undefined,
   job?: Pick<JobRecord, "request" | "requirements">,
 ): Promise<Address[]> {
-  const limit = limitSignal(signal, TIMEOUT_MS);
-  const listed = await listProviders(relays, { signal: limit }).catch(() => []);
+  const listed = await listProviders(relays, { signal }).catch(() => []);
 
   return filterTrusted(listed, trustPolicy)
     .filter(({ isOnline }) => isOnline)

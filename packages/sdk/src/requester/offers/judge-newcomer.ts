@@ -19,7 +19,7 @@ export async function judgeNewcomer(
   const known = getKnownAccounts(policy.allow, requesters);
 
   try {
-    const list = () => listProviders(relays, { signal: AbortSignal.timeout(LISTING_MS) });
+    const list = () => listProviders(relays);
     const listed = await shareRead(client, `providers ${relays.urls}`, LISTING_MS, list);
     const { references = [] } =
       listed.find(({ profile }) => profile.provider.toLowerCase() === provider.toLowerCase()) ?? {};

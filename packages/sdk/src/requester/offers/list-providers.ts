@@ -26,7 +26,7 @@ export async function listProviders(
     clock = systemClock,
     node,
   }: {
-    readonly signal?: AbortSignal;
+    readonly signal?: AbortSignal | undefined;
     readonly clock?: Clock;
     /** With it, the terms are for the chain's current gas price. */
     readonly node?: PublicClient | undefined;
