@@ -17,7 +17,7 @@ export const DEFINITION: object = {
   scorecards: [],
 };
 
-/** Starts a data provider that knows the employee `E-1`, and returns its URL. The people join its query market. */
+/** Starts a data provider that knows the employee `E-1`, and returns its URL. It answers only these people. */
 export async function startDataProvider(chain: Chain, operator: Member, people: readonly Member[]): Promise<string> {
   const client = await chain.addAccount();
   const poseidon = await deploy(client, poseidon2Artifact, []);
@@ -40,7 +40,9 @@ export async function startDataProvider(chain: Chain, operator: Member, people: 
   for (const { log } of await Promise.all(joining)) assert.match(log, /Test keys: answers can be forged/);
 
   operator.write("payroll.json", JSON.stringify(DEFINITION));
-  await runJson(operator, "data-provider setup payroll.json --name Harbor --port 0 --yes");
+  const { settings } = await runJson(operator, "data-provider setup payroll.json --name Harbor --port 0 --yes");
+  const askers = { mode: "listed", allow: people.map(({ address }) => address) };
+  operator.write(settings, JSON.stringify({ ...JSON.parse(operator.read(settings)), askers }));
 
   operator.write("payroll.csv", "employee,income\nE-1,950\n");
   await operator.run("data-provider import payroll.csv --yes");

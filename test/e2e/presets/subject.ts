@@ -24,6 +24,7 @@ export async function replaceAndRecoverKey({
   const waiting = lender.start(`query check loan ${question} --yes`);
   const [link] = await waiting.waitFor(/http:\S+\/consent\/\S{22}/);
   await waiting.kill();
+  assert.equal((await fetch(link)).status, 200, "the page takes a listed asker's signed link");
 
   await enroll(provider);
   const exposed = await enroll("--new-key");

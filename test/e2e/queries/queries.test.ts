@@ -517,14 +517,15 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     },
   );
 
-  await step(t, "the provider's log names who asked and how it ended, without values", async () => {
+  await step(t, "the provider's log names who asked what and how it ended, without the record", async () => {
     const { entries } = (await ok(["domain", "audit", "--subject", "E-1"], provider)) as {
       entries: { outcome: string; asker: string; query: string }[];
     };
     assert.ok(entries.every(({ asker }) => asker === lender.address));
     assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 4);
     assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
-    assert.doesNotMatch(JSON.stringify(entries), /102345|100000|Ada/);
+    assert.doesNotMatch(JSON.stringify(entries), /102345|Ada/);
+    assert.match((await quorate(["domain", "audit"], provider)).stdout, /own key .*income is at least 100/);
   });
 
   await step(t, "the provider reads its earnings, stops its agent, and leaves with its gas", async () => {
