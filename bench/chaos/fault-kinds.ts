@@ -5,7 +5,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { backupState, restoreState } from "@quorate/service";
 import type { FaultAction, FaultProxy, FaultRule } from "@quorate/testkit";
 import { siblingModule, startActor, waitForLine } from "../../packages/devnet/src/processes.ts";
-import type { Organization, Site } from "./site.ts";
+import { listParties, type Organization, type Party, type Site } from "./site.ts";
 
 /** A job's progress as seen on chain. */
 export const phases = ["requested", "opened", "committing", "revealing", "settled"] as const;
@@ -39,16 +39,17 @@ export const faults: readonly Fault[] = [
     chance: 0.25,
   }),
   onLinks("doubled-requests", "every second request arrives twice", everywhere, { do: "duplicate", chance: 0.5 }),
-  onLinks("lagging-nodes", "half of the nodes' answers are four blocks old", nodes, {
-    ...behind(4),
+  onLinks("lagging-nodes", "half of the nodes' answers are 4 s old", nodes, ({ blockMs }) => ({
+    ...behind(Math.ceil((4 * SECOND) / blockMs)),
     chance: 0.5,
-  }),
+  })),
   onLinks("node-away", "an agent reaches no node", ({ victim }) => victim.links.chain, { do: "drop" }),
   onLinks("node-silent", "an agent's nodes take requests and do not answer", ({ victim }) => victim.links.chain, {
     do: "hang",
   }),
-  untilJobEnds("endpoint-away", "one of an agent's three endpoints is gone", firstEndpoint, { do: "drop" }),
-  untilJobEnds("endpoint-silent", "one of an agent's three endpoints never answers", firstEndpoint, { do: "hang" }),
+  onLinks("data-provider-away", "the data provider reaches no node or relay", dataProviderLinks, { do: "drop" }),
+  untilJobEnds("endpoint-away", "one of everybody's three endpoints is gone", oneEndpointEach, { do: "drop" }),
+  untilJobEnds("endpoint-silent", "one of everybody's three endpoints never answers", oneEndpointEach, { do: "hang" }),
   untilJobEnds("no-relays", "an agent that has voted reaches no relay any more", ({ victim }) => victim.links.relays, {
     do: "drop",
   }),
@@ -57,11 +58,11 @@ export const faults: readonly Fault[] = [
   }),
   {
     name: "reorganizations",
-    title: "the chain takes blocks back in each phase of the job",
+    title: "the chain takes up to 4 s of blocks back in each phase of the job",
     async strike({ site, random, reaches }) {
       for (const phase of phases.slice(1)) {
         await reaches(phase);
-        await reorg(site, 1 + Math.floor(random() * 4));
+        await reorg(site, Math.ceil(((1 - random()) * 4 * SECOND) / site.blockMs));
       }
     },
   },
@@ -72,7 +73,8 @@ export const faults: readonly Fault[] = [
       await waitForRandomPhase(scene);
       await scene.site.rpc("evm_setIntervalMining", 0);
       await wait(20 * SECOND);
-      await scene.site.rpc("evm_setIntervalMining", 1);
+      // anvil takes only whole seconds here, so a faster chain stays slower.
+      await scene.site.rpc("evm_setIntervalMining", Math.ceil(scene.site.blockMs / SECOND));
     },
   },
   {
@@ -109,6 +111,16 @@ export const faults: readonly Fault[] = [
       await scene.victim.kill();
       await wait(5 * SECOND);
       await scene.victim.restart();
+    },
+  },
+  {
+    name: "killed-data-provider",
+    title: "the data provider is killed, and started again",
+    async strike(scene) {
+      await waitForRandomPhase(scene);
+      await scene.site.dataProvider?.kill();
+      await wait(5 * SECOND);
+      await scene.site.dataProvider?.restart();
     },
   },
   {
@@ -207,27 +219,28 @@ export const faults: readonly Fault[] = [
 
 type Where = (scene: FaultContext) => readonly FaultProxy[];
 
-function getLinks({
-  links,
-}: {
-  readonly links: { readonly chain: readonly FaultProxy[]; readonly relays: readonly FaultProxy[] };
-}) {
+export function getLinks({ links }: Party): readonly FaultProxy[] {
   return [...links.chain, ...links.relays];
 }
 
 function everywhere({ site }: FaultContext): readonly FaultProxy[] {
-  return [...site.organizations, site.requester].flatMap(getLinks);
+  return listParties(site).flatMap(getLinks);
 }
 
 function nodes({ site }: FaultContext): readonly FaultProxy[] {
-  return [...site.organizations, site.requester].flatMap(({ links }) => links.chain);
+  return listParties(site).flatMap(({ links }) => links.chain);
 }
 
-function firstEndpoint({ victim }: FaultContext): readonly FaultProxy[] {
-  return victim.links.chain.slice(0, 1);
+function oneEndpointEach({ site, random }: FaultContext): readonly FaultProxy[] {
+  return listParties(site).flatMap(({ links: { chain } }) => chain[Math.floor(random() * chain.length)] ?? []);
 }
 
-function disturb(links: readonly FaultProxy[], disturbance: FaultRule): () => void {
+function dataProviderLinks({ site: { dataProvider } }: FaultContext): readonly FaultProxy[] {
+  return dataProvider === undefined ? [] : getLinks(dataProvider);
+}
+
+/** Returns the function that ends the disturbance. */
+export function disturb(links: readonly FaultProxy[], disturbance: FaultRule): () => void {
   const ends = links.map((link) => link.add(disturbance));
   return () => {
     for (const end of ends) end();
@@ -260,13 +273,18 @@ function behind(blocks: number): FaultAction {
 }
 
 /** A disturbance of 25 s. */
-function onLinks(name: string, title: string, where: Where, disturbance: FaultRule): Fault {
+function onLinks(
+  name: string,
+  title: string,
+  where: Where,
+  disturbance: FaultRule | ((site: Site) => FaultRule),
+): Fault {
   return {
     name,
     title,
     async strike(scene) {
       await waitForRandomPhase(scene);
-      const heal = disturb(where(scene), disturbance);
+      const heal = disturb(where(scene), typeof disturbance === "function" ? disturbance(scene.site) : disturbance);
       await wait(25 * SECOND);
       heal();
     },

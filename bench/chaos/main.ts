@@ -31,6 +31,7 @@ const USAGE = `usage: npm run chaos [-- [faults] options]
   --full            five seeds one after the other; for nodes, jobs with every endpoint on every chain
   --smoke           the smallest size, with a fixed seed and free ports; checks results, but no time or rate
   --only <name,…>   these kinds of fault alone; --list shows them
+  --chain <name>    runs the faults with this chain's ID, block time and presets, and without checks
   --list            shows the kinds of fault
   --port <number>   port of the chain; the relays take the next two (default ${DEFAULT_PORT})
   --json            one JSON line on standard output, the narrative on standard error`;
@@ -41,6 +42,7 @@ const options = readOptions(USAGE, {
   seed: text,
   jobs: text,
   only: text,
+  chain: text,
   from: text,
   port: text,
   smoke: flag,
@@ -62,14 +64,22 @@ function refuse(message: string): never {
 if (!Number.isSafeInteger(seed)) refuse("--seed takes a whole number.");
 if (jobs !== undefined && !(Number.isSafeInteger(jobs) && jobs > 0)) refuse("--jobs takes a whole number above 0.");
 
-const conflict = (["seed", "jobs", "only", "full", "list"] as const).find((name) => options[name] !== undefined);
+const conflict = (["seed", "jobs", "only", "chain", "full", "list"] as const).find(
+  (name) => options[name] !== undefined,
+);
 if (isSmoke && conflict !== undefined) refuse(`--smoke always runs the same plan, so leave out --${conflict}.`);
+
+const { chain } = options;
+const profile = chain === undefined ? undefined : (await import("@quorate/chain")).chainOf(chain);
+if (chain !== undefined && profile === undefined) refuse(`There is no chain "${chain}".`);
+if (chain !== undefined && scenario !== "faults") refuse("--chain is for the faults scenario. Try --only.");
 
 const load = SCENARIOS.get(scenario) ?? refuse(`There is no scenario "${scenario}".`);
 
 if (scenario === "faults" && options.list) {
   const { faults } = await import("./fault-kinds.ts");
-  for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
+  const { measuredFaults } = await import("./measured-faults.ts");
+  for (const { name, title } of [...faults, ...measuredFaults]) console.log(`${name.padEnd(22)}${title}`);
 } else {
   const { run } = await load();
   await run({
@@ -79,6 +89,7 @@ if (scenario === "faults" && options.list) {
     seed,
     jobs,
     only: options.only?.split(","),
+    profile,
     from: options.from,
     port: Number(options.port ?? (isSmoke ? await freePorts(3) : DEFAULT_PORT)),
     say,

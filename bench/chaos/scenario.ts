@@ -1,4 +1,5 @@
 // What main.ts passes to the files in scenarios/.
+import type { ChainProfile } from "@quorate/chain";
 
 /** The parsed command line. */
 export type ScenarioOptions = {
@@ -9,6 +10,7 @@ export type ScenarioOptions = {
   readonly seed: number;
   readonly jobs: number | undefined;
   readonly only: readonly string[] | undefined;
+  readonly profile: ChainProfile | undefined;
   readonly from: string | undefined;
   /** The chain's port. The relays take the next two. */
   readonly port: number;

@@ -1,19 +1,24 @@
 // A local market of honest organizations in which any link, machine or block can fail.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+
+import { rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { fileKeyStore } from "@quorate/sdk/node";
-import type { Requester } from "@quorate/sdk/steps";
+import type { ChainProfile } from "@quorate/chain";
+import type { Connection } from "@quorate/sdk/node";
 import { type FaultProxy, startFaultProxy } from "@quorate/testkit";
 import { createFaucet } from "../../packages/devnet/src/faucet.ts";
 import type { LocalAgentConfig, LocalMarket, Provider } from "../../packages/devnet/src/market.ts";
-import { connectRequester } from "../../packages/devnet/src/requester-client.ts";
-import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
+import { organizations } from "../../packages/devnet/src/organizations.ts";
+import type { DataProvider, QueryServices } from "../../packages/devnet/src/queries/index.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
+import { connectToMarket } from "../lib/connect.ts";
+import { startDataProvider } from "./data-provider.ts";
+import { Downlink } from "./downlink.ts";
 import type { MachineFault } from "./machine.ts";
 
 /** The links of one party. */
 export type Links = { readonly chain: readonly FaultProxy[]; readonly relays: readonly FaultProxy[] };
+
+export type Party = { readonly links: Links };
 
 /** An organization whose links and machine can fail. */
 export type Organization = Provider & {
@@ -28,17 +33,32 @@ export type Organization = Provider & {
 export type Site = {
   readonly market: LocalMarket;
   readonly organizations: readonly Organization[];
-  readonly requester: Requester & { readonly links: Links };
+  /** The first organization's. */
+  readonly downlink: Downlink;
+  /** Pays for jobs and checks. */
+  readonly requester: Party & { readonly connection: Connection };
+  /** Checks certificates and receipts. */
+  readonly checker: Party;
+  readonly dataProvider: (Party & DataProvider) | undefined;
+  readonly blockMs: number;
   /** Calls the chain directly, bypassing the faulty links. */
   rpc(method: string, ...parameters: readonly unknown[]): Promise<unknown>;
   stop(): Promise<void>;
 };
 
-/** RPC endpoints per agent. The guide recommends three, two of which must agree. */
+/** RPC endpoints per party. The guide recommends three, two of which must agree. */
 const ENDPOINTS = 3;
 
 /** The requester's funds, in base units. */
 const BUDGET = 1_000_000_000_000n;
+
+export function listParties({ organizations, requester, checker, dataProvider }: Site): readonly Party[] {
+  return [...organizations, requester, checker, ...(dataProvider === undefined ? [] : [dataProvider])];
+}
+
+export function getUrls(links: readonly FaultProxy[]): readonly string[] {
+  return links.map(({ url }) => url);
+}
 
 /** Starts the market. */
 export async function startSite(options: {
@@ -46,36 +66,43 @@ export async function startSite(options: {
   readonly port: number;
   readonly random: () => number;
   readonly onStep: (text: string) => void;
-  /** Module of the chain's process; a local anvil if absent. */
-  readonly chain?: string;
-  readonly blockTimeMs?: number;
+  /** The chain whose ID and block time to take, so that every party treats it as that chain. Default: a local one. */
+  readonly profile?: ChainProfile | undefined;
+  readonly hasDataProvider?: boolean;
   /** Overrides members of the agents' policy. */
   readonly policy?: object;
   /** Puts a proxy in front of the chain for each of a party's endpoints, and returns its URL. */
   readonly front?: (who: string, rpc: string) => Promise<string>;
 }): Promise<Site> {
-  const { folder, port, random, onStep, front = async (_, rpc) => rpc } = options;
+  const { folder, port, random, onStep, profile, front = async (_, rpc) => rpc } = options;
   const open: FaultProxy[] = [];
   const link = async (target: string): Promise<FaultProxy> => {
     const made = await startFaultProxy({ target, random });
     open.push(made);
     return made;
   };
-  const linksTo = async (who: string, chain: string, relays: readonly string[], endpoints: number): Promise<Links> => ({
-    chain: await Promise.all(Array.from({ length: endpoints }, async () => link(await front(who, chain)))),
+  const linksTo = async (who: string, chain: string, relays: readonly string[]): Promise<Links> => ({
+    chain: await Promise.all(Array.from({ length: ENDPOINTS }, async () => link(await front(who, chain)))),
     relays: await Promise.all(relays.map(link)),
   });
   const parties = new Map<string, { readonly links: Links; readonly settings: LocalAgentConfig }>();
   const module = (name: string): string => fileURLToPath(new URL(`${name}.ts`, import.meta.url));
+  const downlink = new Downlink();
+  const blockMs = profile?.blockMs ?? 1_000;
+
+  const chain = `${folder}-chain.mjs`;
+  const anvil = new URL("anvil-process.ts", import.meta.url);
+  writeFileSync(chain, `process.argv.push("--chain-id", "${profile?.chainId ?? 31_337}"); await import("${anvil}");`);
+
   const { startLocalMarket } = await bundledDevnet();
   const market = await startLocalMarket({
     folder,
     port,
-    blockTimeMs: options.blockTimeMs ?? 1_000,
+    blockTimeMs: blockMs,
     onStep,
     isEverybodyHonest: true,
     rig: {
-      chain: options.chain ?? module("anvil-process"),
+      chain: chain,
       agentPreload: module("machine"),
       async settingsOf(slug, own) {
         const { rpcUrls, relays, policy } = own as LocalAgentConfig & {
@@ -83,11 +110,12 @@ export async function startSite(options: {
           readonly relays: readonly string[];
           readonly policy: object;
         };
-        const links = await linksTo(slug, rpcUrls[0], relays, ENDPOINTS);
+        const links = await linksTo(slug, rpcUrls[0], relays);
+        const route = (url: string) => (slug === organizations[0]?.slug ? downlink.route(url) : url);
         const settings = {
           ...own,
-          rpcUrls: links.chain.map(({ url }) => url),
-          relays: links.relays.map(({ url }) => url),
+          rpcUrls: await Promise.all(getUrls(links.chain).map(route)),
+          relays: await Promise.all(getUrls(links.relays).map(route)),
           // Deeper than any reorg injected here.
           policy: {
             ...policy,
@@ -101,24 +129,31 @@ export async function startSite(options: {
       },
     },
   });
+
+  let queries: QueryServices | undefined;
   const stop = async (): Promise<void> => {
+    downlink.close();
     await Promise.all(open.map((each) => each.close()));
+    await queries?.stop();
     await market.stop();
+    rmSync(chain);
   };
   try {
     const { client, deployment, relays } = market;
     await createFaucet(client, deployment.token).fund([{ account: market.requester.address, tokens: BUDGET }]);
-    const config = JSON.parse(readFileSync(join(folder, "requester.json"), "utf8")) as RequesterConfig;
-    const links = await linksTo(
-      "requester",
-      market.rpc,
-      relays.map(({ url }) => url),
-      1,
-    );
-    const requester = await connectRequester(
-      { ...config, rpc: (links.chain[0] as FaultProxy).url, relays: links.relays.map(({ url }) => url) },
-      fileKeyStore({ directory: join(config.home, "chaos") }),
-    );
+    const relayUrls = relays.map(({ url }) => url);
+
+    let dataProvider: Site["dataProvider"];
+    if (options.hasDataProvider) {
+      const links = await linksTo("data provider", market.rpc, relayUrls);
+      queries = await startDataProvider(market, { rpc: getUrls(links.chain), relays: getUrls(links.relays) }, onStep);
+      dataProvider = { ...queries.providers.payroll, links };
+    }
+
+    const links = await linksTo("requester", market.rpc, relayUrls);
+    const network = { rpc: getUrls(links.chain), relays: getUrls(links.relays), queryMarket: queries?.site.market };
+    const connection = await connectToMarket(market, network);
+
     return {
       market,
       organizations: market.providers.map((provider) => ({
@@ -126,7 +161,11 @@ export async function startSite(options: {
         ...(parties.get(provider.slug) as { readonly links: Links; readonly settings: LocalAgentConfig }),
         order: (order) => provider.process().send(order),
       })),
-      requester: { ...requester, links },
+      downlink,
+      requester: { links, connection },
+      checker: { links: await linksTo("checker", market.rpc, []) },
+      dataProvider,
+      blockMs,
       rpc: (method, ...params) => client.request({ method, params } as never) as Promise<unknown>,
       stop,
     };

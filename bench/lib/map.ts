@@ -1,9 +1,9 @@
 // One program over a thousand tasks, spread over the five organizations of a local market.
-import type { Hex } from "@quorate/core";
-import { endedWithoutResult } from "@quorate/sdk/tasks";
+import type { BatchProgress } from "@quorate/sdk/jobs";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
+import { connectToMarket, repeatIfRetryable } from "./connect.ts";
 import { withHonestMarket } from "./honest-market.ts";
-import { computeExpected, sumPackage } from "./job.ts";
+import { computeExpected, sumProgram } from "./job.ts";
 import { pickSize } from "./options.ts";
 
 export type MapFigures = {
@@ -18,8 +18,8 @@ export type MapFigures = {
 
 const TASKS = pickSize(1_000, 4);
 const PER_JOB = pickSize(100, 2);
-/** Maximum calls to `map`. Each retries the tasks that the previous one missed. */
-const MAX_CALLS = pickSize(3, 1);
+const LIMITS = { wallTimeMs: 20_000 };
+const TIMEOUT_MS = 30 * 60_000;
 
 /**
  * Runs all tasks.
@@ -27,58 +27,44 @@ const MAX_CALLS = pickSize(3, 1);
  * @param kill - Whether to kill an organization halfway through.
  */
 export async function measureMap(kill: boolean): Promise<MapFigures> {
-  return withHonestMarket(async (site) => {
-    const { market, requester } = site;
-    const { manifest, files } = sumPackage;
-    const limits = { ...manifest.limits, fuel: 10_000_000_000, outputBytes: 1_048_576 };
-    // The default panel of `quorate job map`. A job that seats the killed provider waits for part of the window.
-    const jobOptions = { ...site.jobOptions, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
+  return withHonestMarket(async ({ market }) => {
+    const quorate = await connectToMarket(market);
     const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
-    const jobs = new Map<number, Hex>();
-    const done = new Set<number>();
-    const count = TASKS / PER_JOB;
+    // A job that seats the killed provider waits for part of the window.
+    const request = {
+      ...sumProgram,
+      tasks,
+      perJob: PER_JOB,
+      maxPrice: "1",
+      spares: 1,
+      commitWindow: 240,
+      limits: LIMITS,
+    };
+
     let victim = kill ? market.providers[0] : undefined;
-    let right = 0;
+    const onProgress = async ({ costs, jobCount }: BatchProgress): Promise<void> => {
+      if (victim === undefined || Object.keys(costs).length < jobCount / 2) return;
+
+      console.log(`${victim.name} is killed`);
+      const killing = victim.kill();
+      victim = undefined;
+      await killing;
+    };
+
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
     const began = performance.now();
-    for (let call = 1; call <= MAX_CALLS && done.size < count; call += 1) {
-      const parameters = {
-        manifest: { ...manifest, limits },
-        files,
-        tasks,
-        perJob: PER_JOB,
-        wishes: jobOptions,
-        jobs,
-        done,
-      };
-      const onJob = (number: number, jobId: Hex): void => void jobs.set(number, jobId);
-      for await (const { number, first, results, error } of requester.map(parameters, { onJob })) {
-        if (results === undefined) {
-          console.log(`job ${number + 1}: ${String(error)}`);
-          // Only jobs that settled without a result; the others continue.
-          if (endedWithoutResult(error)) jobs.delete(number);
-          continue;
-        }
-        done.add(number);
-        right += results.filter((result, index) => {
-          return (
-            result.kind === "ok" && Buffer.from(result.output).toString().trim() === computeExpected(first + index)
-          );
-        }).length;
-        console.log(`${done.size} of ${count} jobs are done`);
-        if (victim === undefined || done.size < count / 2) continue;
-        console.log(`${victim.name} is killed`);
-        await victim.kill();
-        victim = undefined;
-      }
-    }
+    const call = () => quorate.runBatch(request, { signal, onProgress });
+    const { results, problems } = await repeatIfRetryable(call, signal, console.log);
     const seconds = Math.round((performance.now() - began) / 1_000);
+    for (const { number, error } of problems) console.log(`job ${number + 1}: ${String(error)}`);
+
     const { client, deployment } = market;
     const seen = await observeJobs(client, deployment.market, deployment.fromBlock);
     // One transaction may open several jobs.
     const gas = new Map(seen.flatMap((job) => job.transactions.map(({ hash, gasUsed }) => [hash, Number(gasUsed)])));
     return {
       tasks: TASKS,
-      done: right,
+      done: results.filter((result, index) => result?.text?.trim() === computeExpected(index)).length,
       jobs: seen.length,
       transactions: gas.size,
       gasPerTask: Math.round([...gas.values()].reduce((sum, used) => sum + used, 0) / TASKS),

@@ -1,29 +1,26 @@
 // Agents run whole jobs through realistic RPC endpoints, on a local chain that imitates a real one.
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import type { ChainProfile } from "@quorate/chain";
 import { type LimitedNode, seededRandom, startLimitedNode } from "@quorate/testkit";
 import { withChainRules } from "../../../test/integration/chain/chain-rules.ts";
-import { type BenchJobOptions, runJob } from "../../lib/job.ts";
 import { type Site, startSite } from "../site.ts";
+import { type JobTerms, startJob } from "../work.ts";
 import { type Endpoint, getEndpointRules } from "./endpoints.ts";
 import { createLoss } from "./loss.ts";
 import type { Trial } from "./trials.ts";
 
-const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
-export const jobOptions: BenchJobOptions = {
+export const jobOptions = {
+  maxPrice: "150",
+  bond: "100",
+  settlementFee: "5",
+  seats: 3,
   spares: 0,
   setVotes: false,
-  priceCeiling: dollars(150),
-  bond: dollars(100),
-  carrierFee: dollars(5),
-  calloutBps: 1_000,
-  standbyBps: 500,
+  localRun: false,
+  limits: { wallTimeMs: 20_000 },
   commitWindow: 300,
   revealWindow: 300,
-  offerWindow: 1_200,
-  seats: 3,
-  quorum: 2,
-};
+} as const satisfies JobTerms;
 
 export type Options = { readonly folder: string; readonly port: number; readonly onStep: (text: string) => void };
 
@@ -43,17 +40,12 @@ export async function startMarket(
 ): Promise<Market> {
   const nodes = new Map<string, LimitedNode[]>();
   const loss = createLoss();
-  // With a real chain's ID, every party treats it as that chain.
-  const chain = `${folder}-chain.mjs`;
-  const anvil = new URL("../anvil-process.ts", import.meta.url);
-  writeFileSync(chain, `process.argv.push("--chain-id", "${profile.chainId}"); await import("${anvil}");`);
   const site = await startSite({
     folder,
     port,
     onStep,
     random: seededRandom(1).next,
-    chain,
-    blockTimeMs: profile.blockMs,
+    profile,
     // The local market's agents are keepers, which never go idle.
     policy: { keeper: undefined, ...policy },
     front: async (who, rpc) => {
@@ -66,7 +58,7 @@ export async function startMarket(
   const stop = async (): Promise<void> => {
     await site.stop();
     await Promise.all([...nodes.values()].flat().map((node) => node.close()));
-    for (const path of [folder, chain]) rmSync(path, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true });
   };
   return { site, nodes, loss, stop };
 }
@@ -103,7 +95,7 @@ export async function runJobTrials(
       // Nobody else may take a seat.
       const others = site.organizations.slice(jobOptions.seats);
       await Promise.all(others.map(({ process }) => process().stop()));
-      const outcome = await runJob(site, jobOptions, 1_000, (text) => onStep(`  ${text}`)).ending.catch(String);
+      const outcome = await startJob(site, jobOptions, 1_000, (text) => onStep(`  ${text}`)).ending.catch(String);
       const isFine = typeof outcome !== "string" && outcome.isAccepted && !outcome.isWrong && outcome.bondsLost === 0;
       const seconds = Math.round((performance.now() - begun) / 1_000);
       const problem = isFine
@@ -120,7 +112,7 @@ export async function runJobTrials(
       );
     }
     const begun = performance.now();
-    await site.rpc("evm_increaseTime", 2 * (jobOptions.commitWindow ?? 0));
+    await site.rpc("evm_increaseTime", 2 * jobOptions.commitWindow);
     const problem = await loss.problem(site.market.client);
     const seconds = Math.round((performance.now() - begun) / 1_000);
     const expired = { chain: profile.name, endpoint: "a call that expires", behind: 0, seconds };

@@ -1,11 +1,12 @@
 // Counts the RPC calls of real agents on free plans, and extrapolates them to a day.
+
 import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ChainProfile } from "@quorate/chain";
-import { type Hex, QuorateError } from "@quorate/core";
 import { makePackage } from "@quorate/sdk/steps";
 import { type LimitedNode, until } from "@quorate/testkit";
-import { computeExpected, sumPackage } from "../../lib/job.ts";
+import { repeatIfRetryable } from "../../lib/connect.ts";
+import { computeExpected, sumPackage, sumProgram } from "../../lib/job.ts";
 import type { Site } from "../site.ts";
 import { jobOptions, type Options, startMarket } from "./jobs.ts";
 import { type Plan, plans } from "./plans.ts";
@@ -32,9 +33,6 @@ const IDLE_MS = 30 * MINUTE_MS;
 const AFTER_JOB_MS = MINUTE_MS;
 /** Offers are renewed this often. */
 const WAITING_MS = 4 * MINUTE_MS;
-const OFFERS_TIMEOUT_MS = 2 * MINUTE_MS;
-/** An offer with less time left could expire before the job opens, and is about to be renewed. */
-const MIN_OFFER_LIFE_S = 60;
 const JOB_TIMEOUT_MS = 15 * MINUTE_MS;
 /** More than the requester has, so agents refuse the request for now. */
 const UNFUNDED_PRICE = 10n ** 13n;
@@ -74,16 +72,23 @@ export async function measureUsage(
 
     if (isTimed) await wait(WARM_UP_MS);
     const job = await measure("a job", async () => {
-      await finishJob(site, await requestJob(site));
+      await runJob(site, onStep);
       if (isTimed) await wait(AFTER_JOB_MS);
     });
     const idle = await measure("idle", () => observe(IDLE_MS));
 
-    const unopened = await requestJob(site);
-    await requestJob(site, UNFUNDED_PRICE);
+    const [offered, agreed] = [Promise.withResolvers<void>(), Promise.withResolvers<boolean>()];
+    const unopened = runJob(site, onStep, () => {
+      offered.resolve();
+      return agreed.promise;
+    });
+    await Promise.race([offered.promise, unopened]);
+    await requestUnfundedJob(site);
     if (isTimed) await wait(WARM_UP_MS);
     const waiting = await measure("an unopened and a refused request", () => observe(WAITING_MS));
-    await measure("a job that is opened late", () => finishJob(site, unopened));
+
+    agreed.resolve(true);
+    await measure("a job that is opened late", () => unopened);
 
     return agents.map(({ plan, own }) => extrapolate(plan, own, { idle, job, waiting }));
   } finally {
@@ -129,36 +134,25 @@ function extrapolate(
   };
 }
 
-/** Requests a job with the default windows. It needs every agent's vote. */
-async function requestJob({ requester, market }: Site, priceCeiling = jobOptions.priceCeiling): Promise<Hex> {
-  const { commitWindow: _commit, revealWindow: _reveal, offerWindow: _offer, ...terms } = jobOptions;
-  const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: [String(SUM_STEPS)] } });
-  const options = { ...terms, quorum: terms.seats, priceCeiling, token: market.deployment.token };
-  const { jobId } = await requester.requestJob({ prepared, wishes: options, label: "usage" });
-  return jobId;
+/** Runs a job with the default windows. It needs every agent's vote. */
+async function runJob(
+  { requester }: Site,
+  onRetry: Options["onStep"],
+  confirm?: () => Promise<boolean>,
+): Promise<void> {
+  const { commitWindow: _commit, revealWindow: _reveal, ...terms } = jobOptions;
+  const request = { ...sumProgram, ...terms, quorum: terms.seats, args: [`${SUM_STEPS}`], id: crypto.randomUUID() };
+  const signal = AbortSignal.timeout(JOB_TIMEOUT_MS);
+
+  const call = () => requester.connection.runJob(request, { signal, confirm });
+  const { text } = await repeatIfRetryable(call, signal, onRetry);
+  assert.equal(text.trim(), computeExpected(SUM_STEPS));
 }
 
-/** Opens a job, and checks the result that the providers deliver. */
-async function finishJob({ requester, market }: Site, jobId: Hex): Promise<void> {
-  const { timestamp } = await market.client.getBlock();
-  const offers = [];
-  const providers = new Set<string>();
-  for await (const offer of requester.collectOffers(jobId, { timeoutMs: OFFERS_TIMEOUT_MS })) {
-    if (offer.kind !== "offer" || !offer.judgement.accepted) continue;
-    if (offer.offer.expiry < Number(timestamp) + MIN_OFFER_LIFE_S) continue;
-
-    offers.push(offer);
-    providers.add(offer.offer.provider);
-    if (providers.size === plans.length) break;
-  }
-  if (providers.size < plans.length)
-    throw new QuorateError("CHAOS_STUCK", `Only ${providers.size} agents have a live offer for job ${jobId}.`);
-
-  await requester.openJob(jobId, await requester.selectOffers(jobId, offers));
-  for await (const _ of requester.watchJob(jobId, { signal: AbortSignal.timeout(JOB_TIMEOUT_MS) }));
-
-  const { bytes } = await requester.fetchResult(jobId, { timeoutMs: JOB_TIMEOUT_MS });
-  assert.equal(new TextDecoder().decode(bytes).trim(), computeExpected(SUM_STEPS));
+/** A single step, because nobody is to wait for this request's offers. */
+async function requestUnfundedJob({ requester, market }: Site): Promise<void> {
+  const wishes = { token: market.deployment.token, priceCeiling: UNFUNDED_PRICE, bond: 100_000_000n };
+  await requester.connection.client.requester.requestJob({ prepared: makePackage(sumPackage), wishes });
 }
 
 function sum(values: readonly number[]): number {

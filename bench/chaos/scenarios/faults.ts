@@ -1,4 +1,4 @@
-// Jobs on a local market, under two kinds of fault at a time.
+// Jobs and income checks on a local market, under two kinds of fault at a time.
 import assert from "node:assert/strict";
 import { runFaultTrials } from "../faults.ts";
 import type { ScenarioOptions } from "../scenario.ts";
@@ -6,10 +6,11 @@ import type { ScenarioOptions } from "../scenario.ts";
 /** One fault each for the chain, a relay, a machine and its stored state. */
 const SMOKE = { jobs: 4, only: ["reorganizations", "killed-relay", "killed-agent", "restored-backup"] } as const;
 
-/** Fails unless every job settles with the right result and no lost bond. */
-export async function run({ isSmoke, isFull, isJson, seed, jobs, only, port, say }: ScenarioOptions): Promise<void> {
+/** Fails unless everything ends with the right result, one payment and no lost bond. */
+export async function run(options: ScenarioOptions): Promise<void> {
+  const { isSmoke, isFull, isJson, seed, jobs, only, profile, port, say } = options;
   const seeds = Array.from({ length: isFull ? 5 : 1 }, (_, n) => seed + n);
-  const { chaos, hasHeld } = await runFaultTrials({ seeds, port, say, ...(isSmoke ? SMOKE : { jobs, only }) });
+  const { chaos, hasHeld } = await runFaultTrials({ seeds, profile, port, say, ...(isSmoke ? SMOKE : { jobs, only }) });
 
   const words = Object.entries(chaos).map(([name, count]) => `${name} ${count}`);
   console.log(isJson ? JSON.stringify({ chaos }) : words.join(", "));
@@ -24,6 +25,9 @@ export async function run({ isSmoke, isFull, isJson, seed, jobs, only, port, say
     wrongAccepted: 0,
     honestBondsLost: 0,
     stuck: 0,
+    checks: SMOKE.jobs / 2,
+    answered: SMOKE.jobs / 2,
+    paidTwice: 0,
     failedSeeds: 0,
   });
 }
