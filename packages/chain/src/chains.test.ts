@@ -45,8 +45,8 @@ test("derives each chain's block counts from its times", () => {
   });
   assert.deepEqual(counts, [
     "12000 2 12",
-    "200 30 150",
-    "200 30 150",
+    "200 10 150",
+    "200 10 150",
     "2000 3 15",
     "250 8 60",
     "1500 7 86",
@@ -71,11 +71,11 @@ test("settings in blocks keep the time that they stood for, up to the chain's us
   const seconds = (...parameters: Parameters<typeof getWait>): number => getWait(...parameters).seconds;
   assert.deepEqual(
     [0, 1, 3, 30, 100].map((blocks) => seconds(8_453, "confirmation", blocks)),
-    [0, 2, 6, 6, 6],
+    [0, 2, 2, 2, 2],
   );
   assert.deepEqual(
-    [15, 150].map((blocks) => seconds(8_453, "finality", blocks)),
-    [30, 30],
+    [3, 15, 150].map((blocks) => seconds(8_453, "finality", blocks)),
+    [6, 30, 30],
   );
   assert.deepEqual(
     [137, 987_654, 31_337].map((chainId) => seconds(chainId, "finality", 64)),

@@ -47,7 +47,7 @@ const ethereum = { blockMs: 12_000, seconds: { confirmation: 24, finality: 144 }
 /** A sequencer orders transactions, so reorgs are rare. Load-balanced endpoints may be a few seconds apart. */
 const rollup = { blockMs: 2_000, seconds: { confirmation: 6, finality: 30 } } as const;
 /** Since the Denim upgrade. */
-const base = { ...rollup, blockMs: 200, formerBlockMs: 2_000 } as const;
+const base = { blockMs: 200, formerBlockMs: 2_000, seconds: { confirmation: 2, finality: 30 } } as const;
 const nitro = { blockMs: 250, isOnDemand: true, seconds: { confirmation: 2, finality: 15 } } as const;
 /** The block time is PIP-86's. Bor rejects priority fees below 25 gwei, and its native currency has another value. */
 const bor = {

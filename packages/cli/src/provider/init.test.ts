@@ -60,15 +60,15 @@ test("a new policy states its waits in time", async () => {
   const context = createTestContext("base");
   const [token, depth] = [await chooseToken(context, undefined), await getFinalityDepth(context)];
   const policy = JSON.parse(createDefaultPolicy(token, {}, network, depth, testAddress(2)));
-  assert.deepEqual([policy.confirmations, policy.confirmationSeconds], [30, 6]);
+  assert.deepEqual([policy.confirmations, policy.confirmationSeconds], [10, 2]);
   assert.deepEqual(policy.finality, { mode: "depth", depth: 150, seconds: 30, endpoints: 1 });
 });
 
 test("warns about a plan and confirmations that suited Base's 2-second blocks", async () => {
   await add("old-base", { chainId: "8453", rpcRate: "5", confirmations: "3" });
-  assert.match(printed, /confirmations is too low for a block every 0.2 s, so Quorate waits 4 s.*set it to 30/);
+  assert.match(printed, /confirmations is too low for a block every 0.2 s, so Quorate waits 2 s.*set it to 10/);
   assert.match(printed, /too slow for Base at this --rpc-rate.*15 calls a second/s);
-  await add("old-base", { rpcRate: "15", confirmations: "30" });
+  await add("old-base", { rpcRate: "15", confirmations: "10" });
   assert.equal(printed, "");
 });
 

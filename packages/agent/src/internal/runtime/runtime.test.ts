@@ -159,7 +159,7 @@ describe("the horizons", () => {
     await keeper.poll(sayTime(1e9), signal);
     await keeper.poll(sayTime(200), signal);
     const { confirmed, deep, final } = keeper.current() ?? {};
-    assert.deepEqual([confirmed?.timestamp, deep?.timestamp, final?.timestamp], [194, 170, 170]);
+    assert.deepEqual([confirmed?.timestamp, deep?.timestamp, final?.timestamp], [198, 170, 170]);
     const listed = (changes: object): number => listWaitWarnings({ ...policy, ...changes }, 8_453, 200).length;
     assert.deepEqual([listed({}), listed({ confirmations: 30 }), listed({ confirmationSeconds: 1 })], [2, 1, 1]);
   });

@@ -11,11 +11,11 @@ async function getDepth(chainId: number, confirmations: number): Promise<bigint>
   return head - (await findConfirmedBlock(client, confirmations));
 }
 
-test("confirmations that were saved for Base's 2-second blocks still take their time", async () => {
+test("confirmations that were saved for Base's 2-second blocks still take its usual time", async () => {
   const depth = await getDepth(8_453, 3);
-  assert.ok(depth >= 16n && depth <= 30n, `${depth}`);
+  assert.ok(depth >= 6n && depth <= 15n, `${depth}`);
 });
 
 test("today's preset, a single confirmation and a local chain need no more than their blocks", async () => {
-  assert.deepEqual([await getDepth(8_453, 30), await getDepth(8_453, 1), await getDepth(31_337, 3)], [29n, 0n, 2n]);
+  assert.deepEqual([await getDepth(8_453, 10), await getDepth(8_453, 1), await getDepth(31_337, 3)], [9n, 0n, 2n]);
 });

@@ -17,7 +17,7 @@ test("windows follow the time limit, the package and the chain", () => {
   assert.deepEqual(getMinutes({}), [18, 31]);
   assert.deepEqual(getMinutes({ wallTimeMs: 5_000 }), [11, 31]);
   assert.deepEqual(getMinutes({ wallTimeMs: 3_600_000 }), [120, 31]);
-  assert.deepEqual(getMinutes({ packageBytes: 50_000_000 }), [42, 31]);
+  assert.deepEqual(getMinutes({ packageBytes: 50_000_000 }), [41, 31]);
   assert.deepEqual(getMinutes({ chainId: 1 }), [18, 35]);
 });
 
