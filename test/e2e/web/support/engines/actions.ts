@@ -1,4 +1,5 @@
 // What a visitor does in a tab. Each action finds its element and uses it in one script, so a moving page can't race it.
+// A script fails while the tab is between two documents, so its error counts as a result that isn't the awaited one.
 // biome-ignore-all lint/performance/useDomNodeTextContent: only text that is shown counts
 import { expect } from "@playwright/test";
 import { TIMEOUT_MS } from "./driver.ts";
@@ -8,12 +9,12 @@ const POLLING = { timeout: TIMEOUT_MS, intervals: [250, 500, 1_000] };
 
 /** Waits until the page shows a text. */
 export async function see(tab: Tab, text: string | RegExp): Promise<void> {
-  await expect.poll(() => tab.call(() => document.body.innerText), POLLING).toMatch(text);
+  await expect.poll(() => tab.call(() => document.body.innerText).catch(String), POLLING).toMatch(text);
 }
 
 /** Presses the button, link or choice whose text starts with `name`, once it's enabled. */
 export function press(tab: Tab, name: string): Promise<void> {
-  return expect.poll(() => tab.call(pressInPage, name), POLLING).toBeUndefined();
+  return expect.poll(() => tab.call(pressInPage, name).catch(String), POLLING).toBeUndefined();
 }
 
 /** Waits for a link that starts with a route or URL, and returns its URL. */
