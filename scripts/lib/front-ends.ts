@@ -51,6 +51,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // before it pays.
   "packages/web/app/features/request/job/offers/use-offers.ts": ["collectOffers"],
   "packages/web/app/features/request/job/offers/offers.ts": ["selectOffers"],
+  // A page can't have a connection. Its query client refreshes the verifiers in the same way.
+  "packages/web/app/features/questions/check/workflow.ts": ["startCheck"],
   // Previews, which need no market and pay nothing.
   "packages/cli/src/package/preview.ts": ["fitLimits"],
   "packages/web/app/features/request/needed-limits.tsx": ["fitLimits"],
