@@ -127,6 +127,7 @@ export function Prepare({
     document.addEventListener("input", cancel, { capture: true });
     return () => document.removeEventListener("input", cancel, { capture: true });
   }, [isPressed]);
+  const needsSignature = card === undefined && dataset?.consentPage?.needsSignature;
   const isBusy = isPressed || preparing.isPending;
   const problem = (isAsked && !isLoading && missing) || (drafted?.isUnfinished === false && drafted.problem);
   return (
@@ -156,7 +157,9 @@ export function Prepare({
             <Button kind="quiet" isDisabled={isBusy} onPress={() => void discard()}>
               Clear the form
             </Button>
-            {(isPressed && isLoading) || preparing.isPending ? <Wait>Waiting for the data provider</Wait> : undefined}
+            {(isPressed && isLoading) || preparing.isPending ? (
+              <Wait>{needsSignature ? "Confirm in your wallet" : "Waiting for the data provider"}</Wait>
+            ) : undefined}
           </div>
         ) : undefined}
         {preparing.error && <ErrorNote error={preparing.error} />}
