@@ -20,7 +20,8 @@ import { signRoster } from "../legacy/sign-roster.ts";
 import { describeFounders, parseFounders } from "../network/founders.ts";
 import { canAsk } from "../network/plan.ts";
 import { requireLauncher } from "./adopt.ts";
-import { castVote, readBase, requireVoter, type Tally } from "./ballot.ts";
+import { type Base, castVote, readBase, requireVoter, type Tally } from "./ballot.ts";
+import { describeVoterChanges } from "./describe-voters.ts";
 import { fundMembers } from "./fund-members.ts";
 import { hasTestMoney } from "./test-money.ts";
 
@@ -42,12 +43,7 @@ export async function admit(context: Context, named: readonly string[], options:
   if (base === undefined) requireLauncher(context);
   else requireVoter(context, base.listing);
 
-  const { lists, isChanged } = await chooseLists(
-    context,
-    { ...readDirectory(context), listing: base?.listing },
-    named,
-    options,
-  );
+  const { lists, isChanged } = await chooseLists(context, base, named, options);
   const tally =
     base === undefined
       ? await decideAlone(context, isChanged ? lists : undefined)
@@ -68,11 +64,12 @@ export async function admit(context: Context, named: readonly string[], options:
 /** Shows the change, and has it confirmed. */
 async function chooseLists(
   context: Context,
-  directory: Directory,
+  base: Base | undefined,
   named: readonly string[],
   options: AdmitOptions,
 ): Promise<{ readonly lists: Lists; readonly isChanged: boolean }> {
   const { output } = context;
+  const directory = { ...readDirectory(context), listing: base?.listing };
   const removed = (options.remove ?? []).map((text) => parseAddress(text, "--remove"));
   const isExplicit = named.length + removed.length > 0;
   const { removed: former = [] } = readMembership(context);
@@ -94,6 +91,7 @@ async function chooseLists(
   const organizations = new Set(lists.founders.map(({ name }) => name)).size;
   if (voters > 1 && organizations === 0)
     throw new FatalError("USAGE_NETWORK", "A market needs a founder, or nobody could vote. Nothing was changed.");
+  for (const change of base ? describeVoterChanges(base, lists.founders) : []) output.step(`this ${change}`);
   if (voters === 1 && organizations >= 3)
     output.warn("From now on, only a majority of these founders can change the list, even to correct an address.");
 

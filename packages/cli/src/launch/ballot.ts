@@ -8,6 +8,7 @@ import {
   getDocumentId,
   getRosterId,
   type Listing,
+  readIsHandedOver,
   readListing,
   readRoster,
   readVotes,
@@ -24,7 +25,12 @@ import { type Context, reloadContext } from "../framework/context.ts";
 import { countMajority, describeVoters } from "./describe-roster.ts";
 
 /** What a vote would change. */
-export type Base = { readonly listing: Listing; readonly roster: VotedRoster; readonly network: NetworkFile };
+export type Base = {
+  readonly listing: Listing;
+  readonly roster: VotedRoster;
+  readonly network: NetworkFile;
+  readonly isHandedOver: boolean;
+};
 
 export type Tally = {
   readonly proposal: Hex;
@@ -47,7 +53,8 @@ export async function readBase(context: Context): Promise<Base> {
       "This market isn't listed on its chain, so nobody votes. Its launcher can list it with: quorate network adopt",
     );
 
-  return { listing, roster: await readRoster(client, listing.rosterId), network: parseNetworkFile(listing.network) };
+  const [roster, isHandedOver] = await Promise.all([readRoster(client, listing.rosterId), readIsHandedOver(client)]);
+  return { listing, roster, isHandedOver, network: parseNetworkFile(listing.network) };
 }
 
 /** @throws FatalError `USAGE_WRONG_KEY` */

@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
-import { cleanFounders, directoryCalls, type Proposal, readProposals } from "@quorate/sdk/internal/directory";
+import {
+  cleanFounders,
+  directoryCalls,
+  getRosterId,
+  type Proposal,
+  readProposals,
+} from "@quorate/sdk/internal/directory";
 import { isSafe } from "../account/external-accounts.ts";
 import { writeSafeFile } from "../account/safe-file.ts";
 import { readDirectory } from "../directory/store.ts";
@@ -16,6 +22,7 @@ import {
   KEY_SETTINGS,
   listChangedSettings,
 } from "./describe-roster.ts";
+import { describeVoterChanges } from "./describe-voters.ts";
 import { proposeKeys, requireCeremony } from "./new-keys.ts";
 
 export type VoteOptions = { readonly ceremony?: string; readonly withdraw?: boolean; readonly yes?: boolean };
@@ -48,14 +55,15 @@ async function listProposals(context: Context, base: Base): Promise<void> {
     id: proposal.id,
     votes: proposal.votes,
     changes: describeChanges(base, proposal),
+    voterChanges: describeVoterChanges(base, proposal.roster.founders),
   }));
 
   const { founders, members, voters, servers } = listing;
   context.output.result({ founders, members, voters, servers, needed, proposals }, [
     describeVoters(listing),
-    ...proposals.flatMap(({ id, votes, changes }) => [
+    ...proposals.flatMap(({ id, votes, changes, voterChanges }) => [
       `Proposal ${id} has ${votes.length} of ${needed} votes, from ${votes.join(", ")}. It`,
-      ...changes.map((change) => `  ${change}`),
+      ...[...changes, ...voterChanges].map((change) => `  ${change}`),
     ]),
     proposals.length === 0
       ? `No proposal is open. To make one: ${context.next("network admit")}`
@@ -66,7 +74,14 @@ async function listProposals(context: Context, base: Base): Promise<void> {
 /** A founder that can't be shown as it is could hide a voter. */
 async function readShowable(context: Context, { listing }: Base): Promise<readonly Proposal[]> {
   const proposals = await readProposals(await context.reader(), listing);
-  return proposals.filter(({ roster }) => isDeepStrictEqual(cleanFounders(roster.founders), roster.founders));
+  const isShowable = ({ id, roster }: Proposal): boolean =>
+    getRosterId(roster) === id && isDeepStrictEqual(cleanFounders(roster.founders), roster.founders);
+
+  for (const { id, votes } of proposals.filter((proposal) => !isShowable(proposal)))
+    context.output.warn(
+      `The proposal ${id} of ${votes.join(", ")} is left out: its founders can't be shown as they are.`,
+    );
+  return proposals.filter(isShowable);
 }
 
 async function approve(context: Context, base: Base, typed: string, options: VoteOptions): Promise<Tally | undefined> {
@@ -80,7 +95,9 @@ async function approve(context: Context, base: Base, typed: string, options: Vot
       `"${typed}" isn't an open proposal. Give its whole ID. It may also have expired, or the list has changed since. Nothing was sent. ` +
         `To see those that are open: ${context.next("network vote")}`,
     );
-  for (const change of describeChanges(base, proposal)) context.output.step(`it ${change}`);
+
+  const changes = [...describeChanges(base, proposal), ...describeVoterChanges(base, proposal.roster.founders)];
+  for (const change of changes) context.output.step(`it ${change}`);
 
   const changed = listChangedSettings(base.network, proposal.network);
   if (options.ceremony !== undefined || changed.some((name) => KEY_SETTINGS.includes(name)))

@@ -50,7 +50,7 @@ export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-dire
 export { followMarket, type Market } from "./follow-market.ts";
 export { formatLink, getFingerprint, parseLink, parseOrigin } from "./link.ts";
 export { cleanFounders, type Listing, pickLater } from "./listing.ts";
-export { directoryCalls, type Proposal, readProposals, readServer, readVotes } from "./proposals.ts";
+export { directoryCalls, type Proposal, readIsHandedOver, readProposals, readServer, readVotes } from "./proposals.ts";
 export { readListing } from "./read-listing.ts";
 export { createDirectoryReader } from "./reader.ts";
 export { resolveLink } from "./resolve-link.ts";

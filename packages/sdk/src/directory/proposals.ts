@@ -42,6 +42,12 @@ export async function readProposals(client: MarketClient, { fingerprint }: Listi
   return proposals;
 }
 
+/** Whether the founders vote, and no longer the launcher. */
+export async function readIsHandedOver({ public: node, market }: MarketClient): Promise<boolean> {
+  const [launcher] = await read(node.readContract({ ...directoryContract, functionName: "listings", args: [market] }));
+  return BigInt(launcher) === 0n;
+}
+
 /** The URL that an account has named as its server, or an empty string. */
 export function readServer({ public: node, market }: MarketClient, account: Address): Promise<string> {
   return read(node.readContract({ ...directoryContract, functionName: "servers", args: [market, account] }));
