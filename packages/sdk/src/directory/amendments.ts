@@ -25,22 +25,33 @@ export async function applyAmendments(
   ids: readonly Hex[],
 ): Promise<NetworkFile> {
   let network = first;
-  for (const id of ids) network = amend(network, await readJsonDocument(client, id));
+  for (const id of ids) {
+    const amended = amend(network, await readJsonDocument(client, id));
+    if (await hasUsableKeys(amended)) network = amended;
+  }
   return network;
+}
+
+/** Members never forget a key, so a malformed one would fail their queries for good. */
+async function hasUsableKeys({ verificationKeys = {} }: NetworkFile): Promise<boolean> {
+  if (Object.keys(verificationKeys).length === 0) return true;
+
+  // Without the optional package for queries, nothing reads the keys.
+  const checker = await import("../queries/check-keys.ts").catch(() => undefined);
+  return checker?.areKeysUsable(verificationKeys) ?? true;
 }
 
 /** An unusable amendment changes nothing. If it failed the read, nobody could vote to correct it. */
 export function amend(network: NetworkFile, json: unknown): NetworkFile {
-  let amendment: NetworkFile;
   try {
-    amendment = getListedSettings(parseNetworkFile(json));
+    const amendment = getListedSettings(parseNetworkFile(json));
+    if (!isSameMarket(amendment, network) || hasUnsafeKeys(amendment)) return network;
+
+    const { verifiers, verifierAddresses: _addresses, verificationKeys: _keys, ...others } = amendment;
+    return { ...(verifiers === undefined ? network : addNewerKeys(network, amendment)), ...others };
   } catch {
     return network;
   }
-  if (!isSameMarket(amendment, network) || hasUnsafeKeys(amendment)) return network;
-
-  const { verifiers, verifierAddresses: _addresses, verificationKeys: _keys, ...others } = amendment;
-  return { ...(verifiers === undefined ? network : addNewerKeys(network, amendment)), ...others };
 }
 
 type MarketId = Pick<NetworkFile, "chainId" | "market">;

@@ -6,8 +6,8 @@ import { getCreate2Address, hexToString, zeroAddress, zeroHash } from "viem";
 import { testVerifierHashes } from "../generated/builds.ts";
 import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
 import { parseNetworkFile } from "../network.ts";
-import { amend, toAmendment } from "./amendments.ts";
-import { MARKET_DIRECTORY } from "./contract.ts";
+import { amend, applyAmendments, toAmendment } from "./amendments.ts";
+import { getDocumentId, MARKET_DIRECTORY, toDocument } from "./contract.ts";
 import { cleanFounders, type Listing } from "./listing.ts";
 import { judgeReading } from "./update-listing.ts";
 import { replaceServers } from "./urls.ts";
@@ -108,6 +108,20 @@ test("an amendment can't bring another market, test keys, endpoints or relays", 
     { rpc: ["https://rpc.example"], relays: ["https://relay.example"] },
   ])
     assert.deepEqual(amend(network, { ...file, ...changes }), network);
+});
+
+test("an unreadable document changes nothing, and the next one still counts", async () => {
+  const documents = [
+    "0xff",
+    toDocument({ ...file, verifiers: { constructor: [] } }),
+    toDocument({ ...file, verifiers: { scorecard: [testHash(1)] }, verificationKeys: { [testHash(1)]: {} } }),
+    toDocument({ ...file, token: testAddress(3) }),
+  ] as const;
+  const ids = documents.map(getDocumentId);
+  const readContract = async ({ args }: { args: [never] }) => documents[ids.indexOf(args[0])];
+
+  const amended = await applyAmendments({ public: { readContract } } as never, parseNetworkFile(file), ids);
+  assert.deepEqual(amended, parseNetworkFile({ ...file, token: testAddress(3) }));
 });
 
 test("founders with unusable names or accounts don't make a listing unreadable", () => {
