@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isQuorateError } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
-import { addNewerKeys, limitSignal } from "@quorate/sdk/internal";
+import { limitSignal } from "@quorate/sdk/internal";
 import {
   createDirectoryReader,
   DIRECTORY_PATH,
@@ -11,8 +11,8 @@ import {
   type Entry,
   fetchDirectory,
   findEntry,
+  followKeys,
   followServers,
-  getNetworkFile,
   hasNewKeys,
   type Listing,
   mergeStatements,
@@ -53,7 +53,7 @@ function save(stale: Context, before: Directory, after: Directory): void {
   const { name, network: saved } = context.network();
 
   const isRekeyed = hasNewKeys(before, after);
-  const keyed = isRekeyed ? addNewerKeys(saved, getNetworkFile(after)) : saved;
+  const keyed = isRekeyed ? followKeys(saved, before, after) : saved;
   const network = { ...keyed, relays: followServers(saved.relays, before, after) };
   if (!isDeepStrictEqual(network, saved))
     writeConfig(home, { ...config, networks: { ...config.networks, [name]: network } });
@@ -74,10 +74,17 @@ export async function syncListing(context: Context): Promise<void> {
   const { output, signal } = context;
   const current = reloadContext(context);
 
-  // If servers asked each other, none would be the first to take a change.
-  const witnesses = readMembership(context).server === undefined ? current.network().network.relays : [];
+  const directory = readDirectory(context);
+  const { server, voted } = readMembership(context);
+
+  // New founders wait for the operator's confirmation anyway, but keys don't.
+  const isServer = server !== undefined;
+  const takesUnconfirmed = (listing: Listing): boolean =>
+    isServer && (listing.rosterId === voted || !hasNewKeys(directory, { ...directory, listing }));
+
+  const witnesses = current.network().network.relays;
   const warn = (message: string): void => output.warn(message);
-  const options = { known: readDirectory(context).listing, witnesses, waits: true, warn, signal };
+  const options = { known: directory.listing, witnesses, isServer, takesUnconfirmed, waits: true, warn, signal };
   saveListing(context, await updateListing(connectDirectory(current), options));
 }
 

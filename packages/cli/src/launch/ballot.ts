@@ -19,6 +19,7 @@ import { getAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { writeSafeFile } from "../account/safe-file.ts";
 import { adoptFounders } from "../directory/founders.ts";
+import { updateMembership } from "../directory/store.ts";
 import { saveListing } from "../directory/sync.ts";
 import { sendToDirectory, waitUntilVisible } from "../directory/transact.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
@@ -86,6 +87,7 @@ export async function castVote(context: Context, { listing }: Base, roster: Vote
   if (earlier !== undefined && earlier !== proposal)
     context.output.warn(`You have one vote at a time, so this takes back your vote for ${earlier}.`);
 
+  updateMembership(context, { voted: proposal });
   const call = directoryCalls.vote(client.market, listing.rosterId, roster);
   if (isSafe(context.home, account)) {
     const step = { description: `vote for the proposal ${proposal}`, calls: [call] };

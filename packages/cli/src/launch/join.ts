@@ -11,6 +11,7 @@ import {
   getFingerprint,
   getListedSettings,
   getNetworkFile,
+  hasNewKeys,
   isSameMarket,
   listUrls,
   parseLink,
@@ -43,6 +44,7 @@ export async function join(typed: Context, link: string, options: JoinOptions): 
   const { directory: offered, relays, rpc } = await findMarket(typed, link, options);
   const { deployment, listing } = offered;
   if (listing === undefined) await refuseReplaced(typed, server, offered);
+  if (listing?.isUnconfirmed) await confirmLoneKeys(typed, offered);
 
   const context = await addMarket(typed, offered, { ...options, file: server, rpc, relays });
   const before = typed.config.networks[context.network().name];
@@ -105,6 +107,17 @@ export function isChanged(known: Directory, offered: Directory, saved: NetworkFi
 
 function listContracts(file: NetworkFile): readonly string[] {
   return [file.queryMarket, file.jobOrders, ...listNetworkTokens(file)].flatMap((each) => each?.toLowerCase() ?? []);
+}
+
+/** The link pins the first keys. Later ones that only one endpoint shows need a person's yes. */
+async function confirmLoneKeys(context: Context, offered: Directory): Promise<void> {
+  if (!hasNewKeys({ ...offered, listing: undefined }, offered)) return;
+
+  const problem = "Only one RPC endpoint says that the market has new query keys, and false keys can forge answers.";
+  if (!canAsk(context))
+    throw new FatalError("USAGE_CONFIRM", `${problem} Add a second endpoint, or confirm at a terminal: --yes doesn't.`);
+  for (const line of [problem, ...(await describeKeys(getNetworkFile(offered)))]) context.output.warn(line);
+  await confirm(context, "Do you trust that endpoint?", "Nothing was changed.", {});
 }
 
 /** A newcomer knows no deployment to compare with, but the market's other servers do. */

@@ -5,7 +5,7 @@ import { createNetworkClient } from "../connection/public-client.ts";
 import { findAddedQueries } from "../directory/apply-news.ts";
 import { type Directory, getNetworkFile, getRoster } from "../directory/directory.ts";
 import { parseLink } from "../directory/link.ts";
-import { resolveLink, restoreLink } from "../directory/resolve-link.ts";
+import { keepPinned, resolveLink, restoreLink } from "../directory/resolve-link.ts";
 import { loadDirectory } from "../directory/saved-directory.ts";
 import { describeUnconfirmed, verifyContracts } from "../directory/verify-contracts.ts";
 import type { RunStore } from "../jobs/storage/run-store.ts";
@@ -36,8 +36,9 @@ export async function joinByLink(
     if (file !== undefined) await listEndpoints({ ...completeNetwork(file), rpc }, wallet);
     return await connectDirectory({ rpc }, wallet);
   };
-  const { directory, relays } =
+  const { directory: found, relays } =
     saved === undefined ? await resolveLink(link, { connect, warn }) : await restoreLink(link, saved.joined);
+  const directory = keepPinned(found);
 
   // The link stays the same when the founders add queries, so there's no other one to join with.
   const joined = getNetworkFile(directory);

@@ -45,15 +45,38 @@ export function findAddedQueries(
 /** Whether a market's verifiers differ between two copies. */
 export function hasNewKeys(before: Directory, after: Directory): boolean {
   const getKeys = (directory: Directory): unknown => {
-    const { verifiers, verifierAddresses } = getNetworkFile(directory);
-    return { verifiers, verifierAddresses };
+    const { verifiers, verifierAddresses, verificationKeys = {} } = getNetworkFile(directory);
+    return { verifiers, verifierAddresses, verificationKeys };
   };
   return !isDeepStrictEqual(getKeys(before), getKeys(after));
 }
 
+/** Adds a later copy's keys. Those of a listing that it undoes are forgotten, and all others stay for old receipts. */
+export function followKeys<T extends NetworkFile>(network: T, before: Directory, after: Directory): T {
+  const isUndone = before.listing?.isUnconfirmed || (before.listing?.version ?? 0) > (after.listing?.version ?? 0);
+  return addNewerKeys(isUndone ? removeKeys(network, getNetworkFile(before)) : network, getNetworkFile(after));
+}
+
+function removeKeys<T extends NetworkFile>(network: T, undone: NetworkFile): T {
+  const hashes = Object.values(undone.verifiers ?? {}).flat();
+  const verifiers = Object.entries(network.verifiers ?? {}).map(([circuit, own]) => [
+    circuit,
+    own.filter((hash) => !hashes.includes(hash)),
+  ]);
+  const omit = (own: object = {}, others: object = {}) =>
+    Object.fromEntries(Object.entries(own).filter(([name]) => !Object.hasOwn(others, name)));
+
+  return {
+    ...network,
+    verifiers: Object.fromEntries(verifiers),
+    verifierAddresses: omit(network.verifierAddresses, undone.verifierAddresses),
+    verificationKeys: omit(network.verificationKeys, undone.verificationKeys),
+  };
+}
+
 export function updateNetwork({ network, directory }: Membership, latest: Directory): Network {
   return {
-    ...(hasNewKeys(directory, latest) ? addNewerKeys(network, getNetworkFile(latest)) : network),
+    ...(hasNewKeys(directory, latest) ? followKeys(network, directory, latest) : network),
     relays: followServers(network.relays, directory, latest),
     foundingProviders: getRoster(latest)?.founders ?? network.foundingProviders,
     members: listAdmitted(latest),

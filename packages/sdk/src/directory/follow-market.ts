@@ -154,11 +154,14 @@ class Follower {
 
   /** Work that is paid for has to go on, so a failure is only reported. */
   async #readChain(): Promise<void> {
-    const { client, warn, signal } = this.#options;
+    const { client, signal } = this.#options;
     const [known, witnesses] = [this.#latest.listing, this.network.relays];
+    const warnings: string[] = [];
+    const warn = (message: string): void => void warnings.push(message);
+
     try {
       await this.#merge(this.#latest, await updateListing(client, { known, witnesses, warn, signal }));
-      this.#problem = undefined;
+      this.#problem = warnings[0];
     } catch (error) {
       this.#problem = `You may be missing changes to the market's founders, servers or keys. ${(error as Error).message}`;
     }

@@ -8,7 +8,7 @@ export { sendCall } from "../internal/sending/send-call.ts";
 export { jobOrdersV1Build } from "../legacy/job-orders-v1.ts";
 export { fetchDeployments, findReplacement, type Served } from "../legacy/signed-directory.ts";
 export { getListedSettings, isSameMarket, toAmendment } from "./amendments.ts";
-export { hasNewKeys, NEW_KEYS } from "./apply-news.ts";
+export { followKeys, hasNewKeys, NEW_KEYS } from "./apply-news.ts";
 export { matchesBuild } from "./build.ts";
 export {
   getDocumentId,

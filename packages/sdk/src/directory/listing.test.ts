@@ -7,12 +7,16 @@ import { testVerifierHashes } from "../generated/builds.ts";
 import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
 import { parseNetworkFile } from "../network.ts";
 import { amend, applyAmendments, toAmendment } from "./amendments.ts";
+import { followKeys } from "./apply-news.ts";
 import { getDocumentId, MARKET_DIRECTORY, toDocument } from "./contract.ts";
+import { getNetworkFile } from "./directory.ts";
 import { cleanFounders, type Listing } from "./listing.ts";
+import { keepPinned } from "./resolve-link.ts";
 import { judgeReading } from "./update-listing.ts";
 import { replaceServers } from "./urls.ts";
 
 const file = { version: 1, chainId: 8453, market: testAddress(1) };
+const deployment = { name: "test", launcher: testAddress(2), nonce: 0, sequence: 1, network: file };
 
 function createListing(version: number, readAt = Date.now()): Listing {
   return {
@@ -31,7 +35,6 @@ const [older, known, newer] = [createListing(1), createListing(2), createListing
 
 /** Witnesses that have these listings. One that has `null` is down. */
 function mockWitnesses(t: TestContext, ...listings: readonly (Listing | undefined | null)[]) {
-  const deployment = { name: "test", launcher: testAddress(2), nonce: 0, sequence: 1, network: file };
   const witnesses = listings.map((_, index) => `https://server${index}.example`);
 
   // A mock of a mock would outlive the test, and break the other files of this process.
@@ -63,10 +66,51 @@ test("a server that only a lone endpoint shows is left out, and doesn't hold up 
   assert.deepEqual(await judgeReading({ value, sure: false }, mockWitnesses(t, newer)), newer);
 });
 
-test("a lone endpoint brings a member back when all its servers are gone, with a warning", async (t) => {
-  const options = mockWitnesses(t, null, null);
-  assert.equal(await judgeReading({ value: newer, sure: false }, options), newer);
+const invented: Listing = {
+  ...createListing(2 ** 40),
+  founders: [{ provider: testAddress(6), name: "X" }],
+  servers: ["https://server1.example"],
+  network: { ...file, verifiers: { scorecard: [testHash(6)] }, verificationKeys: { [testHash(6)]: {} } },
+};
+
+test("without a known server, a lone endpoint adds only servers, which can't vouch for it", async (t) => {
+  const reading = { value: invented, sure: false };
+  const options = mockWitnesses(t, null);
+  const first = (await judgeReading(reading, options)) as Listing;
+  const { servers, readAt } = invented;
+  assert.deepEqual(first, { ...known, readAt, servers, unconfirmedServers: servers });
   assert.equal(options.warn.mock.callCount(), 1);
+
+  assert.equal(await judgeReading(reading, { ...mockWitnesses(t, null, invented), known: first }), first);
+  assert.deepEqual(
+    await judgeReading({ value: known, sure: false }, { ...mockWitnesses(t, known), known: first }),
+    known,
+  );
+  assert.equal(await judgeReading(reading, { ...mockWitnesses(t, null), known: undefined }), undefined);
+});
+
+test("a first connection takes no founder or key from a lone endpoint, and a confirmed reading undoes a join", async (t) => {
+  const joining = { ...mockWitnesses(t, null), known: undefined, takesUnconfirmed: () => true };
+  const listing = (await judgeReading({ value: invented, sure: false }, joining)) as Listing;
+  const directory = { version: 1, deployment, entries: [], listing } as const;
+  const pinned = keepPinned(directory);
+  assert.deepEqual([pinned.listing?.founders, getNetworkFile(pinned).verifiers], [[], undefined]);
+
+  assert.deepEqual(
+    await judgeReading({ value: known, sure: false }, { ...mockWitnesses(t, known), known: listing }),
+    known,
+  );
+  const undone = followKeys(getNetworkFile(directory), directory, { ...directory, listing: known });
+  assert.deepEqual([undone.verifiers, undone.verificationKeys], [{ scorecard: [] }, {}]);
+});
+
+test("a server is the first to take a lone endpoint's news only if it's willing to", async (t) => {
+  const judge = (isWilling: boolean) =>
+    judgeReading(
+      { value: newer, sure: false },
+      { ...mockWitnesses(t, known), isServer: true, takesUnconfirmed: () => isWilling },
+    );
+  assert.deepEqual([await judge(true), await judge(false)], [{ ...newer, isUnconfirmed: true }, "disputed"]);
 });
 
 test("a lone endpoint can't hide a listing from a newcomer", async (t) => {
@@ -74,12 +118,13 @@ test("a lone endpoint can't hide a listing from a newcomer", async (t) => {
   assert.equal(await judgeReading({ value: undefined, sure: false }, options), "disputed");
 });
 
-test("an older listing counts only if endpoints still agree on it after an hour", async (t) => {
+test("an older listing counts only if it's still confirmed after an hour", async (t) => {
   const options = mockWitnesses(t, older);
   assert.equal(await judgeReading({ value: older, sure: true }, options), known);
 
   const later = { ...options, known: createListing(2, 1) };
-  assert.equal(await judgeReading({ value: older, sure: false }, later), later.known);
+  assert.deepEqual(await judgeReading({ value: older, sure: false }, later), older);
+  assert.equal(await judgeReading({ value: older, sure: false }, { ...later, witnesses: [] }), later.known);
   assert.equal(await judgeReading({ value: undefined, sure: true }, later), later.known);
   assert.equal(await judgeReading({ value: older, sure: true }, later), older);
 });

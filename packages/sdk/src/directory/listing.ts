@@ -19,6 +19,10 @@ export type Listing = {
   readonly servers: readonly string[];
   /** The current network file, without endpoints, relays and founders. */
   readonly network: Readonly<Record<string, unknown>>;
+  /** Set if its founders and keys rest on one RPC endpoint. Any confirmed reading replaces it. */
+  readonly isUnconfirmed?: boolean | undefined;
+  /** Those of `servers` that only one endpoint showed. They serve as relays, but can't confirm what it says. */
+  readonly unconfirmedServers?: readonly string[] | undefined;
 };
 
 export const listingSchema: z.ZodType<Listing, unknown> = z.object({
@@ -31,6 +35,8 @@ export const listingSchema: z.ZodType<Listing, unknown> = z.object({
   voters: z.array(addressSetting),
   servers: z.array(z.string()),
   network: z.record(z.string(), z.unknown()),
+  isUnconfirmed: z.boolean().optional(),
+  unconfirmedServers: z.array(z.string()).optional(),
 });
 
 /** The copy that was read last, or the first of two equals. */

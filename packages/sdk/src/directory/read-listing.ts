@@ -32,7 +32,9 @@ async function readIfChanged(client: MarketClient, known: Listing | undefined): 
 
   const [, , version, rosterId] = decodeFunctionResult({ ...call, data });
   if (version === 0) return undefined;
-  return version === known?.version && rosterId === known.rosterId ? known : await readWhole(client, known);
+
+  const isCurrent = version === known?.version && rosterId === known.rosterId;
+  return isCurrent && known.unconfirmedServers === undefined ? known : await readWhole(client, known);
 }
 
 async function readWhole(client: MarketClient, known: Listing | undefined): Promise<Listing> {

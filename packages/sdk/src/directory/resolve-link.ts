@@ -1,7 +1,7 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import type { PublicClient } from "viem";
 import { type NetworkFile, parseNetworkFile } from "../network.ts";
-import { hasUnsafeKeys } from "./amendments.ts";
+import { getListedSettings, hasUnsafeKeys } from "./amendments.ts";
 import { readJsonDocument } from "./contract.ts";
 import { isAuthentic } from "./deployment.ts";
 import {
@@ -27,7 +27,7 @@ type LinkOptions = {
 /**
  * Finds the market that a link names, through its server or else through the chain. It doesn't check the contracts.
  *
- * @returns The directory, and the relays to start with.
+ * @returns The directory, whose listing may be unconfirmed, and the relays to start with.
  * @throws FatalError `USAGE_NETWORK`; RetryableError `FILE_UNREACHABLE`; what `updateListing` throws.
  */
 export async function resolveLink(
@@ -47,6 +47,7 @@ export async function resolveLink(
     known: undefined,
     witnesses: [server],
     isJoining: true,
+    takesUnconfirmed: () => true,
     waits: true,
   });
 
@@ -54,6 +55,16 @@ export async function resolveLink(
   await requireCurrent(found, server);
   const directory = isServed ? await addVerified(found, served) : found;
   return { directory, relays: listRelays(directory, server, isServed) };
+}
+
+/** For a caller that can't ask anyone: of an unconfirmed listing, only the servers count. The link pins the rest. */
+export function keepPinned(directory: Directory): Directory {
+  const { listing, deployment } = directory;
+  if (!listing?.isUnconfirmed) return directory;
+
+  const network = { version: 1, ...getListedSettings(parseNetworkFile(deployment.network)) };
+  const nobody = { founders: [], members: [], voters: [] };
+  return { ...directory, listing: { ...listing, ...nobody, version: 0, rosterId: "0x00", network } };
 }
 
 /** Like {@link resolveLink}, for a market whose directory is saved. */

@@ -22,6 +22,10 @@ export type UpdateOptions = {
   readonly waits?: boolean;
   /** Whether the market's having no listing needs a witness too. */
   readonly isJoining?: boolean;
+  /** Whether to take a reading that nobody confirms. It's marked, so that the caller can limit what it adds. */
+  readonly takesUnconfirmed?: ((reading: Listing) => boolean) | undefined;
+  /** Whether that holds even while witnesses answer. Otherwise no server would be the first to take a change. */
+  readonly isServer?: boolean | undefined;
   warn(message: string): void;
   readonly signal?: AbortSignal | undefined;
 };
@@ -50,30 +54,56 @@ export async function updateListing(client: MarketClient, options: UpdateOptions
 
 export async function judgeReading(
   { value, sure }: QuorumReadResult<Listing | undefined>,
-  { known, witnesses, isJoining, warn, signal }: UpdateOptions,
+  options: UpdateOptions,
 ): Promise<Listing | undefined | "disputed"> {
-  if (value === known && !isJoining) return known;
-  if (known !== undefined && (value?.version ?? 0) < known.version) {
-    const isReverted = sure && Date.now() - known.readAt > MAX_LAG_MS;
-    return isReverted ? (value ?? known) : known;
-  }
-  if (sure || witnesses.length === 0) return value;
+  const { known, isJoining, isServer, signal } = options;
+  if (value === known && !isJoining) return sure && known?.isUnconfirmed ? markConfirmed(known) : known;
+  if (value === undefined && known !== undefined) return known;
+
+  const isOlder = value !== undefined && known !== undefined && value.version < known.version;
+  const mayBeLag = isOlder && Date.now() - known.readAt <= MAX_LAG_MS;
+  if (mayBeLag && !known.isUnconfirmed) return known;
+  if (sure) return value;
+
+  const witnesses = options.witnesses.filter((url) => !known?.unconfirmedServers?.includes(url));
+  const isTaken = value !== undefined && !mayBeLag && options.takesUnconfirmed?.(value) === true;
+  if (isTaken && isServer) return keepIfSame(known, { ...value, isUnconfirmed: true });
 
   const asking = witnesses.map((server) => fetchDirectory(server, signal, REFRESH_TIMEOUT_MS).catch(() => []));
-  const copies = (await Promise.all(asking)).flat();
+  const copies = (await Promise.all(asking)).flat().map(({ listing }) => listing);
   signal?.throwIfAborted();
-  if (copies.length > 0)
-    return keepConfirmed(
-      value,
-      known,
-      copies.map(({ listing }) => listing),
-    );
+  if (copies.length > 0) {
+    const confirmed = keepConfirmed(value, known, copies);
+    return isOlder && confirmed === "disputed" ? known : confirmed;
+  }
 
-  warn(
-    "No server that you knew answers, so the market's founders, servers and keys rest on one RPC endpoint's word. " +
+  options.warn(
+    "No server that you knew answers, and one RPC endpoint's word doesn't add founders or keys by itself. " +
       "Add a second endpoint.",
   );
-  return value;
+  if (isTaken) return addServers({ ...value, servers: [], isUnconfirmed: true }, value, witnesses);
+  return known && value && keepIfSame(known, addServers(known, value, witnesses));
+}
+
+function markConfirmed({ isUnconfirmed: _, ...listing }: Listing): Listing {
+  return { ...listing, readAt: Math.max(Date.now(), listing.readAt + 1) };
+}
+
+/** Relays are untrusted anyway, and a member whose servers are gone needs new ones. The old ones stay as witnesses. */
+function addServers(base: Listing, { servers, readAt }: Listing, witnesses: readonly string[]): Listing {
+  const confirmed = listConfirmedServers(base);
+  const added = servers.filter((url) => !confirmed.includes(url));
+  const unconfirmedServers = added.filter((url) => !witnesses.includes(url));
+  return { ...base, readAt, servers: [...confirmed, ...added], unconfirmedServers };
+}
+
+function listConfirmedServers({ servers, unconfirmedServers = [] }: Listing): readonly string[] {
+  return servers.filter((url) => !unconfirmedServers.includes(url));
+}
+
+function keepIfSame(known: Listing | undefined, next: Listing): Listing {
+  const summarize = ({ version, rosterId, servers }: Listing): string => [version, rosterId, servers].join();
+  return known !== undefined && summarize(known) === summarize(next) ? known : next;
 }
 
 /** Each server is confirmed by itself, so that a member who keeps changing its URL can't hold up a new roster. */
@@ -89,7 +119,7 @@ function keepConfirmed(
   if (value === undefined) return undefined;
 
   const vouching = [known, ...agreeing].flatMap((copy) => copy ?? []);
-  const servers = value.servers.filter((url) => vouching.some((copy) => copy.servers.includes(url)));
+  const servers = value.servers.filter((url) => vouching.some((copy) => listConfirmedServers(copy).includes(url)));
   const seen = Math.max(...vouching.map(({ version }) => version));
 
   // A lower version has the listing read again.

@@ -24,10 +24,17 @@ export async function followMarket(configured: NetworkConfig, connection: Market
   const key = networkKey(configured);
   const known = await readSetting<Listing>(`listing/${key}`);
 
-  // The site's operator chose the endpoint, and the visitor trusts them for the app itself.
-  const options = { known, witnesses: connection.network.relays, warn: () => {} };
+  const witnesses = known === undefined ? configured.relays : connection.network.relays;
+  const options = { known, witnesses, takesUnconfirmed: () => known === undefined, warn: () => {} };
   const listing = await updateListing(connection.jobs, options).catch(() => known);
   if (listing === undefined) return configured;
+
+  // One endpoint's word adds servers, and nothing else.
+  if (listing.isUnconfirmed) {
+    const relays = replaceServers(configured.relays, [], listing.servers);
+    Object.assign(connection.network, { relays });
+    return { ...configured, relays };
+  }
 
   if (listing !== known) {
     await distrust(key, listMissing(known?.founders ?? configured.foundingProviders ?? [], listing.founders));
