@@ -40,6 +40,8 @@ export type OfferJudgement = {
   readonly onAllowList: boolean;
   /** Set if it's accepted only because the job welcomes newcomers. */
   readonly isWelcomed?: boolean | undefined;
+  /** Set if it's accepted only for its track record, which one party can earn for many accounts. */
+  readonly isTrustedByHistory?: boolean | undefined;
 };
 
 const faultReasons: Readonly<Record<keyof typeof OfferFault, string>> = {
@@ -127,6 +129,7 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
     organization: trusted?.organization ?? offer.provider.toLowerCase(),
     onAllowList: trusted !== undefined,
     ...(welcome && { isWelcomed: true }),
+    ...(policy.accept === "history" && !trusted && !welcome && { isTrustedByHistory: true }),
   };
 }
 

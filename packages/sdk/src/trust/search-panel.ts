@@ -18,6 +18,8 @@ export type Candidate = {
   readonly panelRule?: PanelRule | undefined;
   /** It isn't trusted, so it mustn't be able to decide or block the result. */
   readonly isWelcomed?: boolean | undefined;
+  /** Together with the welcomed, these stay short of a quorum. */
+  readonly isTrustedByHistory?: boolean | undefined;
 };
 
 export type PanelShape = Pick<Request, "seats" | "quorum" | "spares">;
@@ -46,8 +48,18 @@ export function isViable(places: readonly Candidate[], shape: PanelShape): boole
 
   const welcomedVoters = places.slice(0, shape.seats + shape.spares).filter(({ isWelcomed }) => isWelcomed);
   if (welcomedVoters.length > Math.min(1, shape.seats - shape.quorum)) return false;
+  if (hasUnlistedQuorum(places, shape)) return false;
 
   return listObjections(places, shape).every(({ code }) => code === "PANEL_MISSES");
+}
+
+/** Whether newcomers could decide the result by themselves, also after spares have been promoted. */
+export function hasUnlistedQuorum(places: readonly Candidate[], { seats, spares, quorum }: PanelShape): boolean {
+  return places.slice(0, seats + spares).filter(isNewcomer).length >= quorum;
+}
+
+function isNewcomer({ isWelcomed, isTrustedByHistory }: Candidate): boolean {
+  return isWelcomed === true || isTrustedByHistory === true;
 }
 
 /**
@@ -102,7 +114,7 @@ function fillPlaces<C extends Candidate>(order: readonly C[], shape: PanelShape)
 /** Puts first those that the most trusted candidates know. */
 function sortByRenown<C extends Candidate>(candidates: readonly C[]): readonly C[] {
   const mentions = new Map<Address, number>();
-  for (const { panelRule } of candidates.filter(({ isWelcomed }) => !isWelcomed)) {
+  for (const { panelRule } of candidates.filter((candidate) => !isNewcomer(candidate))) {
     for (const provider of new Set(panelRule?.known)) mentions.set(provider, (mentions.get(provider) ?? 0) + 1);
   }
   return candidates.toSorted((a, b) => (mentions.get(b.provider) ?? 0) - (mentions.get(a.provider) ?? 0));

@@ -2,7 +2,14 @@ import { nameKey, type PanelRule, type PlaceRole, type Request, Role, type Signe
 import { type Address, concat, type Hex, keccak256 } from "viem";
 import type { OfferFacts, OfferJudgement } from "./judge-offer.ts";
 import type { TrustPolicy } from "./policy.ts";
-import { type Candidate, isViable, listObjections, type PanelShape, searchPanel } from "./search-panel.ts";
+import {
+  type Candidate,
+  hasUnlistedQuorum,
+  isViable,
+  listObjections,
+  type PanelShape,
+  searchPanel,
+} from "./search-panel.ts";
 
 /** An offer with the policy's decision. */
 export type JudgedOffer = {
@@ -146,13 +153,13 @@ function getTiebreaker(jobId: Hex, provider: Address): Hex {
 function toBids(ranked: readonly JudgedOffer[], perOrganization: boolean): readonly Bid[] {
   const seen = new Set<Address>();
   return ranked.map((item) => {
-    const { roles, organization, isWelcomed } = item.judgement;
+    const { roles, organization, isWelcomed, isTrustedByHistory } = item.judgement;
     const provider = item.offer.provider.toLowerCase() as Address;
     const isRepeated = seen.has(provider);
     seen.add(provider);
 
     const group = perOrganization ? nameKey(organization) : provider;
-    return { ...item, provider, roles: isRepeated ? 0 : roles, group, isWelcomed };
+    return { ...item, provider, roles: isRepeated ? 0 : roles, group, isWelcomed, isTrustedByHistory };
   });
 }
 
@@ -217,6 +224,8 @@ function findConflict(bid: Bid, voters: readonly Bid[], shape: PanelShape): stri
   const places = [...voters.slice(0, shape.seats + shape.spares - 1), bid];
   const [objection] = listObjections(places, shape);
   if (objection !== undefined) return objection.message;
+  if (bid.isTrustedByHistory && hasUnlistedQuorum(places, shape))
+    return "providers that you trust only by history get no quorum, so allow more by address";
 
   return isViable(places, shape) ? undefined : "only one newcomer may vote, and only if it can't block the result";
 }

@@ -141,6 +141,27 @@ const select = (
     offers,
   });
 
+test("trust by history never gives newcomers a quorum, however many and cheap they are", () => {
+  const selectWith = (listed: number, shape: { seats: number; quorum: number; spares: number }) => {
+    const allow = Array.from({ length: listed }, (_, index) => ({ provider: provider(index) }));
+    const facts = makeFacts({ history: { ...noHistory(provider(0)), jobs: 9, aligned: 9 } });
+    const offers = Array.from({ length: 40 }, (_, index) => {
+      const offer = buildSignedOffer({ provider: provider(index), roles: ALL, price: index < listed ? 9n : 1n });
+      return { offer, judgement: judgeOffer(makePolicy({ accept: "history", allow }), offer, facts) };
+    });
+    return select(offers, shape);
+  };
+
+  for (const shape of [
+    { seats: 3, quorum: 2, spares: 1 },
+    { seats: 5, quorum: 3, spares: 2 },
+  ]) {
+    const { complete, chosen } = selectWith(3, shape);
+    assert.deepEqual([complete, chosen.filter(({ offer }) => offer.price === 1n).length], [true, shape.quorum - 1]);
+  }
+  assert.match(selectWith(1, { seats: 3, quorum: 2, spares: 0 }).missing.join(), /by history get no quorum/);
+});
+
 test("seats go to the cheapest trusted offers, spares and shadows to the next, all with reasons", () => {
   const offers = [5, 1, 4, 2, 3].map((index) => judged(index, { offer: { price: BigInt(index) } }));
   const selection = select(offers, { spares: 1, shadows: 1 });
