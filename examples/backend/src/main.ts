@@ -1,7 +1,7 @@
 import { postgresStore } from "quorate/postgres";
 import { connect, fileRunStore } from "quorate/sdk/node";
 import { testWallet } from "quorate/sdk/testing";
-import type { Hex } from "viem";
+import { getAddress, type Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { createApp } from "./app.ts";
 
@@ -10,9 +10,13 @@ if (NETWORK !== "local" && !(PRIVATE_KEY && MAX_PRICE)) {
   throw new Error("Outside the local market, set PRIVATE_KEY and MAX_PRICE.");
 }
 
+// Providers read your data. Without a list, you'd trust whoever the market's founders vote in later.
+const trust = process.env.TRUST ? process.env.TRUST.split(",").map((address) => getAddress(address.trim())) : undefined;
+if (NETWORK !== "local" && trust === undefined) console.warn("Set TRUST to the providers that may read your data.");
+
 const wallet = PRIVATE_KEY ? privateKeyToAccount(PRIVATE_KEY as Hex) : testWallet();
 const store = DATABASE_URL ? postgresStore(DATABASE_URL) : undefined;
-const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.split(","), wallet, store });
+const quorate = await connect({ network: NETWORK, rpc: process.env.RPC_URL?.split(","), wallet, trust, store });
 
 // Certificates from before the database keep their URLs.
 const files = fileRunStore({ directory: "certificates" });

@@ -7,6 +7,9 @@ import { readSettings } from "./settings.ts";
 
 const { PRIVATE_KEY, NETWORK, MAX_PRICE, DAILY_BUDGET, RPC_URL, TRUST } = readSettings();
 
+// Providers read your data. Without a list, you'd trust whoever the market's founders vote in later.
+if (NETWORK !== "local" && TRUST === undefined) console.warn("Set TRUST to the providers that may read your data.");
+
 const quorate = await connect({
   network: NETWORK,
   rpc: RPC_URL?.split(","),
