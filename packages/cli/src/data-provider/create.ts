@@ -89,10 +89,15 @@ export async function createDataProvider(
     codeHashes.push(await requireVerifier(context, client, circuit, verifier as Address));
   const knownProver = locateProvingKeys(dataProviderFolder(home), known?.prover);
   const keys = await chooseKeys(context, knownProver, options.ceremony, codeHashes);
-  await verifyProvingKeys(context, keys?.artifactsDir, verifiedKeysFolder(home), context.network().network.relays);
   const prover = await chooseProver(context, keys, options.prover);
 
   const agentKey = options.agentKey ?? known?.agentKey ?? defaults.agentKey;
+
+  // Replacing a stolen key can't wait. The agent verifies its proving keys when it starts.
+  const isUrgent = known !== undefined && known.agentKey !== agentKey && options.ceremony === undefined;
+  if (!isUrgent)
+    await verifyProvingKeys(context, keys?.artifactsDir, verifiedKeysFolder(home), context.network().network.relays);
+
   requireKeyFile(home, agentKey);
   if (!listKeyNames(home).includes(agentKey)) {
     await context.createAgentKey(agentKey);

@@ -6,8 +6,9 @@ import { findDirectory } from "../directory/store.ts";
 import { syncListing } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { fetchKeyFiles, findKeyFolder } from "../network/key-files.ts";
+import { findAgent } from "../server/running.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
-import type { OfferSettings } from "./settings.ts";
+import { dataProviderFolder, type OfferSettings, readDataProviderSettings } from "./settings.ts";
 
 /** Returns the offers, with the network's current verifier in place of each replaced one. */
 export async function replaceVerifiers(
@@ -55,7 +56,14 @@ export function describeReplacedKeys({ next }: Context): string {
 /** Whether no open quote or query needs the current keys. */
 export async function isIdle(context: Context): Promise<boolean> {
   const { readDomainWork } = await loadDataProvider();
-  return (await readDomainWork(await getDataAccess(context))).length === 0;
+  const work = await readDomainWork(await getDataAccess(context));
+  if (work.length === 0) return true;
+  if ((await findAgent(dataProviderFolder(context.home))) !== undefined) return false;
+
+  // Only a running agent ends overdue work, and one whose keys fail verification can't run.
+  const { timestamp } = await (await context.queryReader()).public.getBlock();
+  const windowS = Math.max(0, ...readDataProviderSettings(context.home).offers.map(({ window }) => window));
+  return work.every(({ kind, until }) => until + (kind === "quote" ? windowS : 0) < timestamp);
 }
 
 /** Returns the offers with the current verifiers if the data provider can move to their keys now. If not, it says why. */

@@ -75,6 +75,7 @@ export function planPublisher(
   signal: AbortSignal,
 ): PlannedTransaction {
   return {
+    isUrgent: true,
     description: "let the agent publish your dataset",
     calls: [encodeSetPublisher({ market: client.market, dataset, publisher: agent })],
     send: () => setPublisher(client, { dataset, publisher: agent, signal }),
