@@ -1,6 +1,8 @@
 // What a market's server adds to its relay: the directory, the network file, the proving keys and the web app.
 import { randomBytes } from "node:crypto";
 import type { RequestListener } from "node:http";
+import { setTimeout } from "node:timers/promises";
+import { getBackoffMs } from "@quorate/core";
 import {
   DIRECTORY_PATH,
   getNetworkFile,
@@ -44,12 +46,15 @@ export async function createSite(typed: Context, trustProxy: number): Promise<Si
     keysOf = JSON.stringify(verifiers);
 
     // Data providers need the phase 1 to verify the keys. It's large, so the server doesn't wait for it.
-    const folder = findKeyFolder(published);
-    if (folder !== undefined && !keys.has("phase1.ptau")) void addPhase1(folder, relays).catch(() => {});
+    void addPhase1(findKeyFolder(published)).catch(() => {});
   };
-  const addPhase1 = async (folder: string, relays: readonly string[]): Promise<void> => {
-    await fetchPhase1(context, folder, relays);
-    keys = await listKeyFiles(getPublished(context));
+  const addPhase1 = async (folder: string | undefined): Promise<void> => {
+    for (let attempt = 1; folder !== undefined && folder === findKeyFolder(getPublished(context)); attempt++) {
+      const found = await fetchPhase1(context, folder, getPublished(context).network().network.relays);
+      keys = await listKeyFiles(getPublished(context));
+      if (found !== undefined) return;
+      await setTimeout(getBackoffMs(attempt, 60_000, 86_400_000), undefined, { ref: false, signal: context.signal });
+    }
   };
   await updateKeys().catch((error: Error) => {
     context.signal.throwIfAborted();

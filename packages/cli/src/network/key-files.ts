@@ -17,9 +17,10 @@ type KeyContext = Pick<Context, "home" | "network">;
 const CIRCUITS = ["sealed-answer", "scorecard"] as const;
 /** The transcript comes last, and marks a folder as complete. */
 const FILES = [...CIRCUITS.flatMap((name) => [`${name}.zkey`, `${name}.json`, `${name}.verifier.json`]), TRANSCRIPT];
-const KEY_LIMITS = { bytes: 80 * 2 ** 20, timeoutMs: 300_000 };
 const PHASE1 = "phase1.ptau";
-const JSON_LIMITS = { bytes: 2 ** 20, timeoutMs: 20_000 };
+const MAX_BYTES = { key: 80 * 2 ** 20, json: 2 ** 20 };
+/** A server has to send this much in each period, or 256 kbit/s. */
+const PROGRESS = { bytes: 640_000, periodMs: 20_000 };
 
 /** The folder with the files of the network's ceremony, if this home has them. */
 export function findKeyFolder(context: KeyContext): string | undefined {
@@ -96,7 +97,7 @@ export async function fetchKeyFiles(
  * @returns Its path, or undefined if nobody has it.
  */
 export async function fetchPhase1(
-  { home, signal }: Pick<Context, "home" | "signal">,
+  { home, output, signal }: Pick<Context, "home" | "output" | "signal">,
   folder: string,
   servers: readonly string[],
 ): Promise<string | undefined> {
@@ -113,8 +114,9 @@ export async function fetchPhase1(
     safeWriteFile(path, await fetchPinned(urls, PHASE1, phase1Blake2b, signal));
     return path;
   } catch (error) {
-    if (isQuorateError(error, "FILE_UNREACHABLE")) return undefined;
-    throw error;
+    if (!isQuorateError(error, "FILE_UNREACHABLE")) throw error;
+    output.warn(error.message);
+    return undefined;
   }
 }
 
@@ -133,23 +135,40 @@ async function fetchPinned(
   hash: unknown,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
-  const limits = name.endsWith(".json") ? JSON_LIMITS : KEY_LIMITS;
+  const maxBytes = name.endsWith(".json") ? MAX_BYTES.json : MAX_BYTES.key;
   const getHash = name === PHASE1 ? blake2b : sha256;
   const problems = [`No server has the ceremony's ${name}.`];
 
   for (const url of urls) {
-    const timeout = AbortSignal.timeout(limits.timeoutMs);
     try {
-      const bytes = await download(url, limits.bytes, AbortSignal.any([signal, timeout]), "error");
+      const bytes = await downloadSteadily(url, maxBytes, signal);
       if (bytes !== undefined && getHash(bytes) === hash) return bytes;
       if (bytes !== undefined) problems.push(`${url} has the wrong hash.`);
     } catch (error) {
       signal.throwIfAborted();
-      if (!timeout.aborted && !isQuorateError(error)) throw error;
-      problems.push(isQuorateError(error) ? error.message : `${url} took too long.`);
+      if (!isQuorateError(error)) throw error;
+      problems.push(error.message);
     }
   }
   throw new RetryableError("FILE_UNREACHABLE", `${problems.join(" ")} Try again, or use another member's server.`);
+}
+
+async function downloadSteadily(url: string, maxBytes: number, signal: AbortSignal): Promise<Uint8Array | undefined> {
+  const stalled = new AbortController();
+  let received = 0;
+  const count = (bytes: number): void => {
+    received += bytes;
+  };
+  const timer = setInterval(() => {
+    if (received < PROGRESS.bytes) stalled.abort(new RetryableError("FILE_UNREACHABLE", `${url} is too slow.`));
+    received = 0;
+  }, PROGRESS.periodMs);
+
+  try {
+    return await download(url, maxBytes, AbortSignal.any([signal, stalled.signal]), "error", count);
+  } finally {
+    clearInterval(timer);
+  }
 }
 
 async function store(home: string, files: ReadonlyMap<string, Uint8Array>): Promise<void> {

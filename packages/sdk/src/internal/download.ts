@@ -11,6 +11,7 @@ export async function download(
   max: number,
   signal: AbortSignal,
   redirect: "follow" | "error" = "follow",
+  onBytes?: (count: number) => void,
 ): Promise<Uint8Array | undefined> {
   const away = (why: string, cause?: unknown): RetryableError =>
     new RetryableError("FILE_UNREACHABLE", `${address} can't be read: ${why}.`, { cause });
@@ -26,6 +27,7 @@ export async function download(
       size += chunk.length;
       if (size > max) throw away(`it has more than ${max} bytes`);
       chunks.push(chunk);
+      onBytes?.(chunk.length);
     };
     // WebKit can't iterate over a stream.
     await response.body?.pipeTo(new WritableStream({ write }));
