@@ -43,13 +43,13 @@ export async function requireCommonRelay(
   signal: AbortSignal = new AbortController().signal,
 ): Promise<void> {
   if (page === undefined || relays.urls.some((url) => page.relays.includes(new URL(url).origin))) return;
-  // The page refuses every request from a script, so in a browser, its answer would mean nothing.
-  if ("document" in globalThis) return;
 
   const open = (limit: AbortSignal) => fetch(page.url + secret, { method: "HEAD", redirect: "error", signal: limit });
   const response = await withTimeout(TIMEOUT_MS, signal, open).catch(() => undefined);
   signal.throwIfAborted();
   if (response?.ok) return;
+  // Before 0.5.0, the page hid its response from browsers.
+  if (response === undefined && "document" in globalThis) return;
 
   throw new RetryableError(
     "NO_COMMON_RELAY",

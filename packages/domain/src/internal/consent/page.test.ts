@@ -180,6 +180,16 @@ describe("the consent page", () => {
     assert.doesNotMatch(html, /also get your name/);
   });
 
+  it("lets an asker's web app test whether a link opens", async (t) => {
+    const { url } = await (await ConsentSite.start(t)).invite();
+    const probe = (link: string) => fetch(link, { method: "HEAD", headers: { "sec-fetch-dest": "empty" } });
+    const [known, unknown] = [await probe(url), await probe(`${url}x`)];
+    assert.deepEqual(
+      [known.status, unknown.status, unknown.headers.get("access-control-allow-origin")],
+      [200, 404, "*"],
+    );
+  });
+
   it("takes a code once, and remembers a browser on request, until the person gets another", async (t) => {
     const site = await ConsentSite.start(t);
     const [check, code] = [await site.invite(), site.createCode()];

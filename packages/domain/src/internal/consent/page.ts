@@ -72,8 +72,22 @@ export function createConsentPage(context: ConsentContext): Router {
     res.type("html").send(renderScreen(step, { ...config, words }));
   };
 
+  // An asker's web app may test whether its link opens. That reads no cookie, and shows nothing about the person.
+  const probe = async (req: Request, res: Response): Promise<void> => {
+    res.set({ "Access-Control-Allow-Origin": "*", "Cache-Control": "no-store" });
+    const source = getSource(req);
+    if (!reads.spend(source)) return void res.sendStatus(429);
+
+    try {
+      res.status(typeof (await findLink(`${req.params.secret}`, source)) === "object" ? 200 : 404);
+    } catch (error) {
+      toFailure(error, res);
+    }
+    res.end();
+  };
+
   const router = Router({ strict: true, caseSensitive: true });
-  router.route("/consent/:secret").get(handle).post(handle);
+  router.route("/consent/:secret").head(probe).get(handle).post(handle);
   return router;
 }
 
