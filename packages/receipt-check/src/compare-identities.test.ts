@@ -79,7 +79,19 @@ test("matches an identity hash from alternative spellings, but not from another 
 });
 
 test("titles and suffixes neither prevent a match nor make one", () => {
-  const forms = ["%", "Ms %", "Herr %", "Rt. Hon. %", "Dipl.-Ing. %", "% Jr.", "% III", "%, M.D.", "Dr. med. %, LL.M."];
+  const forms = [
+    "%",
+    "Ms %",
+    "Herr %",
+    "Rt. Hon. %",
+    "Dipl.-Ing. %",
+    "% Jr.",
+    "% III",
+    "%, M.D.",
+    "%, M.D., Ph.D.",
+    "%, B.A.",
+    "Dr. med. %, LL.M.",
+  ];
   for (const one of forms) {
     for (const other of forms) {
       const compare = (name: string): string => differences(one.replace("%", "John Sample"), other.replace("%", name));
@@ -90,6 +102,7 @@ test("titles and suffixes neither prevent a match nor make one", () => {
 
   assert.equal(differences("Sample Jr., John", "John Q. Sample"), "");
   assert.equal(differences("Wm. Sample", "Chas. Sample"), "name");
+  assert.equal(differences("Dr. Sample, J.R.", "Sample, M.D."), "name");
   assert.equal(differences("J.R. Sample", "M.D. Sample"), "name");
 });
 
