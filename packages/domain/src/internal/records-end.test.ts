@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, it } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { ConsentSite } from "../testing/consent-site.ts";
 import { importPay } from "../testing/import-pay.ts";
-import { mapping, papers, payroll, startS, World } from "../testing/world.ts";
+import { day, mapping, papers, payroll, startS, World } from "../testing/world.ts";
 import { initDomain } from "./offline.ts";
 import { applyRegistration, readAuditEntries, summarizeState } from "./operations.ts";
 import { createRecords } from "./storage/records.ts";
@@ -71,7 +73,7 @@ describe("a file that lists everyone", () => {
     assert.equal((await importPay(world, { E1: 1 }, { ...everyone, leaveOut: ["E2"] })).ended, undefined);
 
     const value = { column: "income" };
-    const later = { validFrom: "2098-01-01", validUntil: "2098-12-31", budget: 1 };
+    const later = { validFrom: day(Date.now() / 1_000 + 20 * DAY_S), validUntil: "2098-12-31", budget: 1 };
     for (const record of [
       { scorecard: "credit", values: { debt: value, score: value } },
       { attribute: "income", value },
@@ -82,6 +84,22 @@ describe("a file that lists everyone", () => {
         { mapping: { ...mapping, ...everyone, records: [{ ...record, ...later }] } },
       );
     assert.equal(listLive(world, 2).length, 3);
+  });
+
+  it("ends today's pay of someone who only returns after a break", async () => {
+    const inDays = (days: number): string => day(Date.now() / 1_000 + days * DAY_S);
+    for (const rows of [`E2,5,${inDays(90)},,3`, `E2,,${inDays(0)},,3\nE2,5,${inDays(20)},,3`]) {
+      using world = await World.start();
+      await importPay(world, { E1: 1, E2: 2 });
+      const path = join(world.dataDir, "break.csv");
+      writeFileSync(path, `employee,income,from,until,budget\nE1,1,${day(startS - 30 * DAY_S)},,3\n${rows}\n`);
+
+      assert.equal((await importPay(world, {}, { ...everyone, source: { format: "csv", path } })).ended, 1);
+      assert.deepEqual(
+        listLive(world, 2).map(({ validFrom }) => validFrom > Date.now() / 1_000),
+        [true],
+      );
+    }
   });
 
   it("takes a missing job out of a sum", async () => {

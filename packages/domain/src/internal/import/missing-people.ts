@@ -25,6 +25,8 @@ type Listing = {
   isListed(record: Pick<StoredRecord, "id">): boolean;
   /** References whose rows were skipped on request. */
   readonly skipped: ReadonlySet<string>;
+  /** The IDs of people who have a row without a value. */
+  readonly withBlankRow: ReadonlySet<number>;
   /** The last second of any row's record, or 0 without records. */
   readonly lastEnd: number;
   /** The number of known people for whom it has a current value. */
@@ -40,6 +42,9 @@ type Outcome = { readonly ended?: number; readonly missing?: number; readonly no
 
 /** An import may end the records of this share of people, or of a few, but never of most. */
 const USUAL = { share: 0.1, few: 5 } as const;
+
+/** A record that begins this soon is taken for the next pay period, and not for a return after a break. */
+const NEXT_PERIOD_S = 45 * 86_400;
 
 /**
  * Ends the records of missing people if the source lists everyone, and counts them if its mapping doesn't say.
@@ -82,7 +87,7 @@ function warnOfMissing(input: Import, listing: Listing, topics: ReadonlySet<bigi
 
 function findMissing(
   { dataset, subjects, records }: Import,
-  { isListed, skipped }: Listing,
+  { isListed, skipped, withBlankRow }: Listing,
   topics: ReadonlySet<bigint>,
   day: number,
 ): readonly Missing[] {
@@ -94,8 +99,12 @@ function findMissing(
     .flatMap((id) => {
       const lasting = records.of(id, dataset.id).filter(({ body, leaf }) => leaf !== 0n && body.validUntil >= day);
       // A row with next month's raise doesn't end this month's pay.
-      const listed = new Set(lasting.filter(isListed).map(({ body }) => body.topic));
-      const unlisted = lasting.filter(({ body }) => topics.has(body.topic) && !listed.has(body.topic));
+      const horizon = day + (withBlankRow.has(id) ? 86_400 : NEXT_PERIOD_S);
+      const current = lasting.filter((record) => isListed(record) && record.body.validFrom < horizon);
+      const listed = new Set(current.map(({ body }) => body.topic));
+      const unlisted = lasting.filter(
+        (record) => !isListed(record) && topics.has(record.body.topic) && !listed.has(record.body.topic),
+      );
       if (unlisted.length === 0) return [];
 
       const subject = subjects.byId(id);
@@ -112,7 +121,8 @@ function requireUsualCount(missing: readonly Missing[], staying: number, allowed
     "IMPORT_ENDS_MANY",
     `Nothing was imported, because that would end unusually many records. ${describeCount(ending)}: ` +
       `${listReferences(missing)}. Check that the export is complete. If they have left, repeat with ` +
-      `--allow-ending ${ending}. If this file covers only some people, or the past, repeat with --lists changes.`,
+      `--allow-ending ${ending}. If this file covers only some people, or the past, repeat with --lists changes. ` +
+      "A mapping keeps the first --lists that it's given, so import a complete file with --lists everyone before that.",
     { docsPath: "operate/data-provider.md#leavers", details: { ending } },
   );
 }

@@ -298,6 +298,7 @@ function commitStaged(input: Import, rows: number): ImportReport {
   /** Indexed by existing subject ID. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
   const isStaying = new Uint8Array(named.lastPerson + 1);
+  const withBlankRow = new Set<number>();
   const today = getToday();
   /** People whose rows were summed although their dates differ. */
   const staggered = new Set<string>();
@@ -337,6 +338,7 @@ function commitStaged(input: Import, rows: number): ImportReport {
   const { note, ...missing } = settleMissingPeople(input, {
     isListed,
     skipped,
+    withBlankRow,
     lastEnd,
     staying: countFlags(isStaying),
     manyAbsent: absent > Math.max(rows, SMALL_IMPORT_RECORDS) ? absent : undefined,
@@ -396,6 +398,7 @@ function commitStaged(input: Import, rows: number): ImportReport {
     });
     if (subject.id <= named.lastPerson) {
       isPresent[subject.id] = 1;
+      if (bodies.length === 0) withBlankRow.add(subject.id);
       if (bodies.some(({ validUntil }) => validUntil >= today)) isStaying[subject.id] = 1;
     }
     for (const { validUntil } of bodies) lastEnd = Math.max(lastEnd, validUntil);
