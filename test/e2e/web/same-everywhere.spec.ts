@@ -79,8 +79,8 @@ test("the SDK, the command line and the web app give one request the same estima
         shadows: 0,
         calloutBps: 1_000,
         standbyBps: 500,
-        // 18 runs at the time limit of a minute, and then an outage of half an hour plus finality.
-        commitWindow: 1_080,
+        // Twice a ten-minute run and two of a minute, and then an outage of half an hour plus finality.
+        commitWindow: 1_440,
         revealWindow: 1_860,
         flags: Flag.SetVotes,
         callback: ZERO_ADDRESS,

@@ -74,7 +74,7 @@ export function withRequestOptions(
     )
     .option(
       "--commit-window <duration>",
-      "deadline for providers to commit to a result (default: by the job's limits, usually 18m, and 1h in a batch)",
+      "deadline for providers to commit to a result (default: by the job's limits, usually 24m, and 1h in a batch)",
     )
     .option(
       "--reveal-window <duration>",

@@ -14,11 +14,11 @@ function getMinutes(changes: Partial<Parameters<typeof fitWindows>[0]>): readonl
 }
 
 test("windows follow the time limit, the package and the chain", () => {
-  assert.deepEqual(getMinutes({}), [18, 31]);
-  assert.deepEqual(getMinutes({ wallTimeMs: 5_000 }), [11, 31]);
+  assert.deepEqual(getMinutes({}), [24, 31]);
+  assert.deepEqual(getMinutes({ wallTimeMs: 5_000 }), [21, 31]);
   assert.deepEqual(getMinutes({ wallTimeMs: 3_600_000 }), [120, 31]);
   assert.deepEqual(getMinutes({ packageBytes: 50_000_000 }), [41, 31]);
-  assert.deepEqual(getMinutes({ chainId: 1 }), [18, 35]);
+  assert.deepEqual(getMinutes({ chainId: 1 }), [24, 35]);
 });
 
 test("no provider that takes an hour's windows is lost, and none can make them longer", () => {

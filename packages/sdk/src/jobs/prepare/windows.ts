@@ -9,6 +9,8 @@ const RESTART_S = 150;
 const OUTAGE_S = 1_800;
 /** A default agent may start 16 jobs at once, two at a time, and needs all to fit in half of the commit window. */
 const RUNS_PER_WINDOW = 18;
+/** A default agent's longest run, and a batch's default. Every slot may have just started one. */
+const LONGEST_RUN_S = 600;
 /** A slow link's bytes per second. */
 const DOWNLOAD_RATE = 125_000;
 
@@ -36,7 +38,10 @@ export function fitWindows(factors: WindowFactors): ReturnType<typeof getDefault
   const runS = wallTimeMs / 1_000;
 
   // A decline, and a shadow's commitment, are due in the first quarter.
-  const commit = Math.max(4 * (RESTART_S + confirmation + packageBytes / DOWNLOAD_RATE + runS), RUNS_PER_WINDOW * runS);
+  const afterRestart = 4 * (RESTART_S + confirmation + packageBytes / DOWNLOAD_RATE + runS);
+  // The first half has room for that longest run, another job like this one, and this one.
+  const afterQueue = 2 * (LONGEST_RUN_S + 2 * runS);
+  const commit = Math.max(afterRestart, afterQueue, RUNS_PER_WINDOW * runS);
   // Agents wait for finality in the first half. A missed reveal burns a bond, so there's room for a longer outage.
   const reveal = OUTAGE_S + 2 * finality;
 
