@@ -51,6 +51,7 @@ export { PLACEHOLDERS } from "./load/seed-placeholders.ts";
 export { requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
+export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { MAX_LABEL } from "./requester/storage/record.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";

@@ -20,6 +20,10 @@ export type ProviderStatus = {
    * may add causes.
    */
   readonly notReady?: string | undefined;
+  /** The code with which it would now refuse a default job. `STRANGER_…` codes only concern unknown requesters. */
+  readonly shortage?: string | undefined;
+  /** The latest requests that it had no room for, each with the refusal's code. */
+  readonly refused?: readonly { readonly jobId: Hex; readonly code: string }[] | undefined;
 };
 
 const statusSchema: z.ZodType<ProviderStatus, unknown> = z.object({
@@ -29,6 +33,8 @@ const statusSchema: z.ZodType<ProviderStatus, unknown> = z.object({
     .max(MAX_JOB_REFERENCES)
     .optional(),
   notReady: line(32).optional(),
+  shortage: line(32).optional(),
+  refused: z.array(z.object({ jobId: bytes32, code: line(32) })).optional(),
 });
 
 /** Parses the status in a verified statement of terms. Empty if there is none that this version can read. */

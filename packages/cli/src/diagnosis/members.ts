@@ -3,7 +3,7 @@
 import { readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
 import { getAccount, getAuthorization } from "@quorate/sdk/actions";
-import { connectRelays, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
+import { connectRelays, describeShortage, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
 import { listMembers, listUrls } from "@quorate/sdk/internal/directory";
 import { download } from "@quorate/sdk/internal/node";
 import { listProviders } from "@quorate/sdk/steps";
@@ -82,22 +82,37 @@ export async function checkProviders(context: Context): Promise<readonly Finding
 
   const findings: Finding[] = [];
   let usable = 0;
+  let busy = 0;
   for (const { provider } of [...founders, ...allowed, ...strangers]) {
     const listing = listings.find(({ profile }) => isAddressEqual(profile.provider, provider));
     const name = founders.find((founder) => founder.provider === provider)?.name ?? "no founder";
     const subject = `provider ${provider} (${name})`;
     const found = await attempt(subject, async () => [{ subject, ...(await checkProvider(context, listing)) }]);
+    const isReady = found[0]?.status === "ok";
+    const shortage = isReady && listing?.shortage !== undefined ? judgeShortage(listing.shortage) : undefined;
     findings.push(...found);
+    if (shortage !== undefined) findings.push({ status: "warning", subject, text: shortage.text });
 
     const isTrusted = !isOn(deny, provider) && (accept !== "allow-list" || isOn(allow, provider));
-    if (isTrusted && found[0]?.status === "ok") usable++;
+    if (isTrusted && isReady) usable++;
+    if (isTrusted && shortage?.affectsMembers) busy++;
   }
-  if (usable >= PANEL_SIZE) return findings;
+  if (usable - busy >= PANEL_SIZE) return findings;
+  if (usable >= PANEL_SIZE) {
+    const text = `A default job needs ${PANEL_SIZE}, and ${busy} of your ${usable} are busy. Wait for their jobs to end.`;
+    return [...findings, { status: "failed", subject: "providers", text }];
+  }
 
   const ready = findings.filter(({ status }) => status === "ok").length;
   const advice = ready > usable ? describeTrust(context, founders.length) : "More have to join, or start their agents.";
   const text = `A default job needs ${PANEL_SIZE} that are ready and that you trust, and you have ${usable}. ${advice}`;
   return [...findings, { status: "failed", subject: "providers", text }];
+}
+
+function judgeShortage(code: string): { readonly text: string; readonly affectsMembers: boolean } {
+  const affectsMembers = !code.startsWith("STRANGER_");
+  const effect = affectsMembers ? "a default job gets no offer" : "only admitted requesters get offers";
+  return { affectsMembers, text: `It ${describeShortage(code)}, so ${effect} for now.` };
 }
 
 function describeTrust(context: Context, founders: number): string {
@@ -138,6 +153,8 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
   const bond = estimateDefaultBond(terms.prices.base);
   const needed = `a default job's bond is up to about ${token.format(bond)}`;
   const isLimited = terms.bond.most < bond || (!isAddressEqual(agent, provider) && maxBondPerSeat < bond);
+  if (free < bond && free + locked >= bond)
+    return warn(`Open jobs lock ${token.format(locked)} of its deposit, and ${needed}.`, "deposit AMOUNT");
   if (free < bond) return warn(`It has ${token.format(free)} free, and ${needed}.`, "deposit AMOUNT");
   if (isLimited) return warn(`Its highest bond is too low: ${needed}.`, "setup --max-bond AMOUNT");
   return { status: "ok", text: `seen recently, with an authorized key, gas, and ${token.format(free)} for bonds` };

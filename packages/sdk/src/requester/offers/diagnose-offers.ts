@@ -13,6 +13,7 @@ import {
   type TermsComparison,
 } from "../request/compare-terms.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
+import { describeRefusals } from "./describe-shortage.ts";
 import { describeUnready } from "./describe-unready.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
 import { getCandidates, hasAddress } from "./gather-offers.ts";
@@ -92,10 +93,16 @@ export async function diagnoseOffers(
   // The absence says the same, with the causes.
   if (mismatch !== undefined && mismatch.code !== absence?.code) found.push(mismatch);
   if (absence !== undefined) found.push(absence);
-  if (found.length > 0) return found;
 
   const offered = getCandidates(received);
   const silent = comparison.takers.filter(({ provider }) => !hasAddress(offered, provider.profile.provider));
+  const refusals = describeRefusals(
+    silent.map(({ provider }) => provider),
+    jobId,
+  );
+  if (refusals !== undefined) found.push({ code: "NO_ANSWER_YET", message: refusals });
+  if (found.length > 0) return found;
+
   const cause = await diagnoseSilence(context, request, comparison.takers, silent, format);
 
   // On other terms, somebody else could stand in.
