@@ -3,6 +3,7 @@ import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core";
 import { decodeOrderLog } from "@quorate/sdk/orders";
 import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient, readRedeliveryNotice } from "@quorate/wire";
+import { isStranger } from "./capacity/requesters.ts";
 import { getPolicyWaits, listWaitWarnings } from "./config/policy-waits.ts";
 import { awaitsFinality, findJobsToArchive } from "./journal/archiving.ts";
 import type { ChainFact, ExplainingEventName, FactEventName, JournalEntry } from "./journal/journal-entry.ts";
@@ -19,6 +20,7 @@ import { isOrderContract, listOrderContracts } from "./orders/order-contracts.ts
 import { OrderKeeper, type SeenOrderEvent } from "./orders/order-keeper.ts";
 import { OrderRequests } from "./orders/order-requests.ts";
 import { createSparePlaces, type SparePlaces } from "./orders/spare-places.ts";
+import type { AnswerProgress } from "./performing/answer.ts";
 import { createEffectRunner, type EffectRunner } from "./performing/effect-runner.ts";
 import { createPerformer } from "./performing/perform.ts";
 import type { Unstamped } from "./performing/perform-ports.ts";
@@ -64,6 +66,8 @@ class ProviderAgent implements Agent {
   readonly #refusals = new RefusalLog();
   readonly #redeliveries: RedeliveryWatcher;
   readonly #places: SparePlaces;
+  readonly #phases = new Map<Hex, AnswerProgress>();
+  readonly #offers: OfferMaker;
   readonly #orders: OrderRequests | undefined;
   readonly #keeper: OrderKeeper | undefined;
   #state: AgentState;
@@ -123,11 +127,13 @@ class ProviderAgent implements Agent {
     const offers = new OfferMaker(ports, this.#store, {
       orders: this.#orders,
       ledger: this.#ledger,
+      phases: this.#phases,
       getState,
       getStallReason: () => this.#stallReason,
       polling: this.#polling,
       record: (entry) => this.#record(entry),
     });
+    this.#offers = offers;
     this.#requests = createRequestQueue({
       domain,
       judgePolicy: (request, requirements) => offers.judgePolicy(request, requirements),
@@ -138,6 +144,7 @@ class ProviderAgent implements Agent {
       },
       onRefused: (jobId, reasons) => this.#refusals.add({ jobId, at: ports.clock.now(), reasons }),
       getConsumer: (request) => this.#orders?.getConsumer(request),
+      isStranger: (requester) => isStranger(ports, requester),
       isKnown: (jobId) => offers.isDone(jobId),
       listExpiringOffers: () => offers.listExpiringOffers(),
       now: () => this.#state.horizons?.head.timestamp ?? 0,
@@ -171,6 +178,7 @@ class ProviderAgent implements Agent {
       failures: Object.fromEntries(this.#runner?.failures() ?? []),
       running: this.#stats.listRunning(),
       refusals: this.#refusals.read(),
+      shortage: this.#offers.findShortage(),
       income: this.#stats.income,
       seats: { ...this.#stats.seats },
       ...(horizons === undefined ? {} : { head: horizons.head }),
@@ -227,6 +235,7 @@ class ProviderAgent implements Agent {
         store: this.#store,
         guard: this.#guard,
         places: this.#places,
+        phases: this.#phases,
         state: () => this.#state,
         dispatch: (message) => this.#dispatch(message),
         record: (entry, also) => this.#record(entry, also),

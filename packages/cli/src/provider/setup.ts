@@ -167,7 +167,8 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const minDeposit = isLeaving(dataFolder(home)) ? max : 1n;
   const deposit = parseTarget(options.deposit, "--deposit", token, [
     minDeposit,
-    max * BigInt(policy.maxConcurrentJobs),
+    // Unknown requesters get half, which has to cover the highest bond.
+    max * BigInt(Math.max(2, policy.maxConcurrentJobs)),
   ]);
   const safeSteps = [...(await fundIn(token, max, deposit, gas, chosenBond !== undefined))];
   if (max !== terms.bond.most) {

@@ -1,4 +1,14 @@
-import type { Hex, JobEvent, Offer, Outcome, PanelRule, ReportCode, Request, Requirements } from "@quorate/core";
+import type {
+  Address,
+  Hex,
+  JobEvent,
+  Offer,
+  Outcome,
+  PanelRule,
+  ReportCode,
+  Request,
+  Requirements,
+} from "@quorate/core";
 import type { Reason } from "../planning/judge-panel.ts";
 
 /** A call that the agent may send for a job. */
@@ -33,6 +43,9 @@ export type OfferRecord = Omit<Offer, "jobId" | "provider"> & {
   readonly panelRule?: PanelRule | undefined;
 };
 
+/** The order that a request is for, and the contract that placed it. */
+export type OrderOrigin = { readonly orderId: Hex; readonly consumer: Address };
+
 type EntryOf<Kind extends string, Body> = Body & {
   readonly kind: Kind;
   readonly jobId: Hex;
@@ -45,7 +58,12 @@ export type JournalEntry =
   /** An offer's terms and key seed, persisted before anything is signed. */
   | EntryOf<
       "offer-fixed",
-      { readonly request: Request; readonly requirements: Requirements; readonly offer: OfferRecord }
+      {
+        readonly request: Request;
+        readonly requirements: Requirements;
+        readonly offer: OfferRecord;
+        readonly order?: OrderOrigin | undefined;
+      }
     >
   /** At least one relay has the offer. */
   | EntryOf<"offer-published", object>

@@ -149,12 +149,13 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
       if (job.offer !== undefined && entry.offer.expiry <= job.offer.expiry) return job;
       // A renewed offer has the same key, so the job may be opened with either.
       const { offerPublishedAt: _earlier, ...rest } = job;
-      const { request, requirements, offer } = entry;
+      const { request, requirements, offer, order } = entry;
       return {
         ...rest,
         request,
         requirements,
         offer: { ...offer, at },
+        ...(order && { order }),
         ...(job.offer && { previousOffer: job.offer }),
       };
     }

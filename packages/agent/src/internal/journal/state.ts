@@ -13,7 +13,7 @@ import type {
 } from "@quorate/core";
 import { foldJobEvent } from "@quorate/core";
 import type { Reason } from "../planning/judge-panel.ts";
-import type { ChainFact, OfferRecord, TransactionDuty } from "./journal-entry.ts";
+import type { ChainFact, OfferRecord, OrderOrigin, TransactionDuty } from "./journal-entry.ts";
 
 /** The parts of a block that decisions need. */
 export type BlockRef = {
@@ -88,6 +88,7 @@ export type JobState = {
   readonly jobId: Hex;
   readonly request?: Request;
   readonly requirements?: Requirements;
+  readonly order?: OrderOrigin;
   readonly offer?: OfferRecord & { readonly at: number };
   /** The offer that `offer` renewed. The job can be opened with it until it expires. */
   readonly previousOffer?: OfferRecord;

@@ -46,3 +46,25 @@ export function createFairQueue<Key, Item>(max: number): FairQueue<Key, Item> {
     },
   };
 }
+
+/** Two fair queues of that size that take turns, so that any number of strangers get only every other turn. */
+export function createSharedQueue<Key, Item>(
+  max: number,
+  isStranger: (owner: string) => boolean,
+): FairQueue<Key, Item> {
+  const known = createFairQueue<Key, Item>(max);
+  const strangers = createFairQueue<Key, Item>(max);
+  let isKnownTurn = false;
+
+  return {
+    get size() {
+      return known.size + strangers.size;
+    },
+    has: (key) => known.has(key) || strangers.has(key),
+    add: (owner, key, item) => (isStranger(owner) ? strangers : known).add(owner, key, item),
+    next() {
+      isKnownTurn = !isKnownTurn;
+      return isKnownTurn ? (known.next() ?? strangers.next()) : (strangers.next() ?? known.next());
+    },
+  };
+}

@@ -1,5 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import { type Address, type Hex, Verdict } from "@quorate/core";
+import { isKnownRequester } from "../capacity/requesters.ts";
 import type { Policy } from "../config/policy.ts";
 import type { JournalEntry } from "../journal/journal-entry.ts";
 import { findPlace } from "../journal/state.ts";
@@ -115,15 +116,14 @@ export function readGasLosses(db: DatabaseSync, now: number): GasLosses {
  * @param members Those whom the market's founders admitted.
  */
 export function judgeGasLosses(
-  { gas, requesters, panel }: Policy,
+  policy: Policy,
   losses: GasLosses,
   requester: Address,
   isCovered: boolean,
   members: readonly Address[] = [],
 ): Reason | undefined {
-  const listed = [...members, ...requesters.allow, ...panel.known.flatMap(({ providers }) => providers)];
-  const known = new Set(listed.map((account) => account.toLowerCase()));
-  const limit = (gas.maxDailyLoss ?? DEFAULT_MAX_DAILY_LOSS) * (isCovered ? 1 : UNCOVERED_SHARE);
+  const isKnown = (account: Address): boolean => isKnownRequester({ policy, members }, account);
+  const limit = (policy.gas.maxDailyLoss ?? DEFAULT_MAX_DAILY_LOSS) * (isCovered ? 1 : UNCOVERED_SHARE);
 
   const check = (whose: string, lost: number, max: number): Reason | undefined => {
     if (lost <= max) return undefined;
@@ -134,11 +134,11 @@ export function judgeGasLosses(
   };
 
   const own = losses.get(requester) ?? 0;
-  if (known.has(requester)) return check("this requester's", own, limit);
+  if (isKnown(requester)) return check("this requester's", own, limit);
 
   // One stranger can overshoot its share with the offers that it holds, and mustn't shut out the others by that.
   const share = limit * STRANGER_SHARE;
-  const strangers = [...losses].filter(([account]) => !known.has(account));
+  const strangers = [...losses].filter(([account]) => !isKnown(account));
   const total = strangers.reduce((sum, [, lost]) => sum + Math.min(lost, 2 * share), 0);
   return check("this requester's", own, share) ?? check("unknown requesters'", total, limit);
 }

@@ -14,6 +14,7 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { formatEther } from "viem";
+import { isKnownRequester } from "../capacity/requesters.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { Policy } from "../config/policy.ts";
 import { listKnownProviders, type Reason } from "../planning/judge-panel.ts";
@@ -85,7 +86,7 @@ export const LEAVING: Reason = {
   message: "the provider is leaving the market. To stay, run quorate provider setup",
 };
 
-/** A cap across all requesters. Relays limit the messages per sender, and each offer uses memory. */
+/** Beyond this many, only known requesters get offers. Relays limit the messages per sender, and each offer uses memory. */
 const MAX_OFFERS = 512;
 
 const roleBits = { seat: Role.Seat, spare: Role.Spare, shadow: Role.Shadow } as const;
@@ -162,14 +163,15 @@ export function judgeRequest(
   if (facts.wasOpened)
     against("JOB_ALREADY_OPENED", "the job was opened before, and its request can't be opened again");
   const { toRequester = { count: 0, promised: 0n } } = facts;
-  const isKnownRequester = policy.requesters.allow.includes(requester);
+  const isAllowed = policy.requesters.allow.includes(requester);
   // Requests are free. Requesters who never open theirs must not tie up the whole balance or crowd out newcomers.
-  const allOffers = facts.allOffers ?? facts.liveOffers;
+  const isKnown = isKnownRequester({ policy, members: facts.members }, requester);
+  const allOffers = isKnown ? 0 : (facts.allOffers ?? facts.liveOffers);
   const holdsTooMuch =
     2 * toRequester.count >= policy.maxLiveOffers ||
     2n * (toRequester.promised + request.bond) > facts.free ||
     2 * allOffers >= MAX_OFFERS;
-  if (toRequester.count > 0 && !isKnownRequester && holdsTooMuch)
+  if (toRequester.count > 0 && !isAllowed && holdsTooMuch)
     against(
       "UNOPENED_OFFERS",
       `${toRequester.count} offers to this requester are live with bonds of ${format(toRequester.promised)}, ` +
@@ -183,7 +185,7 @@ export function judgeRequest(
     );
   if (facts.liveOffers >= policy.maxLiveOffers)
     against("TOO_MANY_OFFERS", `${facts.liveOffers} offers are live, and the limit is ${policy.maxLiveOffers}`);
-  else if (allOffers >= MAX_OFFERS && !isKnownRequester)
+  else if (allOffers >= MAX_OFFERS)
     against("TOO_MANY_OFFERS", `${allOffers} offers are live, and the limit is ${MAX_OFFERS}`);
   const bound = escrowBound(request);
   if (facts.requesterFunds < bound)

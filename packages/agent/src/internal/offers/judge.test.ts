@@ -63,6 +63,11 @@ describe("a request", () => {
     assert.equal(judgement.expiry, facts.now + 300);
   });
 
+  it("is accepted from a member however many offers others have", () => {
+    const crowded = { allOffers: 512, toRequester: { count: 1, promised: 0n } };
+    assert.deepEqual(codes({ facts: { ...crowded, members: [request().requester] } }), ["TAKES"]);
+  });
+
   it("never gets an offer that outlives it", () => {
     const judgement = judgeRequest(buildPolicy(), request({ expiry: facts.now + 5 }), requirements, facts);
     assert(judgement.takes);

@@ -1,12 +1,24 @@
 import { isLocalChain } from "@quorate/chain";
-import { type Address, type Hex, type PanelRule, type Request, type Requirements, RetryableError } from "@quorate/core";
+import {
+  type Address,
+  type Hex,
+  jobIdOf,
+  type PanelRule,
+  type Request,
+  type Requirements,
+  RetryableError,
+  ZERO_ADDRESS,
+  ZERO_HASH,
+} from "@quorate/core";
+import { readDiskSpace } from "../capacity/disk.ts";
+import { getOfferHolding, type Holder, listHoldings } from "../capacity/holdings.ts";
+import { addObjections, type Capacity, getCapacity, judgeBacklog, judgeShares } from "../capacity/judge-capacity.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";
-import { type AgentState, wentToOthers } from "../journal/state.ts";
+import type { AgentState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
 import { isExposed } from "../newcomers/exposure.ts";
 import type { OrderRequests } from "../orders/order-requests.ts";
 import type { Unstamped } from "../performing/perform-ports.ts";
-import { findBacklogProblem } from "../planning/accepting.ts";
 import { getPanelRule } from "../planning/judge-panel.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import type { PollingPolicy } from "../runtime/polling-policy.ts";
@@ -20,11 +32,15 @@ import { isTemporary, type SeenRequest } from "./request-queue.ts";
 /** More than any balance. */
 const UNBOUNDED: bigint = 2n ** 256n;
 
+/** What the SDK asks for by default. Its bond is up to about twice the base price. */
+const DEFAULT_JOB = { commitWindow: 1_440, limits: { wallTimeMs: 60_000, outputBytes: 4 * 2 ** 20 } } as const;
+
 /** What an {@link OfferMaker} needs from the running agent. */
 export type OfferHost = {
   readonly orders?: OrderRequests | undefined;
   readonly polling: Pick<PollingPolicy, "refresh" | "getHeadTime" | "estimateChainTime" | "isBehind">;
   readonly ledger: GasLedger;
+  readonly phases?: Holder["phases"];
   getState(): AgentState;
   /** Why finality has stalled, if it has. */
   getStallReason(): string | undefined;
@@ -40,6 +56,8 @@ export class OfferMaker {
   #gasPrice = 0n;
   /** As of the last request. */
   #isOnProbation = false;
+  /** As of the last stranger's request. */
+  #measured: { readonly token: Address; readonly capacity: Capacity } | undefined;
 
   constructor(ports: AgentPorts, store: AgentStore, host: OfferHost) {
     this.#ports = ports;
@@ -118,16 +136,17 @@ export class OfferMaker {
     // Without finality, a new job's vote would have to be revealed on blocks that can still be reorged.
     if (stallReason !== undefined)
       return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: stallReason }] };
-    // Refusing now is free, while a decline would come after the requester has paid.
+
     const slots = this.#ports.workers?.slots(requirements) ?? policy.maxConcurrentJobs;
     const now = this.#host.polling.getHeadTime();
-    const own = [...state.jobs.values()].filter((job) => !wentToOthers(job, provider));
-    const expected = own.filter(
-      (job) =>
-        job.request?.requester === request.requester && job.panel === undefined && (job.offer?.expiry ?? 0) > now,
-    );
-    const busy = findBacklogProblem(state.jobs.values(), slots, { ...request, requirements }, expected);
-    if (busy !== undefined) return { takes: false, reasons: [{ code: "WORKERS_BUSY", message: busy }] };
+    const holder = { ...this.#ports, phases: this.#host.phases };
+    const asked = { jobId: jobIdOf(request, domain), request, requirements, order: orders?.getOrigin(request) };
+    const job = getOfferHolding(holder, asked, now);
+    const busy = judgeBacklog(job, listHoldings(holder, state, job), slots, now);
+    if (busy !== undefined) return { takes: false, reasons: [busy] };
+
+    // Listed before the balance is read, so that a bond that is locked meanwhile isn't also counted as free.
+    const holdings = listHoldings(holder, this.#host.getState(), job);
     const facts = await collectRequestFacts({
       request,
       requirements,
@@ -152,13 +171,36 @@ export class OfferMaker {
 
     const { db, members } = this.#ports;
     const gasLosses = readGasLosses(db, facts.now);
-    return judgeRequest(
-      policy,
-      request,
-      requirements,
-      { ...facts, gasLosses, members },
-      this.#ports.getFormat?.(request.token),
+    const format = this.#ports.getFormat?.(request.token);
+    const judgement = judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format);
+    if (!job.isStranger) return judgement;
+
+    const capacity = getCapacity(policy, job, holdings, facts, readDiskSpace(db, holder));
+    this.#measured = { token: job.token as Address, capacity };
+    return addObjections(judgement, judgeShares(job, holdings, capacity, format));
+  }
+
+  /** The code with which a default job would be refused for lack of room: anyone's, or else a stranger's. */
+  findShortage(): string | undefined {
+    const { policy, workers } = this.#ports;
+    const { token = ZERO_ADDRESS, capacity } = this.#measured ?? {};
+    const state = this.#host.getState();
+    const now = state.horizons?.head.timestamp ?? 0;
+    const holder = { ...this.#ports, phases: this.#host.phases };
+
+    const bond = 2n * (policy.tokens[token]?.prices.base ?? 0n);
+    const request = { requester: ZERO_ADDRESS, token, bond, callbackGas: 0, commitWindow: DEFAULT_JOB.commitWindow };
+    const job = getOfferHolding(holder, { jobId: ZERO_HASH, request, requirements: DEFAULT_JOB }, now);
+    const holdings = listHoldings(holder, state, job);
+    if (holdings.length === 0) return undefined;
+
+    const remote = [...state.jobs.values()].map(
+      ({ requirements }) => (requirements && workers?.slots(requirements)) ?? 0,
     );
+    const slots = workers === undefined ? policy.maxConcurrentJobs : Math.max(...remote);
+    if (judgeBacklog({ ...job, isStranger: false }, holdings, slots, now)) return "WORKERS_BUSY";
+    if (judgeBacklog(job, holdings, slots, now)) return "STRANGER_SLOTS";
+    return capacity && judgeShares(job, holdings, capacity)[0]?.code;
   }
 
   /** Whether the request needs no new offer right now. */
@@ -213,6 +255,7 @@ export class OfferMaker {
         jobId,
         request,
         requirements,
+        order: this.#host.orders?.getOrigin(request),
         offer: { price, encryptionKey, roles, expiry, panelRule: this.#getPanelRule(jobId, request) },
       });
     });

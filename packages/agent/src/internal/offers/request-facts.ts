@@ -120,7 +120,7 @@ export async function collectRequestFacts(input: {
     reader.dataFeePerGas?.(),
   ]);
 
-  // Requests are free and offers lock nothing, so unused offers to unknown requesters don't reserve funds.
+  // Requests are free, so others' unused offers don't count here. The strangers' share limits them.
   const requesterKey = (input.consumer ?? requester).toLowerCase() as Address;
   // A requester who abandoned older requests needn't wait for those offers to expire.
   const isFresh = input.isNewest === true && !hasRecentOffer(state, requesterKey, input.now);

@@ -11,7 +11,7 @@ import {
 } from "@quorate/core";
 import type { OfferRecord } from "../journal/journal-entry.ts";
 import type { Reason } from "../planning/judge-panel.ts";
-import { createFairQueue } from "./fair-queue.ts";
+import { createSharedQueue } from "./fair-queue.ts";
 import type { RequestJudgement } from "./judge-request.ts";
 
 /** What the agent would do with a request. */
@@ -57,6 +57,10 @@ const temporaryReasons: ReadonlySet<string> = new Set([
   "FACTS_UNAVAILABLE",
   "FINALITY_STANDS_STILL",
   "WORKERS_BUSY",
+  "STRANGER_SLOTS",
+  "STRANGER_BONDS",
+  "STRANGER_GAS",
+  "STRANGER_DISK",
 ]);
 
 const CANCELED: Reason = { code: "JOB_CANCELED", message: "the requester canceled the request" };
@@ -105,6 +109,7 @@ export function createRequestQueue(input: {
     judgement: Extract<RequestJudgement, { takes: true }>,
   ) => void;
   readonly getConsumer?: (request: Request) => string | undefined;
+  readonly isStranger?: (requester: string) => boolean;
   /** Called once per request, however often it's reconsidered. */
   readonly onRefused?: (jobId: Hex, reasons: readonly Reason[]) => void;
   readonly isKnown: (jobId: Hex) => boolean;
@@ -113,14 +118,14 @@ export function createRequestQueue(input: {
   readonly tick: (signal: AbortSignal) => Promise<void>;
   readonly logger: Logger;
 }): RequestQueue {
-  const { domain, judge, logger } = input;
+  const { domain, judge, logger, isStranger = () => false } = input;
   const refused = new Map<Hex, readonly Reason[]>();
   const documents = new Map<Hex, Requirements>();
   const announced = new Map<Hex, Request>();
   /** Not evaluated yet. */
-  const queue = createFairQueue<Hex, SeenRequest>(MAX_REMEMBERED);
+  const queue = createSharedQueue<Hex, SeenRequest>(MAX_REMEMBERED, isStranger);
   /** Rejected for a temporary reason. */
-  const waiting = createFairQueue<Hex, SeenRequest & { readonly rejected: Rejected }>(MAX_WAITING);
+  const waiting = createSharedQueue<Hex, SeenRequest & { readonly rejected: Rejected }>(MAX_WAITING, isStranger);
   /** The last request of each requester. */
   const newest = new Map<string, Hex>();
   let wake = (): void => {};
@@ -253,15 +258,19 @@ export function createRequestQueue(input: {
 
         ticks += 1;
         for (const { request, requirements } of input.listExpiringOffers()) enqueue(request, requirements, true);
-        for (let left = waiting.size; left > 0; left--) {
+        // Known requesters and strangers take turns, so reaching everyone may take twice as many.
+        const retried = new Set<Hex>();
+        for (let left = 2 * waiting.size; left > 0; left--) {
           // New requests take priority over retries.
           await drain(signal);
           const next = waiting.next();
           if (signal.aborted || next === undefined) break;
           const [jobId, entry] = next;
           const { request, requirements, rejected } = entry;
-          if (isRetryDue(rejected)) await consider(jobId, request, requirements, signal, rejected);
+          if (!retried.has(jobId) && isRetryDue(rejected))
+            await consider(jobId, request, requirements, signal, rejected);
           else waiting.add(getOwner(request), jobId, entry);
+          retried.add(jobId);
         }
       }
     },

@@ -1,5 +1,6 @@
 import { type Address, type Hex, jobIdOf, type Request } from "@quorate/core";
 import { getOrder, type OrderEvent, type OrderTerms } from "@quorate/sdk/orders";
+import type { OrderOrigin } from "../journal/journal-entry.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { Reason } from "../planning/judge-panel.ts";
 import type { AgentPorts, OrderPorts } from "../runtime/agent-ports.ts";
@@ -53,6 +54,11 @@ export class OrderRequests {
   /** The consumer of the order behind a request, if there is one. */
   getConsumer(request: Request): Address | undefined {
     return this.#find(request)?.consumer;
+  }
+
+  getOrigin(request: Request): OrderOrigin | undefined {
+    const found = this.#find(request);
+    return found && { orderId: found.orderId, consumer: found.consumer };
   }
 
   /** Why an order's request gets no offer, whatever its terms. Undefined for other requests. */

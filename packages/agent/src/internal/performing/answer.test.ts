@@ -3,6 +3,7 @@ import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import {
   contentHashOf,
   createSemaphore,
@@ -49,6 +50,7 @@ async function prepare(changes: {
   sharedBlocks?: SharedBlocks;
   maxPackageBytes?: number;
   withoutBlocks?: boolean;
+  isOwnOffer?: () => Promise<boolean>;
 }) {
   const relays = new FakeRelays();
   const { pkg = buildPackage() } = changes;
@@ -82,6 +84,7 @@ async function prepare(changes: {
       place: 0,
       domain: testDomain,
       privateKey,
+      isOwnOffer: changes.isOwnOffer,
       relays: relays.client(),
       sandbox: {
         run: changes.run ?? (async () => okRun),
@@ -139,6 +142,35 @@ describe("computeAnswer", () => {
     await assert.rejects(answer, /time is up/);
     assert.deepEqual(phases, ["unwrapping", "locked"]);
     assert.equal(timeoutReport.locked.code, ReportCode.PackageMismatch);
+  });
+
+  it("reports at once a key wrap that doesn't open although the job took this offer", async () => {
+    const { compute, facts } = await prepare({ isOwnOffer: async () => true });
+    (facts as { keyWraps: unknown }).keyWraps = ["0x00"];
+    assert.equal(getReport(await compute()), ReportCode.PackageMismatch);
+  });
+
+  it("waits out an outage of the relays, but reports a package that they deny for five minutes", async (t) => {
+    const { compute, relays } = await prepare({ withoutBlocks: true });
+    const outage = t.mock.method(relays.blocks, "get", () => assert.fail("the relays are down"));
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    const passMinutes = async (minutes: number): Promise<void> => {
+      for (let tick = 0; tick < 6 * minutes; tick++) {
+        t.mock.timers.tick(10_000);
+        await setImmediate();
+      }
+    };
+    const reports: unknown[] = [];
+    void compute().then((answer) => reports.push(getReport(answer)));
+    while (relays.asked.length === 0) await setImmediate();
+
+    await passMinutes(20);
+    outage.mock.restore();
+    await passMinutes(4);
+    assert.equal(reports.length, 0);
+
+    await passMinutes(2);
+    assert.deepEqual(reports, [ReportCode.PackageUnavailable]);
   });
 
   it("reports a package whose content doesn't match the request", async () => {

@@ -55,7 +55,7 @@ export type WorkersPort = {
   /** Computes the answer on a worker. */
   answer(
     order: RunOrder & { readonly requirements: Requirements },
-    ports: Pick<RunPorts, "onPhase" | "signal">,
+    ports: Pick<RunPorts, "onPhase" | "signal"> & Partial<Pick<RunPorts, "enter" | "onMissing">>,
   ): Promise<ComputedAnswer>;
 };
 
@@ -67,6 +67,8 @@ type RunPorts = {
   /** Waits for a free sandbox slot. The returned function releases it. */
   readonly enter: (signal: AbortSignal) => Promise<() => void>;
   readonly onPhase: (phase: AnswerPhase) => void;
+  /** Called when a block can't be fetched. That lasts until the next `onPhase`. */
+  readonly onMissing?: (() => void) | undefined;
   readonly signal: AbortSignal;
 };
 
@@ -88,6 +90,9 @@ export type ComputedAnswer = Answer & {
 /** The step that an answer is at. It determines the report code on a timeout. */
 export type AnswerPhase = "unwrapping" | "locked" | "fetching" | "queued" | "running";
 
+/** An answer's phase, or that its download is stuck. */
+export type AnswerProgress = AnswerPhase | "missing";
+
 /** The report for a timeout in this phase. */
 export const timeoutReport: Readonly<Record<AnswerPhase, { readonly code: ReportCode; readonly detail: string }>> = {
   unwrapping: { code: ReportCode.HostFailure, detail: "the commit window was nearly over before the work began" },
@@ -101,11 +106,13 @@ export const timeoutReport: Readonly<Record<AnswerPhase, { readonly code: Report
 const PARALLEL_BLOCKS = 4;
 const MIN_BACKOFF_MS = 500;
 const MAX_BACKOFF_MS = 10_000;
+/** Requesters upload before they pay, so a block that every relay denies for this long is withheld or lost. */
+export const MAX_MISSING_MS: number = 300_000;
 
 /**
  * Computes this provider's answer: unwraps the key, then fetches, decrypts and runs the package. Every failure becomes
- * a report, and only an abort throws. If it lacks the offer's key, it waits for the abort: another machine with a copy
- * of this state may have made the offer, and its answer would be paid.
+ * a report, and only an abort throws. If the key wrap doesn't open and may be for another offer, it waits for the
+ * abort: another machine with a copy of this state may have made that offer, and its answer would be paid.
  *
  * @throws The signal's reason.
  */
@@ -117,6 +124,8 @@ export function computeAnswer(
       readonly domain: MarketDomain;
       /** The offer's private key, or undefined if it's lost. */
       readonly privateKey: Hex | undefined;
+      /** Whether the job is known to have been opened with that offer. */
+      readonly isOwnOffer?: (() => Promise<boolean>) | undefined;
       readonly workers?: WorkersPort | undefined;
     },
 ): Promise<ComputedAnswer> {
@@ -126,6 +135,9 @@ export function computeAnswer(
     const packageKey = await unwrapKey(input);
     if (packageKey === undefined) {
       onPhase("locked");
+      if (await input.isOwnOffer?.())
+        return report(ReportCode.PackageMismatch, "the requester took this offer, but its key wrap does not open");
+
       await untilAborted(signal);
       throw signal.reason;
     }
@@ -144,11 +156,12 @@ export function computeAnswer(
  */
 export function runOrder(order: RunOrder, ports: RunPorts): Promise<ComputedAnswer> {
   const { signal, onPhase, sandbox } = ports;
+  const ended = new AbortController();
   let expected: ExpectedRun | undefined;
   return reporting(signal, async () => {
     if (order.requirements !== undefined) expected = sandbox.expect?.(order.requirements);
     onPhase("fetching");
-    const pkg = await fetchPackage(order, ports);
+    const pkg = await fetchPackage(order, { ...ports, signal: AbortSignal.any([signal, ended.signal]) });
     signal.throwIfAborted();
     if (hashRequirements(requirementsOf(pkg.manifest)) !== order.requirementsHash)
       throw new ReportedError(
@@ -163,7 +176,10 @@ export function runOrder(order: RunOrder, ports: RunPorts): Promise<ComputedAnsw
     } finally {
       leave();
     }
-  }).finally(() => expected?.end());
+  }).finally(() => {
+    ended.abort();
+    expected?.end();
+  });
 }
 
 async function reporting(signal: AbortSignal, work: () => Promise<ComputedAnswer>): Promise<ComputedAnswer> {
@@ -232,9 +248,10 @@ async function unwrapKey(input: {
   }
 }
 
-async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: RunPorts): Promise<Package> {
+async function fetchPackage(order: RunOrder, ports: RunPorts): Promise<Package> {
+  const { sharedBlocks } = ports;
   const { packageHash, contentHash, packageKey, maxPackageBytes } = order;
-  const rootBytes = await fetchBlock(relays, cidOfPackage(packageHash), signal);
+  const rootBytes = await fetchBlock(ports, cidOfPackage(packageHash));
   try {
     const root = readPackageRoot(packageHash, rootBytes);
     if (root.totalBytes > maxPackageBytes)
@@ -242,7 +259,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
         ReportCode.RequirementsExceeded,
         `the package has ${root.totalBytes} bytes, and the limit is ${maxPackageBytes}`,
       );
-    const leaves = await fetchAll(relays, root.leaves, signal);
+    const leaves = await fetchAll(ports, root.leaves);
     const pkg = openPackage({ packageHash, contentHash, root: rootBytes, leaves }, packageKey);
     const shared = Object.values(pkg.manifest.shared ?? {}).reduce((sum, { bytes }) => sum + bytes, 0);
     if (root.totalBytes + shared > maxPackageBytes)
@@ -250,7 +267,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
         ReportCode.RequirementsExceeded,
         `the package has ${root.totalBytes + shared} bytes with its shared files, and the limit is ${maxPackageBytes}`,
       );
-    const getBlock = (cid: string): Promise<Uint8Array> => fetchBlock(relays, cid, signal);
+    const getBlock = (cid: string): Promise<Uint8Array> => fetchBlock(ports, cid);
     return await completePackage(pkg, (file) =>
       readSharedFile(file, (cid) => sharedBlocks?.(cid, () => getBlock(cid)) ?? getBlock(cid)),
     );
@@ -261,27 +278,31 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
   }
 }
 
-async function fetchAll(
-  relays: RunPorts["relays"],
-  cids: readonly string[],
-  signal: AbortSignal,
-): Promise<Uint8Array[]> {
+async function fetchAll(ports: RunPorts, cids: readonly string[]): Promise<Uint8Array[]> {
   const blocks = new Array<Uint8Array>(cids.length);
   const queue = cids.entries();
   const worker = async (): Promise<void> => {
-    for (const [index, cid] of queue) blocks[index] = await fetchBlock(relays, cid, signal);
+    for (const [index, cid] of queue) blocks[index] = await fetchBlock(ports, cid);
   };
   await Promise.all(Array.from({ length: PARALLEL_BLOCKS }, worker));
   return blocks;
 }
 
-/** Retries until aborted, since the requester may still be uploading. */
-async function fetchBlock(relays: RunPorts["relays"], cid: string, signal: AbortSignal): Promise<Uint8Array> {
+/** Retries until aborted, or until the block is known to be gone. A relay that doesn't answer may still have it. */
+async function fetchBlock({ relays, onMissing, onPhase, signal }: RunPorts, cid: string): Promise<Uint8Array> {
+  let deniedMs = 0;
   for (let pauseMs = MIN_BACKOFF_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_BACKOFF_MS)) {
     try {
-      return await relays.getBlock(cid, { signal });
-    } catch {
+      const block = await relays.getBlock(cid, { signal });
+      if (pauseMs > MIN_BACKOFF_MS) onPhase("fetching");
+      return block;
+    } catch (error) {
       signal.throwIfAborted();
+      deniedMs = isQuorateError(error, "BLOCK_NOT_FOUND") ? deniedMs + pauseMs : 0;
+      if (deniedMs > MAX_MISSING_MS)
+        throw new ReportedError(ReportCode.PackageUnavailable, `no relay has block ${cid}`);
+
+      onMissing?.();
       await pause(pauseMs, signal);
     }
   }

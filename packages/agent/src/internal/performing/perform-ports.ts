@@ -1,4 +1,4 @@
-import type { Address, Clock, Logger, MarketDomain, Semaphore } from "@quorate/core";
+import type { Address, Clock, Hex, Logger, MarketDomain, Semaphore } from "@quorate/core";
 import type { Outbox } from "@quorate/service";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";
@@ -7,7 +7,7 @@ import type { Message } from "../journal/reduce.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
 import type { ChainReader } from "../runtime/chain-reader.ts";
-import type { SandboxPort, WorkersPort } from "./answer.ts";
+import type { AnswerProgress, SandboxPort, WorkersPort } from "./answer.ts";
 import type { SharedBlocks } from "./shared-blocks.ts";
 import type { VoteGuard } from "./vote-guard.ts";
 
@@ -19,6 +19,7 @@ export type PerformPorts = {
   readonly provider: Address;
   readonly domain: MarketDomain;
   readonly policy: Policy;
+  readonly members?: readonly Address[] | undefined;
   readonly signer: EnvelopeSigner;
   readonly secret: Uint8Array;
   readonly store: AgentStore;
@@ -31,6 +32,8 @@ export type PerformPorts = {
   /** Without it, shared blocks are fetched from relays each time. */
   readonly sharedBlocks?: SharedBlocks | undefined;
   readonly places: Semaphore;
+  /** Where to note what each answer is doing. */
+  readonly phases?: Map<Hex, AnswerProgress>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly state: () => AgentState;

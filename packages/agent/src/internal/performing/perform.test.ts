@@ -73,7 +73,7 @@ test("reports a job opened with another folder copy's offer, whether or not this
       policy: buildPolicy(),
       signer: { address: testAddress(2) },
       secret: new Uint8Array(32),
-      reader: fakeReader(),
+      reader: fakeReader({ offerKey: async () => testHash(9) }),
       clock: { now: () => 0 },
       guard: { get: () => undefined, recognizes: () => false },
       store,

@@ -1,7 +1,8 @@
 import type { Hex } from "@quorate/core";
+import { RunQueue } from "../capacity/schedule.ts";
 import { judge } from "../planning/accepting.ts";
 import type { Effect } from "../planning/effect.ts";
-import { type AnswerPhase, report, timeoutReport } from "./answer.ts";
+import { type AnswerProgress, report, timeoutReport } from "./answer.ts";
 import { OwnMessages } from "./own-messages.ts";
 import type { PerformPorts } from "./perform-ports.ts";
 import {
@@ -21,7 +22,8 @@ import { answer, fixSet, fixVote } from "./voting.ts";
  * block or transaction.
  */
 export function createPerformer(ports: PerformPorts): (effect: Effect, signal: AbortSignal) => Promise<void> {
-  const phases = new Map<Hex, AnswerPhase>();
+  const { phases = new Map<Hex, AnswerProgress>() } = ports;
+  const queue = new RunQueue();
   const published = new OwnMessages(ports);
   return async (effect, signal) => {
     const job = ports.state().jobs.get(effect.jobId);
@@ -35,14 +37,15 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
       case "follow-messages":
         return followMessages(ports, job.jobId, signal);
       case "answer":
-        return answer(ports, job, effect, phases, published, signal);
+        return answer(ports, job, effect, { phases, published, queue }, signal);
       case "recall-vote": {
         const stored = ports.guard.get(job.jobId);
         const found = stored ?? effect.answers.find((known) => ports.guard.recognizes(job.jobId, known, effect.seen));
         return found === undefined ? undefined : fixVote(ports, job.jobId, found, effect.seen);
       }
       case "report": {
-        const { code, detail } = timeoutReport[phases.get(job.jobId) ?? "unwrapping"];
+        const phase = phases.get(job.jobId) ?? "unwrapping";
+        const { code, detail } = timeoutReport[phase === "missing" ? "fetching" : phase];
         const seen = await published.read(job.jobId, effect.place, "report", signal);
         return fixVote(ports, job.jobId, report(code, detail), seen);
       }

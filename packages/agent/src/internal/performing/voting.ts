@@ -10,22 +10,26 @@ import {
   typedDomain,
   ZERO_HASH,
 } from "@quorate/core";
+import { getHolding, getOfferHolding } from "../capacity/holdings.ts";
+import type { Run, RunQueue } from "../capacity/schedule.ts";
 import { findPlace, getJobFacts, type JobState, type SignedSet } from "../journal/state.ts";
 import { getOfferKeyPair } from "../offers/offer-key.ts";
-import { UNKNOWN_OFFER } from "../planning/accepting.ts";
 import type { Effect } from "../planning/effect.ts";
-import { type AnswerPhase, type ComputedAnswer, computeAnswer } from "./answer.ts";
+import { type AnswerProgress, type ComputedAnswer, computeAnswer } from "./answer.ts";
 import type { OwnMessages } from "./own-messages.ts";
+import { isOwnOffer } from "./own-offer.ts";
 import type { PerformPorts } from "./perform-ports.ts";
 import { assertFixed, assertFixedSet, type FixedVote } from "./vote-guard.ts";
+
+/** What all of an agent's answers share. */
+type Answers = { readonly phases: Map<Hex, AnswerProgress>; readonly published: OwnMessages; readonly queue: RunQueue };
 
 /** Computes the answer and records the vote, or recovers an earlier vote. */
 export async function answer(
   ports: PerformPorts,
   job: JobState,
   effect: Extract<Effect, { type: "answer" }>,
-  phases: Map<Hex, AnswerPhase>,
-  published: OwnMessages,
+  { phases, published, queue }: Answers,
   signal: AbortSignal,
 ): Promise<void> {
   const { jobId } = job;
@@ -40,23 +44,27 @@ export async function answer(
   if (ports.guard.recognizes(jobId, report, effect.seen)) return fixVote(ports, jobId, report, effect.seen);
 
   const seed = ports.store.getSeed(jobId);
+  const keys = seed && getOfferKeyPair(ports.secret, seed, jobId);
+  const { request, openedAt } = facts;
+  const run = getHolding(ports, job, openedAt) ?? getOfferHolding(ports, { ...job, request }, openedAt);
   const computed = await computeAnswer({
     facts,
     place: effect.place,
     domain: ports.domain,
-    privateKey: seed === undefined ? undefined : getOfferKeyPair(ports.secret, seed, jobId).privateKey,
+    privateKey: keys?.privateKey,
     relays: ports.relays,
     sandbox: ports.sandbox,
     workers: ports.workers,
     requirements: job.requirements,
     maxPackageBytes: ports.policy.limits.packageBytes,
     sharedBlocks: ports.sharedBlocks,
-    enter: (inner) => ports.places.enter(inner),
+    enter: (inner) => enterSlot(ports, queue, job, run, inner),
     onPhase: (phase) => {
       phases.set(jobId, phase);
       ports.logger.debug("answer_phase", { jobId, phase });
-      if (phase === "locked") ports.logger.error("offer_unknown", { jobId, reason: UNKNOWN_OFFER });
     },
+    onMissing: () => phases.set(jobId, "missing"),
+    isOwnOffer: () => isOwnOffer(ports, job, keys?.publicKey, signal),
     signal,
   });
 
@@ -64,6 +72,29 @@ export async function answer(
   const isReport = computed.outcome === Outcome.Report;
   const seen = isReport ? await published.read(jobId, effect.place, "report", signal) : effect.seen;
   fixVote(ports, jobId, computed, seen);
+}
+
+async function enterSlot(
+  { workers, policy, places }: PerformPorts,
+  queue: RunQueue,
+  { requirements }: JobState,
+  run: Run,
+  signal: AbortSignal,
+): Promise<() => void> {
+  if (workers && requirements) return queue.enter(run, () => workers.slots(requirements), signal);
+
+  const leaveQueue = await queue.enter(run, () => policy.maxConcurrentJobs, signal);
+  try {
+    // A keeper's run may have borrowed the slot.
+    const leavePlace = await places.enter(signal);
+    return () => {
+      leaveQueue();
+      leavePlace();
+    };
+  } catch (error) {
+    leaveQueue();
+    throw error;
+  }
 }
 
 /** Writes the result, then the vote, then the journal. After a crash in between, the vote is found in the guard. */

@@ -1,4 +1,6 @@
-import { type Hex, type JobFacts, pause, type Requirements } from "@quorate/core";
+import { type Hex, pause } from "@quorate/core";
+import { getHolding, listHoldings } from "../capacity/holdings.ts";
+import { judgeBacklog } from "../capacity/judge-capacity.ts";
 import { getJobFacts, type JobState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";
@@ -22,7 +24,7 @@ export async function judge(ports: PerformPorts, job: JobState, place: number, s
   const ageS = (ports.state().horizons?.head.timestamp ?? facts.openedAt) - facts.openedAt;
   const graceS = stays ? facts.terms.commitWindow * BACKLOG_GRACE - Math.max(0, ageS) : 0;
   const backlog = await awaitRoom(
-    () => overloaded(ports, job, facts),
+    () => findOverload(ports, job),
     graceS,
     () => pause(1_000, signal),
   );
@@ -51,44 +53,15 @@ export async function awaitRoom(
   return findBacklog();
 }
 
-function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
-  const { requirements } = job;
-  const earlier = [...state().jobs.values()].filter(
-    (other) => other.jobId !== job.jobId && (getJobFacts(other)?.openedAt ?? 0) <= facts.openedAt,
-  );
-  const slots = (requirements && workers?.slots(requirements)) ?? policy.maxConcurrentJobs;
-  return findBacklogProblem(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
+function findOverload(ports: PerformPorts, job: JobState): string | undefined {
+  const state = ports.state();
+  const now = state.horizons?.head.timestamp ?? 0;
+  const held = getHolding(ports, job, now);
+  const slots = (job.requirements && ports.workers?.slots(job.requirements)) ?? ports.policy.maxConcurrentJobs;
+  return held && judgeBacklog(held, listHoldings(ports, state, held), slots, now)?.message;
 }
 
-/**
- * Returns a reason if the job would start too late, assuming that every earlier job uses its full wall time.
- *
- * @param expected Jobs that may join the queue first. They count only once every slot is taken.
- */
-export function findBacklogProblem(
-  others: Iterable<JobState>,
-  slots: number,
-  job: { readonly requirements?: Requirements | undefined; readonly commitWindow: number },
-  expected: readonly JobState[] = [],
-): string | undefined {
-  if (slots === 0) return "no worker has the engine and the memory for it";
-  const wallSeconds = ({ requirements }: Pick<typeof job, "requirements">): number =>
-    (requirements?.limits.wallTimeMs ?? 0) / 1000;
-  const ahead = [...others].filter((other) => {
-    if (other.vote !== undefined || other.panel?.stays !== true) return false;
-    const facts = getJobFacts(other);
-    return facts !== undefined && facts.settled === undefined;
-  });
-  const wait = [...ahead, ...expected].reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
-  const available = job.commitWindow / 2;
-  if (ahead.length < slots || wait + wallSeconds(job) <= available) return undefined;
-  return (
-    `${ahead.length + expected.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ` +
-    `${available} s`
-  );
-}
-
-/** Offers to unknown requesters reserve no gas, so more jobs may open than the balance covers. Declining is cheap. */
+/** Not every offer reserves gas, so more jobs may open than the balance covers. Declining is cheap. */
 async function judgeGas(
   { reader, signer, policy, provider, state }: PerformPorts,
   jobId: Hex,

@@ -147,7 +147,7 @@ function getCommitWindow(facts: JobFacts, place: number): ReturnType<typeof getA
 }
 
 /** A provider's commit window, if its vote is needed. An unused spare or a replaced seat has none. */
-function getActiveWindow(
+export function getActiveWindow(
   facts: JobFacts,
   place: number,
 ): { readonly startedAt: number; readonly deadline: number } | undefined {

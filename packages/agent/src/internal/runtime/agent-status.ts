@@ -40,6 +40,8 @@ export type AgentStatus = {
   readonly keeper?: KeeperStatus;
   readonly running?: readonly RunningJob[];
   readonly refusals?: Refusals;
+  /** The code with which a default job would now be refused for lack of room. */
+  readonly shortage?: string | undefined;
 };
 
 /** A job that has opened and isn't settled. */

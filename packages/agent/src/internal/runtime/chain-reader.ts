@@ -10,6 +10,7 @@ import {
 } from "@quorate/chain";
 import type { Address, Hex, JobEvent, MarketDomain, Request } from "@quorate/core";
 import { createPublicClient, custom, erc20Abi, type PublicClient } from "viem";
+import { findOfferKey } from "./find-offer-key.ts";
 
 /** The chain state that the agent reads besides events. */
 export type ChainReader = {
@@ -28,6 +29,8 @@ export type ChainReader = {
   wasOpened?(jobId: Hex, options?: { readonly anyEndpoint?: boolean }): Promise<boolean>;
   /** The part of the provider's balance that an agent's signatures can't lock, in base units. Zero if omitted. */
   reserve?(provider: Address, agent: Address, token: Address): Promise<bigint>;
+  /** The encryption key of the offer that a transaction opened a job with, if the transaction shows it. */
+  offerKey?(transaction: Hex, jobId: Hex, provider: Address): Promise<Hex | undefined>;
   onProbation(provider: Address): Promise<boolean>;
   /** The number of the provider's current or latest probation. */
   probation(provider: Address): Promise<number>;
@@ -127,6 +130,8 @@ export function createChainReader(
     },
     reserve: (provider, agent, token) =>
       ask((client) => client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] })),
+    offerKey: async (hash, jobId, provider) =>
+      findOfferKey(await ask((client) => client.getTransaction({ hash })), domain, jobId, provider),
     onProbation: (provider) =>
       ask((client) => client.readContract({ ...market, functionName: "onProbation", args: [provider] })),
     probation: async (provider) => {

@@ -9,6 +9,9 @@ import type { PlacedOrder } from "@quorate/sdk/orders";
 import { type GasCost, isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
+import { readDiskSpace } from "../capacity/disk.ts";
+import { getOfferHolding, listHoldings } from "../capacity/holdings.ts";
+import { addObjections, getCapacity, judgeShares } from "../capacity/judge-capacity.ts";
 import { parseConfig } from "../config/read-config.ts";
 import { decodeEntry } from "../journal/journal-entry.ts";
 import { replay } from "../journal/reduce.ts";
@@ -272,8 +275,16 @@ export async function judgeOnce(
   const hasJournal = existsSync(join(dataDir, "agent.db"));
   const gasLosses = hasJournal ? withJournal(dataDir, (db) => readGasLosses(db, now)) : undefined;
 
-  const judgement = judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format);
-  const { price, expiry = 0 } = state.jobs.get(jobIdOf(request, domain))?.offer ?? {};
+  const holder = { policy, provider, members };
+  const job = getOfferHolding(holder, { jobId: jobIdOf(request, domain), request, requirements }, now);
+  const holdings = listHoldings(holder, state, job);
+  const disk = hasJournal ? withJournal(dataDir, (db) => readDiskSpace(db, holder)) : undefined;
+
+  const judgement = addObjections(
+    judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format),
+    judgeShares(job, holdings, getCapacity(policy, job, holdings, facts, disk), format),
+  );
+  const { price, expiry = 0 } = state.jobs.get(job.jobId)?.offer ?? {};
   const liveOffer = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
   if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...liveOffer };
 

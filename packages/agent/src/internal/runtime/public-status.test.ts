@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@quorate/core";
-import { fakeClock, testAddress } from "@quorate/testkit";
+import { fakeClock, testAddress, testHash } from "@quorate/testkit";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import { PublicStatus } from "./public-status.ts";
@@ -49,3 +49,33 @@ for (const [cause, shortage] of Object.entries(shortages)) {
     assert.equal(await passAMinute(), undefined);
   });
 }
+
+test("an agent publishes its lack of room at most every 15 seconds, and never whom it denies", async () => {
+  const jobs = { offered: 0, committing: 0, revealing: 0, settleable: 0, settled: 0 };
+  const codes = ["STRANGER_BONDS", "REQUESTER_DENIED"];
+  const recent = codes.map((code, index) => ({ jobId: testHash(index), at: 0, reasons: [{ code, message: "" }] }));
+  const clock = fakeClock();
+  let shortage: string | undefined = "STRANGER_BONDS";
+  const status = new PublicStatus({
+    policy: buildPolicy(),
+    provider: testAddress(1),
+    getAgentStatus: () => ({ jobs, shortage, refusals: { counts: {}, recent } }),
+    readReadiness: async () => ({ minCommitWindow: 0 }),
+    listReferences: () => [],
+    isLeaving: () => false,
+    hasSandbox: () => true,
+    clock,
+    logger: silentLogger,
+  });
+
+  await status.update();
+  assert.deepEqual(status.current.refused, [{ jobId: testHash(0), code: "STRANGER_BONDS" }]);
+
+  shortage = undefined;
+  await status.update();
+  assert.equal(status.current.shortage, "STRANGER_BONDS");
+
+  clock.advance(15_000);
+  await status.update();
+  assert.equal(status.current.shortage, undefined);
+});

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Address, type Clock, type Logger, pause } from "@quorate/core";
 import type { JobReference, ProviderStatus } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";
+import type { Refusal } from "../offers/refusals.ts";
 import { getPanelRule, listKnownProviders } from "../planning/judge-panel.ts";
 import type { AgentStatus } from "./agent-status.ts";
 import type { Readiness } from "./readiness.ts";
@@ -16,10 +17,15 @@ const MAX_FAILED_READS = 3;
 /** Refusals that suggest that the agent has run out of something. */
 const SHORTAGE = /GAS|BOND|AUTHORI|AGENT/;
 
+/** Refusals that a requester can't work out from the published terms. */
+const NO_ROOM = /^(STRANGER_.*|WORKERS_BUSY|GAS_LOSS_LIMIT|GAS_RESERVE|UNOPENED_OFFERS|TOO_MANY_OFFERS)$/;
+/** Requests are free, so they must not make the agent publish all the time. */
+const LOAD_INTERVAL_MS = 15_000;
+
 type Ports = {
   readonly policy: Policy;
   readonly provider: Address;
-  getAgentStatus(): Pick<AgentStatus, "head" | "jobs" | "refusals" | "standstill">;
+  getAgentStatus(): Pick<AgentStatus, "head" | "jobs" | "refusals" | "shortage" | "standstill">;
   readReadiness(now: number): Promise<Readiness>;
   listReferences(): readonly JobReference[];
   isLeaving(): boolean;
@@ -40,6 +46,7 @@ export class PublicStatus {
   /** What was known at the last read of the chain, and of the journal. */
   #seenSigns = "";
   #seenJobs = "";
+  #loadChangedAt = Number.NEGATIVE_INFINITY;
 
   constructor(ports: Ports) {
     this.#ports = ports;
@@ -65,18 +72,33 @@ export class PublicStatus {
 
   async update(): Promise<void> {
     const { policy, getAgentStatus, listReferences } = this.#ports;
-    const { head, jobs, refusals, standstill } = getAgentStatus();
+    const { head, jobs, refusals, shortage, standstill } = getAgentStatus();
 
     const counted = JSON.stringify({ ...jobs, offered: 0 });
     const references = counted === this.#seenJobs ? this.#current.references : listReferences();
     this.#seenJobs = counted;
     this.#current = { ...this.#current, panelRule: getPanelRule(policy), references };
+    this.#updateLoad(shortage, refusals?.recent ?? []);
 
     const shortages = Object.entries(refusals?.counts ?? {}).filter(([code]) => SHORTAGE.test(code));
     await this.#readIfDue(head?.timestamp ?? 0, JSON.stringify([head === undefined, shortages]));
 
     const notReady = this.#findProblem(standstill !== undefined);
     if (notReady !== this.#current.notReady) this.#current = { ...this.#current, notReady };
+  }
+
+  #updateLoad(shortage: string | undefined, recent: readonly Refusal[]): void {
+    const now = this.#ports.clock.now();
+    if (Math.abs(now - this.#loadChangedAt) < LOAD_INTERVAL_MS) return;
+
+    const refused = recent.flatMap(({ jobId, reasons }) => {
+      const code = reasons.find((reason) => NO_ROOM.test(reason.code))?.code;
+      return code === undefined ? [] : [{ jobId, code }];
+    });
+    if (shortage === this.#current.shortage && isDeepStrictEqual(refused, this.#current.refused ?? [])) return;
+
+    this.#current = { ...this.#current, shortage, refused };
+    this.#loadChangedAt = now;
   }
 
   /** @param signs Changes when the last answer may be out of date. */

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Tasks, Workers } from "@quorate/cluster";
 import {
   type Engine,
+  isQuorateError,
   type Logger,
   type MarketDomain,
   pause,
@@ -15,7 +16,9 @@ import type { Isolation } from "@quorate/sandbox/node";
 import { createRelayClient } from "@quorate/wire";
 import {
   type ComputedAnswer,
+  MAX_MISSING_MS,
   type RunOrder,
+  report,
   runOrder,
   type SandboxPort,
   type WorkersPort,
@@ -25,7 +28,12 @@ import { startLocalSandbox } from "./local-sandbox.ts";
 
 /** Where a package is found. */
 type Source = { readonly urls: readonly string[]; readonly domain: MarketDomain };
-type Task = { readonly order: RunOrder; readonly source: Source };
+type Task = {
+  readonly order: RunOrder;
+  readonly source: Source;
+  /** Whether a block has been missing for so long that the worker reports it. */
+  readonly isOverdue?: boolean;
+};
 
 /** Memory tiers in MiB, used to match jobs to workers. */
 const MEMORY_STEPS = [256, 512, 1_024, 2_048, 4_096];
@@ -44,13 +52,18 @@ const pickTaskKind = ({ engine, limits }: Requirements): string =>
 export function createWorkersPort(workers: Pick<Workers, "slots" | "run">, source: Source): WorkersPort {
   return {
     slots: (requirements) => workers.slots(pickTaskKind(requirements)),
-    async answer(order, { signal, onPhase }) {
+    async answer(order, { signal, onPhase, onMissing, enter }) {
       onPhase("queued");
+      let missingMs = 0;
       for (let pauseMs: number = BACKOFF_MS.first; ; pauseMs = Math.min(2 * pauseMs, BACKOFF_MS.longest)) {
         const running = { signal, onTaken: () => onPhase("running") };
-        const answer = await workers.run(pickTaskKind(order.requirements), { order, source } satisfies Task, running);
+        const task: Task = { order, source, isOverdue: missingMs > MAX_MISSING_MS };
+        const leave = await enter?.(signal);
+        const answer = await workers.run(pickTaskKind(order.requirements), task, running).finally(leave);
         if (answer !== null) return answer as ComputedAnswer;
         onPhase("fetching");
+        onMissing?.();
+        missingMs += pauseMs;
         await pause(pauseMs, signal);
       }
     },
@@ -94,7 +107,7 @@ export async function runTasks(options: RunTasksOptions, signal: AbortSignal): P
   const sharedBlocks = createBlockCache(join(cacheDir, "shared"));
 
   /** Returns null while a block is missing, so that withholding a block can't tie up a slot. */
-  const run = async ({ order, source }: Task, given: AbortSignal): Promise<ComputedAnswer | null> => {
+  const run = async ({ order, source, isOverdue }: Task, given: AbortSignal): Promise<ComputedAnswer | null> => {
     const missing = new AbortController();
     const ended = AbortSignal.any([given, missing.signal]);
     const client = createRelayClient({ ...source, logger, signal: ended });
@@ -107,6 +120,8 @@ export async function runTasks(options: RunTasksOptions, signal: AbortSignal): P
     const answer = await runOrder(order, { ...ports, enter: async () => () => {}, onPhase: () => {} }).catch(
       () => null,
     );
+    if (isOverdue && isQuorateError(missing.signal.reason, "BLOCK_NOT_FOUND"))
+      return report(ReportCode.PackageUnavailable, missing.signal.reason.message);
     if (answer?.reportCode !== ReportCode.HostFailure) return answer;
     check();
     throw new RetryableError("TASK_FAILED", `This worker couldn't run the program: ${answer.detail}`);

@@ -1,0 +1,285 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { defaultWindowLimits, Flag, type Hex, requirementsOf, silentLogger } from "@quorate/core";
+import { fitWindows } from "@quorate/sdk/internal";
+import { buildManifest, buildPlaces, seededRandom, testAddress, testDomain, testHash } from "@quorate/testkit";
+import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../testing/ports.ts";
+import { World, type WorldOptions } from "../../testing/world.ts";
+import type { JournalEntry } from "../journal/journal-entry.ts";
+import { applyMessage } from "../journal/reduce.ts";
+import { type AgentState, emptyState, type JobState } from "../journal/state.ts";
+import { createAgentStore } from "../journal/store.ts";
+import { createSharedQueue } from "../offers/fair-queue.ts";
+import { GasLedger } from "../offers/gas-losses.ts";
+import { OfferMaker } from "../offers/offer-maker.ts";
+import type { AnswerProgress } from "../performing/answer.ts";
+import type { AgentPorts } from "../runtime/agent-ports.ts";
+import { getPublicTerms } from "../runtime/presence.ts";
+import { readDiskSpace } from "./disk.ts";
+import { getHolding, getOfferHolding, type Holding, listHoldings } from "./holdings.ts";
+import { judgeBacklog, judgeShares } from "./judge-capacity.ts";
+import { RunQueue } from "./schedule.ts";
+
+const SEED = Number(process.env.SEED ?? 1);
+const DEPOSIT = 10_000_000n;
+const GAS = 20_000_000n;
+const [member, stranger, otherStranger] = [testAddress(0x31), testAddress(0x32), testAddress(0x33)];
+const provider = buildPlaces(3)[0]?.provider as Hex;
+const lists = { policy: buildPolicy(), members: [member] };
+const { signal } = new AbortController();
+
+const { commitWindow } = fitWindows({
+  chainId: 8_453,
+  wallTimeMs: 60_000,
+  packageBytes: 1_000,
+  providers: [{ terms: getPublicTerms(lists.policy, []) }],
+  limits: defaultWindowLimits,
+});
+
+let nonce = 0n;
+
+/** A default job, unless it's changed. */
+function buildJob(changes: WorldOptions, seconds = 60) {
+  const world = new World({ nonce: nonce++, expiry: 2 ** 32, bond: 100_000n, commitWindow, ...changes });
+  const { limits, ...rest } = requirementsOf(buildManifest());
+  const requirements = { ...rest, limits: { ...limits, wallTimeMs: 1_000 * seconds } };
+  return { world, jobId: world.jobId, request: world.request, requirements };
+}
+type Job = ReturnType<typeof buildJob>;
+
+/** An agent's offers and slots, on a chain that only locks bonds. */
+function createProvider(slots: number, members = [member]) {
+  const db = memoryDb();
+  const store = createAgentStore(db);
+  const queue = new RunQueue();
+  const phases = new Map<Hex, AnswerProgress>();
+  const running = new Map<Hex, () => void>();
+  const chain = { now: 1_000_000, locked: 0n };
+  let state: AgentState = emptyState;
+
+  const getState = (): AgentState => ({ ...state, horizons: { head: { number: 9, timestamp: chain.now } } });
+  const record = (entry: object): void => {
+    state = applyMessage(state, { type: "journaled", entry: { ...entry, at: chain.now } as JournalEntry });
+  };
+  const ports = {
+    provider,
+    members,
+    db,
+    domain: testDomain,
+    policy: buildPolicy({ maxConcurrentJobs: slots, limits: { wallTimeMs: 3_600_000 } }),
+    signer: { address: provider },
+    secret: new Uint8Array(32),
+    reader: fakeReader({ free: async () => DEPOSIT - chain.locked, gasBalance: async () => GAS }),
+    relays: new FakeRelays().client(),
+    sandbox: { supports: () => true },
+    logger: silentLogger,
+  } as unknown as AgentPorts;
+  const now = (): number => chain.now;
+  const offers = new OfferMaker(ports, store, {
+    polling: { refresh: async () => {}, getHeadTime: now, estimateChainTime: now, isBehind: () => false },
+    ledger: new GasLedger(db, provider, provider),
+    getStallReason: () => undefined,
+    phases,
+    getState,
+    record,
+  });
+
+  return {
+    chain,
+    store,
+    offers,
+    running,
+    async ask({ jobId, request, requirements }: Job, isProbe = false): Promise<string> {
+      const judgement = await offers.judge(request, requirements, signal, true);
+      if (judgement.takes && !isProbe) offers.offer(jobId, request, requirements, judgement);
+      return judgement.reasons.map(({ code }) => code).join();
+    },
+    async open({ world, jobId, request }: Job, phase: AnswerProgress = "queued"): Promise<void> {
+      chain.locked += request.bond;
+      world.mine([world.opened()], chain.now).forEach(record);
+      record({ kind: "panel-judged", jobId, stays: true, reasons: [] });
+      phases.set(jobId, phase);
+      if (phase !== "queued") return;
+
+      const run = getHolding(ports, state.jobs.get(jobId) as JobState, chain.now) as Holding;
+      void queue
+        .enter(run, () => slots, signal)
+        .then((leave) => {
+          phases.set(jobId, "running");
+          running.set(jobId, leave);
+        });
+      await setImmediate();
+    },
+    decline({ world }: Job): void {
+      world.mine([{ eventName: "SeatDeclined", args: { provider, place: 0 } }], chain.now).forEach(record);
+    },
+    async finishRun(): Promise<void> {
+      const [first] = running;
+      if (first === undefined) return;
+
+      const [jobId, leave] = first;
+      record({ kind: "vote-fixed", jobId });
+      running.delete(jobId);
+      leave();
+      await setImmediate();
+    },
+  };
+}
+
+test(`whatever strangers do, they hold at most half, and a member gets an offer (SEED=${SEED})`, async () => {
+  const random = seededRandom(SEED);
+  const answers = new Set<string>();
+
+  for (const slots of [1, 1, 1, 2, 2, 2, 3, 4]) {
+    const agent = createProvider(slots);
+    let offered: Job[] = [];
+
+    const request = async (): Promise<void> => {
+      const terms = {
+        requester: testAddress(0x100 + random.integer(0, 9)),
+        bond: random.pick([0n, 100_000n, 2_000_000n, 5_000_000n, DEPOSIT]),
+        commitWindow: random.pick([300, 1_200, 86_400]),
+        callbackGas: random.pick([0, 0, 3_000_000]),
+      };
+      const job = buildJob(terms, random.pick([1, 600, 600, 3_600]));
+      const answer = await agent.ask(job);
+      for (const code of answer.split(",")) answers.add(code);
+      if (answer === "TAKES") offered.push(job);
+    };
+    const open = async (): Promise<void> => {
+      const job = offered.shift();
+      if (job) await agent.open(job, random.pick(["queued", "queued", "fetching", "missing", "locked"] as const));
+    };
+    const cancel = (): void => {
+      for (const { jobId } of offered) agent.store.markCanceled(jobId);
+    };
+    const letOffersExpire = (): void => {
+      agent.chain.now += 300;
+      offered = [];
+    };
+
+    for (let step = 0; step < 20; step++) {
+      await request();
+      await request();
+      await random.pick([open, open, open, open, cancel, letOffersExpire, agent.finishRun])();
+
+      assert.ok(offered.reduce((sum, job) => sum + job.request.bond, agent.chain.locked) <= DEPOSIT / 2n);
+      assert.ok(agent.running.size <= Math.max(1, slots / 2));
+      const half = buildJob({ requester: member, bond: DEPOSIT / 2n, callbackGas: 8_000_000 });
+      assert.equal(await agent.ask(half, true), "TAKES");
+    }
+  }
+  for (const code of ["TAKES", "STRANGER_SLOTS", "STRANGER_BONDS", "STRANGER_GAS"]) assert.ok(answers.has(code), code);
+});
+
+test("anyone's default job gets an offer and the next slot beside anyone's batch", async () => {
+  for (const slots of [1, 2])
+    for (const owner of [member, stranger])
+      for (const requester of [member, stranger, otherStranger]) {
+        const agent = createProvider(slots);
+        const buildPart = (): Job => buildJob({ requester: owner, commitWindow: 3_600 }, 600);
+        for (let part = buildPart(); (await agent.ask(part)) === "TAKES"; part = buildPart()) await agent.open(part);
+        assert.ok(agent.chain.locked >= 300_000n, "the batch has at least three jobs");
+        assert.equal(agent.offers.findShortage(), undefined);
+
+        const job = buildJob({ requester });
+        assert.equal(await agent.ask(job), "TAKES");
+        await agent.open(job);
+        await agent.finishRun();
+        assert.ok(agent.running.has(job.jobId));
+      }
+});
+
+test("a provider without known requesters keeps nothing back", async () => {
+  const agent = createProvider(2, []);
+  for (const requester of [stranger, otherStranger]) {
+    const job = buildJob({ requester, bond: DEPOSIT / 2n });
+    assert.equal(await agent.ask(job), "TAKES");
+    await agent.open(job);
+  }
+  assert.equal(agent.running.size, 2);
+});
+
+test("a job that can't run is no backlog", async () => {
+  for (const [phase, expected] of [
+    ["locked", "TAKES"],
+    ["missing", "TAKES"],
+    ["queued", "STRANGER_SLOTS"],
+  ] as const) {
+    const agent = createProvider(2);
+    const job = buildJob({ requester: stranger, commitWindow: 1_200 }, 600);
+    await agent.ask(job);
+    await agent.open(job, phase);
+    assert.equal(await agent.ask(buildJob({ requester: otherStranger, commitWindow: 1_200 }, 600)), expected);
+  }
+});
+
+test("a declined job's bond counts while the market keeps it locked, and the agent says so", async () => {
+  const agent = createProvider(2);
+  const job = buildJob({ requester: stranger, bond: DEPOSIT / 2n, flags: Flag.SetVotes });
+  await agent.ask(job);
+  await agent.open(job, "locked");
+  agent.decline(job);
+
+  assert.equal(await agent.ask(buildJob({ requester: otherStranger })), "STRANGER_BONDS");
+  assert.equal(agent.offers.findShortage(), "STRANGER_BONDS");
+});
+
+test("an urgent job doesn't overtake one that it would make late", () => {
+  const hold = (changes: Partial<Holding>): Holding => ({
+    ...getOfferHolding(lists, buildJob({ requester: member }), 0),
+    ...changes,
+  });
+  const judge = (startBy: number) =>
+    judgeBacklog(hold({ startBy: 70 }), [hold({ stage: "running" }), hold({ stage: "waiting", startBy })], 1, 0);
+
+  assert.equal(judge(120), undefined);
+  assert.match(judge(119)?.message ?? "", /could make job .* late/);
+});
+
+test("an order's offers count once, for its consumer, and not against that order", () => {
+  const order = { orderId: testHash(1), consumer: member };
+  const offers = [1, 2].map(() => ({ ...buildJob({ requester: stranger }), order, chain: [], offer: { expiry: 9 } }));
+  const state = { jobs: new Map(offers.map((job) => [job.jobId, job as unknown as JobState])) };
+  const list = (beside: Parameters<typeof getOfferHolding>[1]) =>
+    listHoldings({ ...lists, provider }, state, getOfferHolding(lists, beside, 0)).map((held) => held.isStranger);
+
+  assert.deepEqual(list(buildJob({})), [false]);
+  assert.deepEqual(list({ ...buildJob({}), order }), []);
+});
+
+test("strangers' stored and promised results get half of the disk", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-disk-"));
+  const db = new DatabaseSync(join(folder, "agent.db"));
+  t.after(() => {
+    db.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  const store = createAgentStore(db);
+  const offer = { price: 1n, roles: 1, expiry: 1, encryptionKey: testHash(1) };
+  for (const requester of [member, stranger, otherStranger]) {
+    const { jobId, request, requirements } = buildJob({ requester });
+    store.append([{ kind: "offer-fixed", at: 0, jobId, request, requirements, offer }]);
+    store.saveResult(jobId, new Uint8Array(100));
+  }
+  assert.equal(readDiskSpace(db, lists)?.strangers, 200n);
+
+  const job = { ...getOfferHolding(lists, buildJob({ requester: stranger }), 0), bytes: 50n };
+  const judge = (total: bigint) =>
+    judgeShares(job, [job], { deposit: DEPOSIT, gas: GAS, disk: { total, strangers: 200n } })[0]?.code;
+  assert.deepEqual([judge(600n), judge(599n)], [undefined, "STRANGER_DISK"]);
+});
+
+test("a flood of strangers' requests neither displaces a member's nor delays them by more than a turn", () => {
+  const queue = createSharedQueue<number, string>(10, (owner) => owner !== "member");
+  for (let key = 0; key < 50; key++) queue.add(key === 30 || key === 31 ? "member" : `${key}`, key, "");
+
+  const first = [1, 2, 3, 4].map(() => queue.next()?.[0]);
+  assert.ok(first.includes(30) && first.includes(31));
+});
