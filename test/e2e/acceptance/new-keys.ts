@@ -64,7 +64,7 @@ export async function voteForKeys(user: User, rpc: string, ceremony: string): Pr
   const published = JSON.parse(readFileSync(join(keys, "sealed-answer.json"), "utf8"));
   const startWith = (changes: object): Promise<string> => {
     writeFileSync(join(keys, "sealed-answer.json"), JSON.stringify({ ...published, ...changes }));
-    return harbor.run("quorate data-provider start 2>&1", 1);
+    return harbor.run("quorate data-provider start 2>&1", 4);
   };
   assert.match(await startWith({ IC: published.IC.toReversed() }), /failed verification.*isn't its own/s);
   assert.match(await startWith(removeBlinding(join(keys, "sealed-answer.zkey"))), /failed verification.*delta1/s);
