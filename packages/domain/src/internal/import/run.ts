@@ -298,6 +298,7 @@ function commitStaged(input: Import, rows: number): ImportReport {
   /** Indexed by existing subject ID. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
   const isStaying = new Uint8Array(named.lastPerson + 1);
+  const returned = new Set<string>();
   const withBlankRow = new Set<number>();
   const today = getToday();
   /** People whose rows were summed although their dates differ. */
@@ -356,6 +357,8 @@ function commitStaged(input: Import, rows: number): ImportReport {
     "These people have rows with different dates, which are added up where they overlap: " +
     `${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
   const notes = [...(note === undefined ? [] : [note]), ...(staggered.size === 0 ? [] : [added])];
+  if (returned.size > 0)
+    notes.push(`These people had left, and get answers again: ${listFirst([...returned])}. Is this file up to date?`);
   if (merged.length > 0)
     notes.push(`These references have the same ID details, so their rows were added up: ${listFirst(merged)}.`);
   if (several.length > 0)
@@ -423,7 +426,11 @@ function commitStaged(input: Import, rows: number): ImportReport {
   }
 
   function takeRecord(subject: StoredSubject, body: RecordBody, leaf: bigint | undefined): void {
-    const overlapping = records.of(subject.id, dataset.id).filter((record) => overlaps(record, body));
+    const all = records.of(subject.id, dataset.id);
+    const hadEnded = all.length > 0 && all.every((record) => record.leaf === 0n);
+    if (hadEnded && body.validUntil >= today) returned.add(subject.reference);
+
+    const overlapping = all.filter((record) => overlaps(record, body));
     const earlier = overlapping.filter(isListed);
     const stored = overlapping.filter((record) => !earlier.includes(record));
     const sums = earlier.length === 0 ? undefined : addedUp(earlier, body);
