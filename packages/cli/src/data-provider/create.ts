@@ -56,7 +56,7 @@ type DataProviderFiles = {
 export async function createDataProvider(
   context: Context,
   file: string,
-  options: InitOptions,
+  options: InitOptions & { readonly confirmNewAgent?: () => Promise<void> },
 ): Promise<{ readonly files: DataProviderFiles; readonly transactionsToSend: readonly PlannedTransaction[] }> {
   const { home, output, signal } = context;
   const { initDomain, parseDomainConfig, signDomainProfile } = await loadDataProvider();
@@ -105,7 +105,9 @@ export async function createDataProvider(
   }
   const agent = readKeyAddress(home, agentKey);
   const saved =
-    known === undefined || known.agentKey === agentKey ? known : await replaceAgent(context, known, agentKey);
+    known === undefined || known.agentKey === agentKey
+      ? known
+      : await replaceAgent(context, known, agentKey, options.confirmNewAgent);
 
   const { chainId, market } = client;
   const definitionHash = (await loadQueries()).proofs.definitionHash(definition);

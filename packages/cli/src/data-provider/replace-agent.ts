@@ -15,6 +15,7 @@ export async function replaceAgent(
   context: Context,
   known: DataProviderSettings,
   agentKey: string,
+  confirm: (() => Promise<void>) | undefined,
 ): Promise<DataProviderSettings> {
   const { replaceAgentKey } = await loadDataProvider();
   const access = await getDataAccess(context);
@@ -26,6 +27,7 @@ export async function replaceAgent(
       `The key ${agentKey} is your account's, or has been your agent's. Give --agent-key a new name, or leave it out.`,
     );
 
+  await confirm?.();
   context.output.progress("encrypting your records for the new key");
   await replaceAgentKey({ ...access, to }).catch((error: unknown) => {
     if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;

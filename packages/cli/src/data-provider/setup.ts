@@ -15,6 +15,7 @@ import { syncDirectory } from "../directory/sync.ts";
 import { action } from "../framework/action.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { parseDuration } from "../input/units.ts";
+import { confirm, requireYes } from "../job/request/panel.ts";
 import { fundServer, isRevoked, parseTarget, readGasTarget } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../server/guided-setup.ts";
 import { findAgent } from "../server/running.ts";
@@ -110,6 +111,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
     name,
     verifier,
     ...price,
+    confirmNewAgent: () => confirmNewAgent(context, options),
   });
   const { provider, agent, dataset } = files;
 
@@ -176,10 +178,20 @@ export async function setup(typed: Context, named: string | undefined, options: 
     `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider login ISSUER")} ` +
     `or ${typed.next("data-provider codes FILE")}, then ${typed.next("data-provider start")}`;
   output.result({ ...files, transactions }, [
-    `${name} (${provider}) can answer queries about dataset ${dataset}${isRunning ? "" : ", once it has records"}.`,
+    `${name} (${provider}) can answer queries about dataset ${dataset}${isRunning || known !== undefined ? "" : ", once it has records"}.`,
     `Prices apply now, and its other settings from its next start: ${files.settings}`,
     ...(isRunning ? [] : [next]),
   ]);
+}
+
+async function confirmNewAgent(context: Context, options: SetupOptions): Promise<void> {
+  requireYes(context, options);
+  await confirm(
+    context,
+    "A new agent key ends all codes and open checks. Replace it?",
+    "Nothing was changed.",
+    options,
+  );
 }
 
 /** Picks a verifier per circuit: from the options, the current offers or the network, or else by asking. */
