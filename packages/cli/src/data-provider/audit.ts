@@ -24,7 +24,8 @@ export async function audit(
     const agreed = consent === undefined ? [] : [describeSignIn(consent), proofs.describeStatement(consent.statement)];
     return [formatTime(quotedAt), reference, asker, ending, numberToHex(query, { size: 32 }), ...agreed].join("  ");
   });
-  context.output.result({ entries }, lines.length === 0 ? ["The log has no such query."] : lines);
+  const hint = options.subject === undefined ? "" : " A reference has to match exactly, capitals too.";
+  context.output.result({ entries }, lines.length === 0 ? [`The log has no such query.${hint}`] : lines);
 }
 
 function describeSignIn({ at, signIn }: Consent): string {

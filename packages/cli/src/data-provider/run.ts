@@ -31,6 +31,10 @@ export async function start(context: Context): Promise<void> {
   const reload = (): Context => reloadContext(context, { network });
 
   let config = buildDataProviderConfig(reload());
+  const { askers } = (await loadDataProvider()).parseDomainConfig(config);
+  if (askers.mode === "any" && askers.allow.length > 0)
+    output.warn('Anyone may ask, because askers.allow only counts with "mode": "listed".');
+
   while (await run(config, reload)) {
     // A quote that came in meanwhile needs the old keys.
     if (!(await isIdle(reload()))) continue;
@@ -38,7 +42,7 @@ export async function start(context: Context): Promise<void> {
     output.step("restarting with the proving keys that you set up");
     config = buildDataProviderConfig(reload());
   }
-  output.step("stopped. Open queries are waiting: start it again before their deadlines");
+  output.step("stopped. If queries are open, start it again before their deadlines");
 }
 
 /** Returns whether it stopped for new keys. */
