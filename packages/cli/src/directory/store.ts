@@ -21,8 +21,8 @@ export type Membership = {
   readonly account?: Address | undefined;
   /** The sequence of a roster that the user declined. */
   readonly declined?: number | undefined;
-  /** The ID of the last roster that this member voted for. */
-  readonly voted?: string | undefined;
+  /** This member's last vote, as roster IDs. */
+  readonly vote?: { readonly base: string; readonly proposal: string } | undefined;
   /** The sequence of the last roster that the user was shown. */
   readonly shown?: number | undefined;
   /** Accounts that this member took off the roster, or voted to. */
@@ -43,7 +43,7 @@ const membershipSchema: z.ZodType<Membership, unknown> = z.object({
   dataProviderUrl: z.string().optional(),
   account: addressSetting.optional(),
   declined: z.int().optional(),
-  voted: z.string().optional(),
+  vote: z.object({ base: z.string(), proposal: z.string() }).optional(),
   shown: z.int().optional(),
   removed: z.array(addressSetting).optional(),
 });

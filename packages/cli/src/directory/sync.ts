@@ -43,6 +43,8 @@ export async function addStatements(context: Context, statements: Statements): P
 /** Saves a listing from this member's own reading of the chain, with its servers and query keys. */
 export function saveListing(context: Context, listing: Listing | undefined): void {
   const before = readDirectory(context);
+  // A listing's deployment never changes, and it holds the first keys.
+  if (before.listing !== undefined && listing?.fingerprint !== before.listing.fingerprint) return;
   if (pickLater(before.listing, listing) !== before.listing) save(context, before, { ...before, listing });
 }
 
@@ -74,17 +76,14 @@ export async function syncListing(context: Context): Promise<void> {
   const { output, signal } = context;
   const current = reloadContext(context);
 
-  const directory = readDirectory(context);
-  const { server, voted } = readMembership(context);
-
-  // New founders wait for the operator's confirmation anyway, but keys don't.
-  const isServer = server !== undefined;
-  const takesUnconfirmed = (listing: Listing): boolean =>
-    isServer && (listing.rosterId === voted || !hasNewKeys(directory, { ...directory, listing }));
+  const { listing: known } = readDirectory(context);
+  const { server: url, vote } = readMembership(context);
+  const voted = vote?.base === known?.rosterId ? vote?.proposal : undefined;
+  const server = url === undefined ? undefined : { url, voted };
 
   const witnesses = current.network().network.relays;
   const warn = (message: string): void => output.warn(message);
-  const options = { known: directory.listing, witnesses, isServer, takesUnconfirmed, waits: true, warn, signal };
+  const options = { known, witnesses, server, waits: true, warn, signal };
   saveListing(context, await updateListing(connectDirectory(current), options));
 }
 

@@ -87,7 +87,7 @@ export async function castVote(context: Context, { listing }: Base, roster: Vote
   if (earlier !== undefined && earlier !== proposal)
     context.output.warn(`You have one vote at a time, so this takes back your vote for ${earlier}.`);
 
-  updateMembership(context, { voted: proposal });
+  updateMembership(context, { vote: { base: listing.rosterId, proposal } });
   const call = directoryCalls.vote(client.market, listing.rosterId, roster);
   if (isSafe(context.home, account)) {
     const step = { description: `vote for the proposal ${proposal}`, calls: [call] };

@@ -117,7 +117,7 @@ function getPublished(context: Context): Context {
 
   const { verifiers, verifierAddresses, verificationKeys } = directory.listing ? getNetworkFile(directory) : own;
   const relays = [...new Set([...(server === undefined ? [] : [server]), ...own.relays])];
-  const foundingProviders = getRoster(directory)?.founders;
+  const foundingProviders = directory.listing?.isUnconfirmed ? own.foundingProviders : getRoster(directory)?.founders;
   const network = { ...own, verifiers, verifierAddresses, verificationKeys, relays, foundingProviders };
 
   // The warnings were shown when the server was set up.

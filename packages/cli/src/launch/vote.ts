@@ -9,7 +9,7 @@ import {
 } from "@quorate/sdk/internal/directory";
 import { isSafe } from "../account/external-accounts.ts";
 import { writeSafeFile } from "../account/safe-file.ts";
-import { readDirectory } from "../directory/store.ts";
+import { readDirectory, updateMembership } from "../directory/store.ts";
 import { sendToDirectory } from "../directory/transact.ts";
 import type { Context } from "../framework/context.ts";
 import { confirm, requireYes } from "../job/request/panel.ts";
@@ -114,6 +114,7 @@ async function approve(context: Context, base: Base, typed: string, options: Vot
 
 async function withdrawVote(context: Context): Promise<void> {
   const account = context.address();
+  updateMembership(context, { vote: undefined });
   const call = directoryCalls.withdrawVote(context.network().network.market);
   if (isSafe(context.home, account))
     return await writeSafeFile(context, account, "network vote", [{ description: "withdraw its vote", calls: [call] }]);

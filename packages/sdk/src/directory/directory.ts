@@ -185,6 +185,7 @@ export function findEntry({ entries }: Statements, account: Address): Entry | un
 
 /** The admitted accounts. In a market that isn't listed, the launcher is always one. */
 export function listAdmitted({ deployment, listing, roster }: Directory): readonly Address[] {
+  if (listing?.isUnconfirmed) return [deployment.launcher];
   return listing?.members.slice(0, 1 + MAX_MEMBERS) ?? [deployment.launcher, ...(roster?.members ?? [])];
 }
 

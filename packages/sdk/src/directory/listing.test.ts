@@ -90,7 +90,7 @@ test("without a known server, a lone endpoint adds only servers, which can't vou
 });
 
 test("a first connection takes no founder or key from a lone endpoint, and a confirmed reading undoes a join", async (t) => {
-  const joining = { ...mockWitnesses(t, null), known: undefined, takesUnconfirmed: () => true };
+  const joining = { ...mockWitnesses(t, null), known: undefined, takesUnconfirmed: true };
   const listing = (await judgeReading({ value: invented, sure: false }, joining)) as Listing;
   const directory = { version: 1, deployment, entries: [], listing } as const;
   const pinned = keepPinned(directory);
@@ -104,13 +104,24 @@ test("a first connection takes no founder or key from a lone endpoint, and a con
   assert.deepEqual([undone.verifiers, undone.verificationKeys], [{ scorecard: [] }, {}]);
 });
 
-test("a server is the first to take a lone endpoint's news only if it's willing to", async (t) => {
-  const judge = (isWilling: boolean) =>
-    judgeReading(
-      { value: newer, sure: false },
-      { ...mockWitnesses(t, known), isServer: true, takesUnconfirmed: () => isWilling },
-    );
-  assert.deepEqual([await judge(true), await judge(false)], [{ ...newer, isUnconfirmed: true }, "disputed"]);
+test("a server only passes on a lone endpoint's news, which confirm another member's but never its own", async (t) => {
+  const reading = { value: invented, sure: false };
+  const server = { url: "https://server0.example", voted: undefined };
+  const served = (await judgeReading(reading, { ...mockWitnesses(t, known), server })) as Listing;
+  assert.deepEqual([served.founders, served.network, served.pending?.rosterId], [[], file, invented.rosterId]);
+
+  const later = { ...mockWitnesses(t, served, invented), known: served };
+  assert.equal(await judgeReading(reading, { ...later, server }), served);
+  assert.equal(await judgeReading(reading, later), served);
+  assert.deepEqual(await judgeReading(reading, mockWitnesses(t, served)), invented);
+});
+
+test("a server takes the roster that its operator voted for, but not with another deployment", async (t) => {
+  const options = { ...mockWitnesses(t), server: { url: "https://server0.example", voted: newer.rosterId } };
+  assert.partialDeepStrictEqual(await judgeReading({ value: newer, sure: false }, options), {
+    rosterId: newer.rosterId,
+  });
+  assert.equal(await judgeReading({ value: { ...newer, fingerprint: "other" }, sure: false }, options), "disputed");
 });
 
 test("a lone endpoint can't hide a listing from a newcomer", async (t) => {

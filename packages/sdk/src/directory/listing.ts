@@ -23,13 +23,17 @@ export type Listing = {
   readonly isUnconfirmed?: boolean | undefined;
   /** Those of `servers` that only one endpoint showed. They serve as relays, but can't confirm what it says. */
   readonly unconfirmedServers?: readonly string[] | undefined;
+  /** What a server's lone endpoint shows. The server doesn't act on it, but it confirms other members' endpoints. */
+  readonly pending?: (Pick<Listing, "version" | "rosterId" | "servers"> & { readonly seenBy: string }) | undefined;
 };
+
+const rosterId = z.templateLiteral(["0x", z.string()]);
 
 export const listingSchema: z.ZodType<Listing, unknown> = z.object({
   version: z.int(),
   readAt: z.int(),
   fingerprint: z.string(),
-  rosterId: z.templateLiteral(["0x", z.string()]),
+  rosterId,
   founders: foundingProvidersSetting,
   members: z.array(addressSetting),
   voters: z.array(addressSetting),
@@ -37,6 +41,7 @@ export const listingSchema: z.ZodType<Listing, unknown> = z.object({
   network: z.record(z.string(), z.unknown()),
   isUnconfirmed: z.boolean().optional(),
   unconfirmedServers: z.array(z.string()).optional(),
+  pending: z.object({ version: z.int(), rosterId, servers: z.array(z.string()), seenBy: z.string() }).optional(),
 });
 
 /** The copy that was read last, or the first of two equals. */

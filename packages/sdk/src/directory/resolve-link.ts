@@ -47,7 +47,7 @@ export async function resolveLink(
     known: undefined,
     witnesses: [server],
     isJoining: true,
-    takesUnconfirmed: () => true,
+    takesUnconfirmed: true,
     waits: true,
   });
 

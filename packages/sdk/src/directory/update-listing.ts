@@ -14,6 +14,8 @@ const MAX_LAG_MS = 3_600_000;
 
 const RETRY_MS = 2_000;
 
+const NEEDS_SECOND_SOURCE = "One endpoint's word adds no founders or keys by itself, so add a second endpoint.";
+
 export type UpdateOptions = {
   readonly known: Listing | undefined;
   /** Servers that the member knew before. They're asked if its endpoints can't confirm each other. */
@@ -22,10 +24,10 @@ export type UpdateOptions = {
   readonly waits?: boolean;
   /** Whether the market's having no listing needs a witness too. */
   readonly isJoining?: boolean;
-  /** Whether to take a reading that nobody confirms. It's marked, so that the caller can limit what it adds. */
-  readonly takesUnconfirmed?: ((reading: Listing) => boolean) | undefined;
-  /** Whether that holds even while witnesses answer. Otherwise no server would be the first to take a change. */
-  readonly isServer?: boolean | undefined;
+  /** Whether to take a first reading that nobody confirms. It's marked, so that the caller can limit what it adds. */
+  readonly takesUnconfirmed?: boolean | undefined;
+  /** The member's own server, and the roster that the member has voted for. */
+  readonly server?: { readonly url: string; readonly voted: string | undefined } | undefined;
   warn(message: string): void;
   readonly signal?: AbortSignal | undefined;
 };
@@ -56,37 +58,62 @@ export async function judgeReading(
   { value, sure }: QuorumReadResult<Listing | undefined>,
   options: UpdateOptions,
 ): Promise<Listing | undefined | "disputed"> {
-  const { known, isJoining, isServer, signal } = options;
-  if (value === known && !isJoining) return sure && known?.isUnconfirmed ? markConfirmed(known) : known;
+  const { known, isJoining, server, signal } = options;
+  if (value === known && !isJoining) return known;
   if (value === undefined && known !== undefined) return known;
 
   const isOlder = value !== undefined && known !== undefined && value.version < known.version;
-  const mayBeLag = isOlder && Date.now() - known.readAt <= MAX_LAG_MS;
-  if (mayBeLag && !known.isUnconfirmed) return known;
+  if (isOlder && !known.isUnconfirmed && Date.now() - known.readAt <= MAX_LAG_MS) return known;
   if (sure) return value;
+  if (known !== undefined && value?.fingerprint !== known.fingerprint) return "disputed";
 
-  const witnesses = options.witnesses.filter((url) => !known?.unconfirmedServers?.includes(url));
-  const isTaken = value !== undefined && !mayBeLag && options.takesUnconfirmed?.(value) === true;
-  if (isTaken && isServer) return keepIfSame(known, { ...value, isUnconfirmed: true });
+  const biased = [server?.url, known?.pending?.seenBy, ...(known?.unconfirmedServers ?? [])];
+  const witnesses = options.witnesses.filter((url) => !biased.includes(url));
+  const copies = await fetchCopies(witnesses, signal);
+  const confirmed = keepConfirmed(value, known, copies);
 
-  const asking = witnesses.map((server) => fetchDirectory(server, signal, REFRESH_TIMEOUT_MS).catch(() => []));
-  const copies = (await Promise.all(asking)).flat().map(({ listing }) => listing);
-  signal?.throwIfAborted();
-  if (copies.length > 0) {
-    const confirmed = keepConfirmed(value, known, copies);
-    return isOlder && confirmed === "disputed" ? known : confirmed;
-  }
+  if (server !== undefined && known !== undefined && value !== undefined)
+    return judgeAsServer(value, confirmed, { ...options, known, server, witnesses });
+  if (copies.length > 0) return isOlder && confirmed === "disputed" ? known : confirmed;
 
-  options.warn(
-    "No server that you knew answers, and one RPC endpoint's word doesn't add founders or keys by itself. " +
-      "Add a second endpoint.",
-  );
-  if (isTaken) return addServers({ ...value, servers: [], isUnconfirmed: true }, value, witnesses);
-  return known && value && keepIfSame(known, addServers(known, value, witnesses));
+  options.warn(`No server that you knew answers. ${NEEDS_SECOND_SOURCE}`);
+  if (value === undefined) return undefined;
+  if (known !== undefined) return keepIfSame(known, addServers(known, value, witnesses));
+  return options.takesUnconfirmed
+    ? addServers({ ...value, servers: [], isUnconfirmed: true }, value, witnesses)
+    : undefined;
 }
 
-function markConfirmed({ isUnconfirmed: _, ...listing }: Listing): Listing {
-  return { ...listing, readAt: Math.max(Date.now(), listing.readAt + 1) };
+/** What each witness that answers has, and what its own endpoint shows. */
+async function fetchCopies(
+  witnesses: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<readonly (Listing | undefined)[]> {
+  const asking = witnesses.map((url) => fetchDirectory(url, signal, REFRESH_TIMEOUT_MS).catch(() => []));
+  const listings = (await Promise.all(asking)).flat().map(({ listing }) => listing);
+  signal?.throwIfAborted();
+  return listings.flatMap((copy) =>
+    copy?.pending ? [copy, { ...copy, ...copy.pending, unconfirmedServers: [] }] : [copy],
+  );
+}
+
+/** If servers only waited for each other, none would be first. So each publishes what it can't confirm. */
+function judgeAsServer(
+  value: Listing,
+  confirmed: Listing | undefined | "disputed",
+  { known, server, witnesses, warn }: UpdateOptions & { known: Listing; server: NonNullable<UpdateOptions["server"]> },
+): Listing {
+  const { version, rosterId, servers } = value;
+  if (typeof confirmed === "object" && confirmed.version === version) return confirmed;
+
+  const own =
+    rosterId === server.voted ? { ...value, version: known.version, servers: listConfirmedServers(known) } : known;
+  const base = typeof confirmed === "object" ? confirmed : own;
+  if (rosterId !== base.rosterId && rosterId !== known.pending?.rosterId)
+    warn(`Your RPC endpoint shows a change that no other server confirms yet. ${NEEDS_SECOND_SOURCE}`);
+
+  const pending = { version, rosterId, servers, seenBy: server.url };
+  return keepIfSame(known, { ...addServers(base, value, [...witnesses, server.url]), pending });
 }
 
 /** Relays are untrusted anyway, and a member whose servers are gone needs new ones. The old ones stay as witnesses. */
@@ -101,9 +128,10 @@ function listConfirmedServers({ servers, unconfirmedServers = [] }: Listing): re
   return servers.filter((url) => !unconfirmedServers.includes(url));
 }
 
-function keepIfSame(known: Listing | undefined, next: Listing): Listing {
-  const summarize = ({ version, rosterId, servers }: Listing): string => [version, rosterId, servers].join();
-  return known !== undefined && summarize(known) === summarize(next) ? known : next;
+function keepIfSame(known: Listing, next: Listing): Listing {
+  const summarize = ({ version, rosterId, servers, pending }: Listing): string =>
+    JSON.stringify([version, rosterId, servers, pending]);
+  return summarize(known) === summarize(next) ? known : next;
 }
 
 /** Each server is confirmed by itself, so that a member who keeps changing its URL can't hold up a new roster. */

@@ -25,7 +25,7 @@ export async function followMarket(configured: NetworkConfig, connection: Market
   const known = await readSetting<Listing>(`listing/${key}`);
 
   const witnesses = known === undefined ? configured.relays : connection.network.relays;
-  const options = { known, witnesses, takesUnconfirmed: () => known === undefined, warn: () => {} };
+  const options = { known, witnesses, takesUnconfirmed: true, warn: () => {} };
   const listing = await updateListing(connection.jobs, options).catch(() => known);
   if (listing === undefined) return configured;
 
