@@ -195,6 +195,27 @@ test("anyone's default job gets an offer and the next slot beside anyone's batch
       }
 });
 
+test("after a stranger's run in the only slot, members have it for as long", () => {
+  const hold = (requester: typeof member, seconds: number, changes: Partial<Holding> = {}): Holding => ({
+    ...getOfferHolding(lists, buildJob({ requester }, seconds), 0),
+    ...changes,
+  });
+  const holdings = [
+    hold(stranger, 600, { stage: "running" }),
+    hold(stranger, 600, { stage: "waiting", startBy: 0 }),
+    hold(member, 60, { stage: "waiting" }),
+  ];
+  assert.equal(judgeBacklog(hold(member, 60), holdings, 1, 0), undefined);
+});
+
+test("an idle agent offers a stranger no more jobs than it would accept", async () => {
+  const agent = createProvider(2);
+  const answers = [];
+  for (let count = 0; count < 4; count++)
+    answers.push(await agent.ask(buildJob({ requester: stranger, commitWindow: 3_600 }, 600)));
+  assert.deepEqual(answers, ["TAKES", "TAKES", "TAKES", "STRANGER_SLOTS"]);
+});
+
 test("a provider without known requesters keeps nothing back", async () => {
   const agent = createProvider(2, []);
   for (const requester of [stranger, otherStranger]) {

@@ -73,14 +73,16 @@ export function judgeBacklog(
 
   const running = holdings.filter(({ stage }) => stage === "running");
   const accepted = holdings.filter(({ stage }) => stage === "waiting");
-  if (pickNext({ slots, running: [...running, ...accepted], waiting: [job] }) === job) return undefined;
 
   // Refusing now is free, while a decline would come after the requester has paid for its other offers too.
   const isExpected = ({ stage, requester }: Holding): boolean =>
     job.stage === "offered" && requester === job.requester && (stage === "offered" || stage === "opened");
   const waiting = [...accepted, ...holdings.filter(isExpected)];
+  const ahead = [...running, ...(job.isStranger ? waiting : accepted)];
+  if (pickNext({ slots, running: ahead, waiting: [job] }) === job) return undefined;
+
   const waits = forecastWaits({ slots, running, waiting: [...waiting, job] });
-  const isShared = job.isStranger && [...running, ...accepted].some((held) => held.isStranger);
+  const isShared = job.isStranger && ahead.some((held) => held.isStranger);
   const code = isShared ? "STRANGER_SLOTS" : "WORKERS_BUSY";
 
   const wait = waits.get(job) ?? 0;

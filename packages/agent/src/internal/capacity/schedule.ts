@@ -17,18 +17,23 @@ export type Backlog = { readonly slots: number; readonly running: readonly Run[]
 /**
  * Picks the most urgent run that may start. Strangers get half of the slots, or take turns with a single one.
  *
- * @param ended The run that has just left its slot.
+ * @param owedS What's left of the known requesters' turn.
  */
-export function pickNext({ slots, running, waiting }: Backlog, ended?: Run): Run | undefined {
+export function pickNext({ slots, running, waiting }: Backlog, owedS = 0): Run | undefined {
   if (running.length >= slots) return undefined;
 
   const known = waiting.filter((run) => !run.isStranger);
   const hasShareLeft = running.filter((run) => run.isStranger).length < Math.max(1, Math.floor(slots / 2));
-  const mustYield = ended?.isStranger === true && known.length > 0;
+  const mustYield = owedS > 0 && known.length > 0;
   const eligible = hasShareLeft && !mustYield ? waiting : known;
   if (eligible.length === 0) return undefined;
 
   return eligible.reduce((first, run) => (run.startBy < first.startBy ? run : first));
+}
+
+/** After a stranger's run, known requesters go first for as long. */
+function getOwedS(owedS: number, ended: Run): number {
+  return ended.isStranger ? ended.seconds : owedS - ended.seconds;
 }
 
 /** How many seconds each waiting run waits, if all use their whole time limit from now. */
@@ -36,14 +41,16 @@ export function forecastWaits({ slots, running, waiting }: Backlog): ReadonlyMap
   const ends = new Map(running.map((run) => [run, run.seconds]));
   const left = new Set(waiting);
   const waits = new Map<Run, number>();
-  let ended: Run | undefined;
+  let owedS = 0;
   let elapsed = 0;
 
   while (left.size > 0) {
-    const next = pickNext({ slots, running: [...ends.keys()], waiting: [...left] }, ended);
+    const next = pickNext({ slots, running: [...ends.keys()], waiting: [...left] }, owedS);
     if (next === undefined) {
-      [ended, elapsed] = [...ends].reduce((first, each) => (each[1] < first[1] ? each : first));
+      const [ended, endsAt] = [...ends].reduce((first, each) => (each[1] < first[1] ? each : first));
       ends.delete(ended);
+      owedS = getOwedS(owedS, ended);
+      elapsed = endsAt;
     } else {
       left.delete(next);
       waits.set(next, elapsed);
@@ -58,6 +65,7 @@ export class RunQueue {
   /** Each with the number of slots that could run it. That changes as workers come and go. */
   readonly #running = new Map<Run, () => number>();
   readonly #waiting = new Map<Run, { readonly countSlots: () => number; readonly start: () => void }>();
+  #owedS = 0;
 
   /**
    * Waits for a slot.
@@ -85,16 +93,21 @@ export class RunQueue {
     }
 
     return () => {
-      if (this.#running.delete(run)) this.#advance(run);
+      if (!this.#running.delete(run)) return;
+      this.#owedS = this.#waiting.size === 0 ? 0 : getOwedS(this.#owedS, run);
+      this.#advance();
     };
   }
 
-  #advance(ended?: Run): void {
+  #advance(): void {
     const counters = [...this.#running.values(), ...[...this.#waiting.values()].map((each) => each.countSlots)];
     const slots = Math.max(1, ...counters.map((count) => count()));
 
     for (;;) {
-      const next = pickNext({ slots, running: [...this.#running.keys()], waiting: [...this.#waiting.keys()] }, ended);
+      const next = pickNext(
+        { slots, running: [...this.#running.keys()], waiting: [...this.#waiting.keys()] },
+        this.#owedS,
+      );
       const waiter = next && this.#waiting.get(next);
       if (next === undefined || waiter === undefined) return;
 
