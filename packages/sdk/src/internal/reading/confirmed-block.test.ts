@@ -7,7 +7,7 @@ import { findConfirmedBlock } from "./confirmed-block.ts";
 async function getDepth(chainId: number, confirmations: number): Promise<bigint> {
   const head = 1_000n;
   const getBlock = async ({ blockNumber = head } = {}) => ({ number: blockNumber, timestamp: blockNumber / 5n });
-  const client = { chainId, public: { getBlock, getBlockNumber: async () => head } } as unknown as MarketClient;
+  const client = { chainId, public: { getBlock, request: async () => head } } as unknown as MarketClient;
   return head - (await findConfirmedBlock(client, confirmations));
 }
 

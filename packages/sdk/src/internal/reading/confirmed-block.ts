@@ -1,6 +1,6 @@
 import { findWaitedBlock, getWait } from "@quorate/chain";
 import type { MarketClient } from "../../client.ts";
-import { type BlockHead, getBlockHead } from "./head.ts";
+import { type BlockHead, getBlockHead, getHeadNumber } from "./head.ts";
 import { read } from "./read.ts";
 
 /**
@@ -15,8 +15,7 @@ export async function findConfirmedBlock(
   head?: BlockHead,
 ): Promise<bigint> {
   const wait = getWait(client.chainId, "confirmation", Math.max(0, confirmations - 1));
-  if (head === undefined && wait.seconds === 0)
-    return (await read(client.public.getBlockNumber({ cacheTime: 0 }))) - BigInt(wait.blocks);
+  if (head === undefined && wait.seconds === 0) return (await read(getHeadNumber(client))) - BigInt(wait.blocks);
   const getTimestamp = async (number: number): Promise<number> =>
     Number((await read(client.public.getBlock({ blockNumber: BigInt(number) }))).timestamp);
   return BigInt(await findWaitedBlock(head ?? (await getBlockHead(client)), wait, getTimestamp));

@@ -17,3 +17,8 @@ export async function getBlockHead(client: Pick<MarketClient, "public">, number?
   const block = await read(client.public.getBlock(number === undefined ? {} : { blockNumber: BigInt(number) }));
   return { number: Number(block.number), timestamp: Number(block.timestamp) };
 }
+
+/** Reads the latest block's number. viem's action shares a pending request, so one call's abort would fail others. */
+export async function getHeadNumber(client: Pick<MarketClient, "public">): Promise<bigint> {
+  return BigInt(await client.public.request({ method: "eth_blockNumber" }));
+}

@@ -1,5 +1,6 @@
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../../client.ts";
+import { getHeadNumber } from "../reading/head.ts";
 
 /**
  * Whether another transaction was mined with this nonce. A missing receipt doesn't prove it: an endpoint may have the
@@ -39,7 +40,7 @@ async function findBlockByNonce(client: MarketClient, address: Address, nonce: n
   const isUsedAt = async (blockNumber: bigint): Promise<boolean> =>
     (await client.public.getTransactionCount({ address, blockNumber })) > nonce;
 
-  let used = await client.public.getBlockNumber({ cacheTime: 0 });
+  let used = await getHeadNumber(client);
   if (!(await isUsedAt(used))) return undefined;
 
   let free = used;
