@@ -75,7 +75,7 @@ export function importCommand(command: Command): void {
         "whether the file lists everyone, so that missing people's records end. The first choice is saved",
       ).choices(["everyone", "changes"]),
     )
-    .option("--allow-ending <count>", "end the records of up to this many missing people, even if that's unusual")
+    .option("--allow-ending <number>", "end the records of up to this many missing people, even if that's unusual")
     .option("--dry-run", "show what would be stored, and store nothing")
     .option("-y, --yes", "store without asking first")
     .action(action(importRecords));

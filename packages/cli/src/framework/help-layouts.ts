@@ -101,12 +101,12 @@ export const helpLayouts: Readonly<Record<string, HelpLayout>> = {
   },
   "data-provider setup": {
     example: 'payroll.json --name "Harbor Works"',
-    usual: "name identifier price yes",
+    usual: "name identifier price privacy-url contact yes",
     groups: dataProviderGroups,
   },
   "data-provider init": {
     example: 'payroll.json --name "Harbor Works" --verifier sealed-answer=0x…',
-    usual: "name identifier price verifier",
+    usual: "name identifier price privacy-url contact verifier",
     groups: dataProviderGroups,
   },
   "data-provider mapping": {
