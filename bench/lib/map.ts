@@ -18,8 +18,8 @@ export type MapFigures = {
 
 const TASKS = pickSize(1_000, 4);
 const PER_JOB = pickSize(100, 2);
-const LIMITS = { wallTimeMs: 20_000 };
-const TIMEOUT_MS = 30 * 60_000;
+/** A job that seats the killed provider waits for part of its commit window. */
+const TIMEOUT_MS = 60 * 60_000;
 
 /**
  * Runs all tasks.
@@ -30,16 +30,7 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
   return withHonestMarket(async ({ market }) => {
     const quorate = await connectToMarket(market);
     const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
-    // A job that seats the killed provider waits for part of the window.
-    const request = {
-      ...sumProgram,
-      tasks,
-      perJob: PER_JOB,
-      maxPrice: "1",
-      spares: 1,
-      commitWindow: 240,
-      limits: LIMITS,
-    };
+    const request = { ...sumProgram, tasks, perJob: PER_JOB, maxPrice: "1" };
 
     let victim = kill ? market.providers[0] : undefined;
     const onProgress = async ({ costs, jobCount }: BatchProgress): Promise<void> => {
