@@ -1,10 +1,10 @@
 // Runs each client against the dead servers in its argument. Healthy servers are stubs, so no case depends on speed.
 
 import assert from "node:assert/strict";
-import { nodeTransport, quorumRead, viemBlockSource } from "@quorate/chain";
-import { type Block, blocksOf, systemClock, unixSeconds } from "@quorate/core";
+import { quorumRead, rpcTransport, viemBlockSource } from "@quorate/chain";
+import { type Block, blocksOf, getServerHealth, pause, systemClock, unixSeconds } from "@quorate/core";
 import { listProviders, networkSchema, parseTrustPolicy } from "@quorate/sdk";
-import { failover, limitSignal } from "@quorate/sdk/internal";
+import { limitSignal } from "@quorate/sdk/internal";
 import {
   type Directory,
   fetchDirectory,
@@ -61,7 +61,14 @@ globalThis.fetch = async (target, init) => {
   return stub === "rpc" ? Response.json(answerRpc(String(init?.body))) : realFetch(target, init);
 };
 
-const healthyEndpoint = (): Transport => custom({ request: async () => "0x7a69" });
+function connectBesideHealthyEndpoints(url: string, count: number, fetchDead: typeof fetch): Transport {
+  const healthy = Array.from({ length: count }, (_, index) => `${url}/${index}`);
+  const answer: typeof fetch = async () => Response.json({ jsonrpc: "2.0", id: 1, result: "0x7a69" });
+  return rpcTransport([url, ...healthy], {
+    timeoutMs: ENDLESS_MS,
+    createFetch: (each) => (each === url ? fetchDead : answer),
+  });
+}
 
 function connectBesideHealthyRelay(url: string, profiles: readonly object[]): RelayClient {
   const healthy = `${url}/healthy`;
@@ -132,21 +139,27 @@ const cases: Readonly<Record<string, (url: string) => Promise<void>>> = {
     await assert.rejects(viemBlockSource(url).latest(limitSignal(signal, SHORT_MS)));
   },
 
-  async "an RPC client waits for a timeout at most once"(url) {
-    let timeouts = 0;
+  async "an RPC client is held up at most once"(url) {
+    let open = 0;
     const fetchFn: typeof fetch = (target, init) => {
-      init?.signal?.addEventListener("abort", () => timeouts++);
-      return fetch(target, init);
+      open += 1;
+      return fetch(target, init)
+        .then(async (response) => new Response(await response.text(), response))
+        .finally(() => open--);
     };
-    const transport = failover([nodeTransport(url, { timeout: SHORT_MS, retryCount: 0, fetchFn }), healthyEndpoint()]);
+    const transport = connectBesideHealthyEndpoints(`${url}/failover`, 1, fetchFn);
 
     const client = createPublicClient({ transport });
-    for (let call = 0; call < 3; call++) assert.equal(await client.getChainId(), domain.chainId);
-    assert.ok(timeouts <= 1);
+    for (let call = 0; call < 3; call++) {
+      assert.equal(await client.getChainId(), domain.chainId);
+      // A call may move on just before its endpoint counts as late.
+      while (open > 0 && !getServerHealth(`${url}/failover`).isLate) await pause(10);
+    }
+    assert.ok(open <= 1);
   },
 
   async "a quorum read uses the healthy endpoints"(url) {
-    const transport = failover([nodeTransport(url, { timeout: ENDLESS_MS }), healthyEndpoint(), healthyEndpoint()]);
+    const transport = connectBesideHealthyEndpoints(`${url}/quorum`, 2, fetch);
     const read = await quorumRead(createPublicClient({ transport }), (client) => client.getChainId());
     assert.deepEqual(read, { value: domain.chainId, sure: true });
   },
