@@ -525,7 +525,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 4);
     assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
     assert.doesNotMatch(JSON.stringify(entries), /102345|Ada/);
-    assert.match((await quorate(["domain", "audit"], provider)).stdout, /own key .*income is at least 100/);
+    assert.match(String((await quorate(["domain", "audit"], provider)).stdout), /own key .*income is at least 100/);
   });
 
   await step(t, "the provider reads its earnings, stops its agent, and leaves with its gas", async () => {

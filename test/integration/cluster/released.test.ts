@@ -1,8 +1,10 @@
 // `released.tgz` has folders as the first release left them, on a local market that is gone, with some of the blocks.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { globSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { describe, it } from "node:test";
 import { getAgentStorage } from "@quorate/agent";
 import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/cluster";
@@ -66,7 +68,7 @@ describe("folders of earlier releases", () => {
       const to = keyAccountFrom(testHash(1));
       const access = { dataDir: there, account: to };
       await replaceAgentKey({ dataDir: there, account, to });
-      const [first] = await Array.fromAsync(createEnrollmentCodes(access));
+      const [first] = await Readable.from(createEnrollmentCodes(access)).toArray();
       const { references, isOverwritten } = await eraseSubject({ ...access, reference: first?.reference ?? "" });
       assert.equal(isOverwritten, false);
 

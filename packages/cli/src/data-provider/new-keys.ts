@@ -63,7 +63,7 @@ export async function isIdle(context: Context): Promise<boolean> {
   // Only a running agent ends overdue work, and one whose keys fail verification can't run.
   const { timestamp } = await (await context.queryReader()).public.getBlock();
   const windowS = Math.max(0, ...readDataProviderSettings(context.home).offers.map(({ window }) => window));
-  return work.every(({ kind, until }) => until + (kind === "quote" ? windowS : 0) < timestamp);
+  return work.every(({ kind, until = Infinity }) => until + (kind === "quote" ? windowS : 0) < timestamp);
 }
 
 /** Returns the offers with the current verifiers if the data provider can move to their keys now. If not, it says why. */

@@ -218,10 +218,7 @@ export type AuditLogEntry = Omit<AuditEntry, "subjectId" | "outcome"> & {
 };
 
 /** Reads the audit log of an open state. */
-export function readAuditEntries(
-  state: State,
-  { reference, since, limit = 1_000 }: AuditCommand,
-): readonly AuditLogEntry[] {
+export function readAuditEntries(state: State, { reference, since, limit }: AuditCommand): readonly AuditLogEntry[] {
   const subjects = createSubjects(state);
   const subject = reference === undefined ? undefined : subjects.byReference(reference);
   if (reference !== undefined && subject === undefined) return [];

@@ -9,7 +9,13 @@ declare module "snarkjs" {
     Record<"vk_beta_2" | "vk_gamma_2" | "vk_delta_2" | "IC", readonly (readonly string[])[]>
   >;
   type Logger = Readonly<Record<"info" | "warn" | "error" | "debug", (text: string) => void>>;
-  export const powersOfTau: { verify(phase1: string, logger: Logger): Promise<boolean> };
+  export const powersOfTau: {
+    newAccumulator(curve: unknown, power: number, to: string): Promise<unknown>;
+    contribute(from: string, to: string, name: string, randomness: string): Promise<unknown>;
+    preparePhase2(from: string, to: string): Promise<void>;
+    verify(phase1: string, logger: Logger): Promise<boolean>;
+  };
+  export const curves: { getCurveFromName(name: string): Promise<unknown> };
   export const zKey: {
     newZKey(r1cs: string | Uint8Array, phase1: string, zkey: string, logger?: Logger): Promise<Uint8Array | -1>;
     contribute(from: string, to: string, name: string, randomness: string): Promise<Uint8Array>;

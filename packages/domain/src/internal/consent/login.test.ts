@@ -47,7 +47,7 @@ test("a consent's audit entry says when, which login, which asker and which ques
   const { asker, statement } = check.invitation.request;
   const consent = { at: site.world.now(), signIn: { method: "login", issuer, account: "E1" }, statement };
   const assertLogged = (outcome: string): void => {
-    const [entry, ...others] = readAuditEntries(site.world.state, {});
+    const [entry, ...others] = readAuditEntries(site.world.state, { since: 0, limit: 9 });
     assert.partialDeepStrictEqual(entry, { reference: "E1", outcome, asker, consent });
     assert.deepEqual(others, []);
   };
@@ -59,7 +59,9 @@ test("a consent's audit entry says when, which login, which asker and which ques
   assertLogged("quoted");
 
   await site.world.quote();
-  assert.deepEqual(readAuditEntries(site.world.state, { limit: 1 })[0]?.consent?.signIn, { method: "own key" });
+  assert.deepEqual(readAuditEntries(site.world.state, { since: 0, limit: 1 })[0]?.consent?.signIn, {
+    method: "own key",
+  });
 });
 
 test("a session that someone left open shows no record, and both the page and the log say why", async (t) => {

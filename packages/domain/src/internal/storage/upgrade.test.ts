@@ -24,6 +24,7 @@ const downgrade = `
   DROP TABLE history;
   ALTER TABLE record DROP COLUMN confirmed_at; ALTER TABLE record DROP COLUMN valid_until;
   DROP TABLE missing;
+  DROP TABLE consent_log;
   PRAGMA user_version = 1;
 `;
 
