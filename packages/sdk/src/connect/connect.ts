@@ -49,6 +49,7 @@ const ABORTABLE = [
   "certify",
   "startCheck",
   "finishCheck",
+  "finishChecks",
   "cancelCheck",
   "eraseCheck",
 ] as const;

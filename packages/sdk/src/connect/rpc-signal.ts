@@ -15,7 +15,8 @@ export function getRpcSignal(): AbortSignal | undefined {
 /** Wraps a call, so that its signal also ends the RPC requests that it's waiting for. */
 export function withRpcSignal(call: (request: never, options: never) => Promise<unknown>): typeof call {
   return async (request, options) => {
-    const { signal } = Object(options);
+    // `finishChecks` takes only options.
+    const { signal } = Object(options ?? request);
     if (!(signal instanceof AbortSignal)) return await call(request, options);
 
     const state = { requests: new AbortController() };
