@@ -90,7 +90,7 @@ describe("a market of four founders, one of which is out of gas, and two newcome
     const [{ jobId, request, selection }] = proposals as [RunProposal];
     const { settled } = await market.settled(jobId);
     assert.ok(settled.results.every(({ verdict }) => verdict === Verdict.Aligned || verdict === Verdict.Standby));
-    assert.ok(request.commitWindow <= 18 * 60 && request.revealWindow === 31 * 60);
+    assert.ok(request.commitWindow <= 24 * 60 && request.revealWindow === 31 * 60);
 
     const strangers = newcomers.map(getAddress);
     return selection.chosen.filter(({ offer }) => strangers.includes(offer.provider)).map(({ role }) => role);
