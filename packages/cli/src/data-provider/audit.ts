@@ -17,15 +17,25 @@ export async function audit(
   const since = day === undefined ? undefined : new Date(`${day}T00:00:00`).getTime() / 1_000;
 
   const [{ auditLog }, { proofs }] = await Promise.all([loadDataProvider(), loadQueries()]);
-  const entries = await auditLog({ ...(await getDataAccess(context)), reference: options.subject, since });
+  const all = await auditLog({
+    ...(await getDataAccess(context)),
+    reference: options.subject,
+    since,
+    withUnused: true,
+  });
+  const entries = all.filter(({ outcome }) => outcome !== "consented");
+  const unusedConsents = all.filter(({ outcome }) => outcome === "consented");
 
-  const lines = entries.map(({ reference, asker, outcome, reason, quotedAt, query, consent }) => {
+  const lines = all.map(({ reference, asker, outcome, reason, quotedAt, query, consent }) => {
     const ending = reason === undefined ? outcome : `${outcome} (${reason})`;
     const agreed = consent === undefined ? [] : [describeSignIn(consent), proofs.describeStatement(consent.statement)];
     return [formatTime(quotedAt), reference, asker, ending, numberToHex(query, { size: 32 }), ...agreed].join("  ");
   });
   const hint = options.subject === undefined ? "" : " A reference has to match exactly, capitals too.";
-  context.output.result({ entries }, lines.length === 0 ? [`The log has no such query.${hint}`] : lines);
+  context.output.result(
+    { entries, unusedConsents },
+    lines.length === 0 ? [`The log has no such query.${hint}`] : lines,
+  );
 }
 
 function describeSignIn({ at, signIn }: Consent): string {

@@ -38,6 +38,7 @@ import {
   readAuditEntries,
   type StateSummary,
   summarizeState,
+  type UnusedConsent,
 } from "./operations.ts";
 import { createClients, createDomainOutbox, loadAccount, type RunDomainPorts } from "./run-domain.ts";
 import { createPublications, type Publication } from "./storage/publications.ts";
@@ -241,16 +242,26 @@ export async function eraseSubject(
   return withState(access, "erase", order, (state) => applyErasure(state, order, signal), signal);
 }
 
-/** Reads the audit log, newest first, optionally for one subject or `since` a time in Unix seconds. */
+type AuditOptions = StateAccess & {
+  readonly reference?: string | undefined;
+  readonly since?: number | undefined;
+  readonly limit?: number | undefined;
+};
+
+/**
+ * Reads the audit log, newest first, optionally for one subject or `since` a time in Unix seconds. `withUnused` adds the
+ * consents that no asker has used.
+ */
+export function auditLog(
+  options: AuditOptions & { readonly withUnused: true },
+): Promise<readonly (AuditLogEntry | UnusedConsent)[]>;
+/** Reads only the queries. */
+export function auditLog(options: AuditOptions): Promise<readonly AuditLogEntry[]>;
 export async function auditLog(
-  options: StateAccess & {
-    readonly reference?: string | undefined;
-    readonly since?: number | undefined;
-    readonly limit?: number | undefined;
-  },
-): Promise<readonly AuditLogEntry[]> {
-  const { reference, since = 0, limit = 10_000 } = options;
-  const order = { reference, since, limit };
+  options: AuditOptions & { readonly withUnused?: true },
+): Promise<readonly (AuditLogEntry | UnusedConsent)[]> {
+  const { reference, since = 0, limit = 10_000, withUnused } = options;
+  const order = { reference, since, limit, withUnused };
   return withState(options, "audit", order, (state) => readAuditEntries(state, order));
 }
 

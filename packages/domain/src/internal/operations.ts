@@ -206,19 +206,24 @@ export type AuditCommand = {
   /** In Unix seconds. */
   readonly since: number;
   readonly limit: number;
+  readonly withUnused?: boolean | undefined;
 };
 
 /** An entry of the audit log with the subject's reference. */
-export type AuditLogEntry = Omit<AuditEntry, "subjectId" | "outcome"> & {
+export type AuditLogEntry = Omit<AuditEntry, "subjectId"> & {
   readonly reference: string;
-  /** `consented` until an asker uses the consent. `quotedAt` is then the time of the consent. */
-  readonly outcome: AuditEntry["outcome"] | "consented";
   /** Absent before 0.5.0, and once the person is erased. */
   readonly consent?: LoggedConsent | undefined;
 };
 
+/** A consent that no asker has used. Its `quotedAt` is the time of the consent. */
+export type UnusedConsent = Omit<AuditLogEntry, "outcome"> & { readonly outcome: "consented" };
+
 /** Reads the audit log of an open state. */
-export function readAuditEntries(state: State, { reference, since, limit }: AuditCommand): readonly AuditLogEntry[] {
+export function readAuditEntries(
+  state: State,
+  { reference, since, limit, withUnused }: AuditCommand,
+): readonly (AuditLogEntry | UnusedConsent)[] {
   const subjects = createSubjects(state);
   const subject = reference === undefined ? undefined : subjects.byReference(reference);
   if (reference !== undefined && subject === undefined) return [];
@@ -230,9 +235,11 @@ export function readAuditEntries(state: State, { reference, since, limit }: Audi
     return consent === undefined ? entry : { ...entry, consent };
   };
   const used = createQuestions(state).audit(filter).map(addConsent);
-  const unused = consents
-    .listUnused(filter)
-    .map((entry) => ({ ...entry, outcome: "consented" as const, quotedAt: entry.consent.at }));
+  const unused = (withUnused ? consents.listUnused(filter) : []).map((entry) => ({
+    ...entry,
+    outcome: "consented" as const,
+    quotedAt: entry.consent.at,
+  }));
 
   return [...used, ...unused]
     .sort((a, b) => b.quotedAt - a.quotedAt)

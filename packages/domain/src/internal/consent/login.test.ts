@@ -47,13 +47,14 @@ test("a consent's audit entry says when, which login, which asker and which ques
   const { asker, statement } = check.invitation.request;
   const consent = { at: site.world.now(), signIn: { method: "login", issuer, account: "E1" }, statement };
   const assertLogged = (outcome: string): void => {
-    const [entry, ...others] = readAuditEntries(site.world.state, { since: 0, limit: 9 });
+    const [entry, ...others] = readAuditEntries(site.world.state, { since: 0, limit: 9, withUnused: true });
     assert.partialDeepStrictEqual(entry, { reference: "E1", outcome, asker, consent });
     assert.deepEqual(others, []);
   };
 
   await Promise.all([browser.submit({ action: "agree" }), browser.submit({ action: "agree" })]);
   assertLogged("consented");
+  assert.deepEqual(readAuditEntries(site.world.state, { since: 0, limit: 9 }), [], "released callers get only queries");
   await site.deliver();
   await check.quote();
   assertLogged("quoted");
