@@ -43,6 +43,7 @@ export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
 export { checkRunKey } from "./jobs/storage/run-store.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
+export { failover } from "./legacy/failover.ts";
 export { findLockedPackage } from "./legacy/locked-version.ts";
 export { guessSpacedNames } from "./legacy/spaced-names.ts";
 export { chooseFileNames, type NameChoice } from "./load/choose-file-names.ts";
