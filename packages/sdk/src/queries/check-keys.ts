@@ -1,4 +1,4 @@
-import { parseVerificationKeys } from "@quorate/proofs";
+import { parseVerificationKeys } from "@quorate/receipt-check/questions";
 
 /** Whether every published verification key is well formed. */
 export function areKeysUsable(published: Readonly<Record<string, unknown>>): boolean {
