@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { testAddress } from "@quorate/testkit";
+import { testAddress, until } from "@quorate/testkit";
 import { DEFINITION } from "../presets/data-provider.ts";
 import { freePorts } from "../support/free-ports.ts";
 import type { User } from "../support/user.ts";
@@ -36,8 +36,14 @@ export async function voteForKeys(user: User, rpc: string, ceremony: string): Pr
 
   await agent.waitFor(/The market has new proving keys/);
   const read = async (address: string): Promise<string> => await (await fetch(address)).text();
-  const verifier = JSON.parse(await read(`${url}/network.json`)).verifierAddresses["sealed-answer"];
-  assert.notEqual(verifier, launched.verifierAddresses["sealed-answer"]);
+  const readVerifier = async () => JSON.parse(await read(`${url}/network.json`)).verifierAddresses["sealed-answer"];
+
+  // The server follows the chain on its own schedule.
+  const isServed = async (): Promise<boolean> =>
+    (await readVerifier()) !== launched.verifierAddresses["sealed-answer"] &&
+    (await fetch(`${url}/keys/phase1.ptau`, { method: "HEAD" })).ok;
+  await until(isServed, { timeoutMs: 120_000, everyMs: 3_000, what: "the new keys at the server" });
+  const verifier = await readVerifier();
   assert.doesNotMatch(await read(`${harborUrl}/v1/info`), new RegExp(verifier, "i"));
   const [, health] = await agent.waitFor(/health at (\S+)\/health/);
   assert.match(await read(`${health}/metrics`), /^quorate_domain_keys_replaced\S* 1$/m);
