@@ -7,17 +7,19 @@ import express from "express";
 /** How an issuer treats its one client, and the browser's session. */
 export type IssuerBehavior = {
   /** The only way in which the client may send its secret. Default: `basic`. */
-  readonly method?: "basic" | "post";
+  readonly method?: "basic" | "unescaped basic" | "post";
   /** The age of a session that is open already. It's reused unless the request asks for a new login. */
   readonly sessionAgeS?: number;
   readonly ignoresPrompt?: boolean;
   readonly omitsAuthTime?: boolean;
+  /** The `auth_time` of every token. */
+  readonly fixedAuthTime?: number;
   readonly clockOffsetS?: number;
 };
 
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 
-/** Starts an OpenID provider that signs in `E1` for the client `page` with the secret `right`, and returns its URL. */
+/** Starts an OpenID provider that signs in `E1` for the client `page` with the secret `r-i/ght`, and returns its URL. */
 export async function startIssuer(
   t: TestContext,
   behavior: IssuerBehavior,
@@ -41,6 +43,12 @@ export async function startIssuer(
 
   let claims = {};
   app.get("/authorize", ({ query }, response) => {
+    // As Glewlwyd 2.7.5 does.
+    if (query.max_age === "0")
+      return response.redirect(
+        `${getCallback()}?state=${query.state}&error=invalid_request&error_description=max_age+invalid`,
+      );
+
     const iat = Math.floor(Date.now() / 1_000) + clockOffsetS;
     const logsInAgain = query.prompt === "login" && !ignoresPrompt;
     const authTime = logsInAgain ? iat : iat - sessionAgeS;
@@ -53,15 +61,21 @@ export async function startIssuer(
       iat,
       exp: iat + 3_600,
       nonce: query.nonce,
-      ...(statesTime && { auth_time: authTime }),
+      ...(statesTime && { auth_time: behavior.fixedAuthTime ?? authTime }),
     };
     response.redirect(`${getCallback()}?code=code&state=${query.state}`);
   });
 
   app.post("/token", express.urlencoded(), ({ headers, body }, response) => {
-    const isClient =
-      method === "post" ? body.client_secret === "right" : headers.authorization === `Basic ${btoa("page:right")}`;
+    const isClient = {
+      basic: headers.authorization === `Basic ${btoa("page:r%2Di%2Fght")}`,
+      "unescaped basic": headers.authorization === `Basic ${btoa("page:r-i/ght")}`,
+      post: body.client_secret === "r-i/ght",
+    }[method];
     if (isClient) return response.json({ access_token: "token", token_type: "Bearer", id_token: signToken(claims) });
+
+    // Glewlwyd's words.
+    if (method === "unescaped basic") return response.status(403).json({ error: "unauthorized_client" });
 
     if (headers.authorization !== undefined) response.set("WWW-Authenticate", 'Basic realm="issuer"');
     return response.status(401).json({ error: "invalid_client", error_description: "Wrong secret or method." });

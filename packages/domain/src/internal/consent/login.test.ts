@@ -9,7 +9,7 @@ import { createLogin, readReference } from "./login.ts";
 
 const CLIENT = {
   clientId: "page",
-  clientSecret: "right",
+  clientSecret: "r-i/ght",
   redirectUri: "http://127.0.0.1/consent/callback",
   claim: "sub",
   scope: "openid",
@@ -81,8 +81,15 @@ test("an issuer that doesn't prove a fresh login needs the operator's opt-out", 
   assert.ok((await signIn(t, { omitsAuthTime: true }, { allowStaleLogin: true })).showsRecord);
 });
 
-test("a client may be registered for HTTP Basic or for POST", async (t) => {
-  for (const method of ["basic", "post"] as const) assert.ok((await signIn(t, { method })).showsRecord, method);
+test("Glewlwyd's auth_time of 0 is the operator's problem, and not a session that was left open", async (t) => {
+  const { html, log } = await signIn(t, { fixedAuthTime: 0 });
+  assert.match(html, /set up correctly/);
+  assert.match(log, /no auth_time.*allowStaleLogin/);
+});
+
+test("a client may be registered for POST, or for HTTP Basic with or without escapes", async (t) => {
+  for (const method of ["basic", "unescaped basic", "post"] as const)
+    assert.ok((await signIn(t, { method })).showsRecord, method);
 });
 
 test("the log has the issuer's reason for refusing the client", async (t) => {

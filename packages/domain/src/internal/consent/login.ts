@@ -22,8 +22,8 @@ export type Login = {
   finish(search: string, checks: LoginChecks, onLogin?: (account: LoginAccount) => void): Promise<string>;
 };
 
-/** One for each way of sending the secret, with the likelier one first. */
-type Clients = readonly [oidc.Configuration, oidc.Configuration?];
+/** One for each way of sending the secret, with the likeliest one first. */
+type Clients = readonly [oidc.Configuration, ...oidc.Configuration[]];
 
 type Tokens = Awaited<ReturnType<typeof oidc.authorizationCodeGrant>>;
 
@@ -47,6 +47,12 @@ const TIMEOUT_S = 15;
 /** Both sides round their times, and an issuer's servers may differ a little. */
 const TOLERANCE_S = 5;
 
+/**
+ * `prompt=login` asks for the fresh login, and any `max_age` obliges the issuer to send `auth_time`. Glewlwyd refuses 0,
+ * and counts the time that the person spends on its later pages.
+ */
+const MAX_AGE_S = 300;
+
 const OPT_OUT =
   "If the issuer can't do that, set login.allowStaleLogin. The next user of a shared device can then read a record.";
 
@@ -56,13 +62,14 @@ export function createLogin(config: LoginConfig, clock: Clock = systemClock): Lo
   let clients: Clients | undefined;
 
   // The issuer doesn't publish which way of sending the secret this client is registered for.
-  const redeem = async ([first, other]: Clients, url: URL, checks: LoginChecks): Promise<Tokens> => {
+  const redeem = async (order: Clients, url: URL, checks: LoginChecks, attempt = 1): Promise<Tokens> => {
+    const [first, next, ...rest] = order;
     try {
       return await oidc.authorizationCodeGrant(first, url, checks);
     } catch (error) {
-      if (other === undefined || !isClientRefused(error)) throw error;
-      clients = [other, first];
-      return await oidc.authorizationCodeGrant(other, url, checks);
+      if (next === undefined || attempt === order.length || !isClientRefused(error)) throw error;
+      clients = [next, ...rest, first];
+      return await redeem(clients, url, checks, attempt + 1);
     }
   };
 
@@ -84,7 +91,7 @@ export function createLogin(config: LoginConfig, clock: Clock = systemClock): Lo
         ["nonce", checks.expectedNonce],
       ]);
       if (isSwitching || !allowStaleLogin) parameters.set("prompt", "login");
-      if (!allowStaleLogin) parameters.set("max_age", "0");
+      if (!allowStaleLogin) parameters.set("max_age", `${MAX_AGE_S}`);
       return { url: oidc.buildAuthorizationUrl(clients[0], parameters).href, checks };
     },
 
@@ -121,12 +128,21 @@ async function discover({ issuer, clientId, clientSecret }: LoginConfig): Promis
   if (clientSecret === undefined) return [client];
 
   const post = await connect(oidc.ClientSecretPost(clientSecret));
-  return server.token_endpoint_auth_methods_supported?.includes("client_secret_post") ? [post, client] : [client, post];
+  const unescaped = await connect(sendUnescaped(clientId, clientSecret));
+  const takesPost = server.token_endpoint_auth_methods_supported?.includes("client_secret_post");
+  return takesPost ? [post, client, unescaped] : [client, post, unescaped];
+}
+
+/** OAuth escapes the punctuation in HTTP Basic credentials, but some issuers, such as Glewlwyd, never unescape it. */
+function sendUnescaped(clientId: string, clientSecret: string): oidc.ClientAuth {
+  const credentials = Buffer.from(`${clientId}:${clientSecret}`).toString("base64");
+  return (_server, _client, _body, headers) => headers.set("authorization", `Basic ${credentials}`);
 }
 
 /** A browser can strip the request for a new login. Only durations are compared, so the issuer's clock may be off. */
 function requireFresh({ iat: issuedAt, auth_time: loggedInAt }: oidc.IDToken, elapsedS: number): void {
-  if (typeof loggedInAt !== "number")
+  // Glewlwyd always sends 0, so signing in again wouldn't help.
+  if (typeof loggedInAt !== "number" || loggedInAt === 0)
     throw new LoginRefused("setup", `The ID token has no auth_time, which has to prove a fresh login. ${OPT_OUT}`);
 
   const isFresh = issuedAt - loggedInAt <= elapsedS + TOLERANCE_S;
