@@ -74,7 +74,7 @@ export function action<Arguments extends readonly unknown[]>(
     } catch (thrown) {
       const error = findWalletError(thrown) ?? thrown;
       if (isQuorateError(error, "TRANSACTION_UNKNOWN")) {
-        const message = `${error.message} Run the same command again: it does that first, and you only pay once.`;
+        const message = `${error.message} Run the same command again: it looks for the transaction first, and you only pay once.`;
         throw new RetryableError(error.code, message, { cause: error.cause, details: error.details ?? {} });
       }
       if (controller.signal.aborted && !(error instanceof Interrupted)) {

@@ -92,7 +92,10 @@ export async function awaitMined(
         throw replaced(hashes, address, nonce);
       }
 
-      if (performance.now() > until) throw receiptTimeout(hashes, isTooExpensive);
+      if (performance.now() > until) {
+        const blocking = await findBlockingNonce(client, address, nonce).catch(() => undefined);
+        throw blocking === undefined ? receiptTimeout(hashes, isTooExpensive) : blocked(hashes, address, blocking);
+      }
 
       if (performance.now() >= pushAt && pushing === undefined) {
         pushAt = performance.now() + bumpAfterMs / 2;
@@ -152,6 +155,13 @@ async function poll(
   }
 }
 
+/** An earlier nonce that someone else used. Replacing it could cancel their payment, so it's only reported. */
+async function findBlockingNonce(client: MarketClient, address: Address, nonce: number): Promise<number | undefined> {
+  const next = await client.public.getTransactionCount({ address, blockTag: "latest" });
+  const isForeign = next < nonce && (await findPending(client, address, next)) === undefined;
+  return isForeign ? next : undefined;
+}
+
 async function rebroadcast(client: MarketClient, { versions }: PendingTransaction): Promise<void> {
   const raw = versions.at(-1) as Hex;
   try {
@@ -167,6 +177,17 @@ function replaced(hashes: ReadonlySet<Hex>, address: Address, nonce: number): Re
     `Another transaction of ${address} was faster, so transaction ${[...hashes].at(-1)} had no effect. ` +
       "Someone may use the same key on another computer. Try again.",
     { details: { hash: [...hashes].at(-1) as Hex, nonce } },
+  );
+}
+
+function blocked(hashes: ReadonlySet<Hex>, address: Address, blockingNonce: number): RetryableError {
+  const hash = [...hashes].at(-1) as Hex;
+  return new RetryableError(
+    "TRANSACTION_UNKNOWN",
+    `Transaction ${hash} waits behind nonce ${blockingNonce} of ${address}, which was sent from elsewhere and is stuck ` +
+      "or lost. Speed that one up, or cancel it: send 0 to yourself with its nonce and a higher fee. " +
+      "Yours can then be mined, so don't pay again.",
+    { details: { hash, blockingNonce } },
   );
 }
 

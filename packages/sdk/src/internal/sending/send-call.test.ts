@@ -133,6 +133,22 @@ test("reports an unknown outcome with the hash if neither response nor receipt a
   assert.equal(sends(calls), 1);
 });
 
+test("names another sender's stuck nonce, and doesn't replace it", async () => {
+  // Geth counts a transaction as pending even if its tip is too low for any block.
+  const { client, calls } = fakeEndpoint({ eth_getTransactionCount: ([, tag]) => (tag === "pending" ? "0x4" : "0x3") });
+  const error = await assertCode(settleJob(client, { ...job, timeoutMs: 1 }), "TRANSACTION_UNKNOWN");
+  assert.match(error.message, /waits behind nonce 3 /);
+  assert.deepEqual([error.details?.blockingNonce, sends(calls)], [3, 1]);
+});
+
+test("blames no other sender for its own stuck transactions", async () => {
+  const { client } = fakeEndpoint();
+  for (const nonce of [3, 4]) {
+    const error = await assertCode(settleJob(client, { ...job, timeoutMs: 1 }), "TRANSACTION_UNKNOWN");
+    assert.match(error.message, /may still be mined/, `nonce ${nonce}`);
+  }
+});
+
 test("reports a rejection if the endpoint refuses the transaction and doesn't have it", async () => {
   const { client } = fakeEndpoint({
     eth_sendRawTransaction: () => {
