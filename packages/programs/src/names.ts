@@ -8,6 +8,11 @@ export function nameKey(text: string): string {
   return part.nameKey(text);
 }
 
+/** Spells a name so that all texts that count as the same name are equal. */
+export function normalizeName(text: string): string {
+  return part.spelling(text);
+}
+
 /**
  * Compares two names as ready programs do, from version 1.1 on.
  *

@@ -16,10 +16,14 @@ export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./intern
 export { type OpenText, openText } from "./internal/formats/text.ts";
 export { LEFT_OUT_REASONS } from "./left-out.ts";
 export { createValueCounter, type ValueCounts } from "./mapping/count-values.ts";
+export { groupByReason, type LeftOutRows } from "./mapping/left-out-rows.ts";
+export { restoreFilter } from "./mapping/private-filters.ts";
 export { type MappingReview, type MappingView, type ReviewedColumn, reviewMapping } from "./mapping/review.ts";
 export { describeColumnChanges } from "./mapping/roles.ts";
 export { createRowFilter, toRowFilter } from "./mapping/row-filter.ts";
-export type { Ranking, RowFilter, RowFilters, TableMapping } from "./mapping/types.ts";
+export { checkSavedAnswers } from "./mapping/saved-answers.ts";
+export type { LineFilter, Ranking, RowFilter, RowFilters, TableMapping } from "./mapping/types.ts";
+export { toFileLines } from "./moved-lines.ts";
 export { inspectTable, type OpenTable, openTable } from "./open-table.ts";
 export {
   canChooseColumn,
@@ -33,7 +37,7 @@ export {
 export { splitJsonArray, splitJsonObject, toJsonCell } from "./printed-json.ts";
 export { readOfficeTable } from "./read-office-table.ts";
 export { type Cells, interpretCells, readCells, readTable } from "./read-table.ts";
-export { describeReport, type TableReport } from "./report.ts";
+export { describeGuessedLines, describeReport, type TableReport } from "./report.ts";
 export { selectColumns } from "./select-columns.ts";
 export { requireTableSize } from "./table-size.ts";
 export type {

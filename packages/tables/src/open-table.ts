@@ -73,6 +73,9 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
   const isSplit = source.doubts.every(({ option }) => option === "encoding");
   const doubts = [...source.doubts, ...(isSplit && layout.doubt !== undefined ? [layout.doubt] : [])];
   const isTentative = !isSplit || layout.doubt !== undefined;
+  const hasStarredTotals = options.expected?.hasStarredTotals ?? source.known.delimiter === "|";
+  const expected = { columns: [], ...options.expected, hasStarredTotals };
+
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
   const rowDoubts: TableDoubt[] = [];
@@ -90,7 +93,7 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
     asides,
     tally,
     async *rows() {
-      const body = createBody(layout, options, isTentative);
+      const body = createBody(layout, { ...options, expected }, isTentative);
       for await (const rows of source.rows()) yield body.take(rows);
       const end = body.end();
       refill(leftOut, end.leftOut);

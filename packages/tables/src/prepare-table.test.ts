@@ -497,7 +497,7 @@ it("the report accounts for every line and column", async () => {
   });
   assert.equal(
     describeReport(input?.report ?? assert.fail()),
-    '2 lines, 2 columns used, "Time" read as "amount", column "tickets" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines',
+    '4 lines = 2 counted + 2 left out, 2 columns used, "Time" read as "amount", column "tickets" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines',
   );
 });
 

@@ -12,10 +12,13 @@ import type { UsedColumn } from "./internal/columns/require-comparable.ts";
 import { TableProblem } from "./internal/formats/split-csv.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
+import { type LeftOutRows, listFilteredRows } from "./mapping/left-out-rows.ts";
+import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
-import { listDeciding, listRoles, requireSameColumns } from "./mapping/roles.ts";
+import { listDeciding, listRoles, requireSameColumns, respell } from "./mapping/roles.ts";
 import { createRowFilter, filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
-import type { RowFilters, TableMapping } from "./mapping/types.ts";
+import type { LineFilter, RowFilters, TableMapping } from "./mapping/types.ts";
+import { listMovedLines } from "./moved-lines.ts";
 import type { Cells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
 import { requireValues, unusable } from "./select-columns.ts";
@@ -59,6 +62,12 @@ export type PreparedTable = {
     readonly unconfirmed?: { readonly guessed: TableReport["used"]; readonly ignored: readonly string[] } | undefined;
     /** Whether the program would read the file itself in the same way. */
     readonly isReadable: boolean;
+    /** The mapping's answers that weren't applied, because this file was saved differently. */
+    readonly stale?: readonly ("decimal" | "dates")[];
+    /** The rows that the filters leave out, by value. */
+    readonly filtered?: readonly LeftOutRows[];
+    /** What to send instead of the filters whose values could identify people. */
+    readonly privateFilters?: Readonly<Record<string, LineFilter>>;
   };
 };
 
@@ -153,10 +162,11 @@ function applyProposal(cells: Cells, program: TableProgram, options: PrepareOpti
 function applyMapping(
   original: Cells,
   program: TableProgram,
-  mapping: TableMapping,
+  given: TableMapping,
   options: PrepareOptions,
 ): PreparedTable {
-  const { name: file, settings = {}, decimal = mapping.decimal, dates = mapping.dates } = options;
+  const { name: file, settings = {} } = options;
+  const mapping = respell(given, original.columns);
   const needed = neededColumns(program, settings);
   const counted = selectRows(original, mapping, file);
   const derived = deriveColumns(counted, needed, mapping);
@@ -166,18 +176,17 @@ function applyMapping(
   const sources = [...derived.sources, ...used.filter(({ column }) => original.columns.includes(column))];
   requireValues(counted, [...sources.map(({ column }) => column), ...listDeciding(mapping, original.columns)], file);
 
-  const values = readValues(derived.cells, program, used, { decimal, dates }, settings.decimal);
-  const { notation } = values;
+  const values = readValues(derived.cells, program, used, options, mapping, settings.decimal);
+  const { notation, stale, decimalExample } = values;
   if (notation.doubts.length > 0) return { choice, doubts: notation.doubts };
 
-  const kept = new Set(mapping.where === undefined ? [] : counted.rows);
-  const filtered = mapping.where === undefined ? [] : original.rows.filter((row) => !kept.has(row));
+  const filtered = listFilteredRows(original, mapping.where);
   const dropped = [
-    ...filtered.map(({ line }) => ({ line, why: LEFT_OUT_REASONS.filtered })),
+    ...filtered.flatMap(({ lines, why }) => lines.map((line) => ({ line, why }))),
     ...findEmptyLines(derived.cells, program, used, values.raw).map((line) => ({ line, why: LEFT_OUT_REASONS.empty })),
   ];
 
-  const isWhole = dropped.length === 0 && derived.sources.length === 0;
+  const isWhole = dropped.length === 0 && counted.rows.length === original.rows.length && derived.sources.length === 0;
   const isReadable = isWhole && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
   const isCopy = (options.alwaysCopy === true || !isReadable) && used.length > 0;
 
@@ -188,6 +197,8 @@ function applyMapping(
   );
   const unused = report.unused.filter((column) => filtered.length === 0 || mapping.where?.[column] === undefined);
   const leftOut = [...report.leftOut, ...dropped].sort((a, b) => a.line - b.line);
+  const movedLines = isCopy ? listMovedLines(counted.rows, values.columns) : [];
+
   return {
     choice,
     doubts: [],
@@ -196,8 +207,17 @@ function applyMapping(
       isCopy,
       isReadable,
       settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
-      report: { ...report, rows: report.rows - dropped.length, leftOut, unused },
-      mapping,
+      report: {
+        ...report,
+        rows: report.rows - dropped.length,
+        leftOut,
+        unused,
+        ...(movedLines.length > 0 && { movedLines }),
+      },
+      mapping: options.decimal && decimalExample ? { ...given, decimalExample } : given,
+      stale,
+      filtered,
+      privateFilters: listPrivateFilters(original, given),
     },
   };
 }

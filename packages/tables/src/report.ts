@@ -1,5 +1,7 @@
+import { toFlag } from "./answers.ts";
 import { nameLines } from "./internal/rows/line-numbers.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
+import { groupByReason } from "./mapping/left-out-rows.ts";
 import type { Cells } from "./read-table.ts";
 import type { LeftOut, ReadOptions, Tally, Understood } from "./types.ts";
 
@@ -13,7 +15,12 @@ export type TableReport = Omit<Understood, "evidence" | "kinds"> &
     readonly unused: readonly string[];
     readonly hiddenColumns: readonly string[];
     readonly leftOut: readonly LeftOut[];
+    /** Where the line numbers of a program's copy start to differ from the file's by a new amount. */
+    readonly movedLines?: readonly (readonly [copyLine: number, fileLine: number])[];
   };
+
+/** More names would bury the rest. The screen or a warning has them all. */
+const MAX_UNUSED = 5;
 
 /** Accounts for the lines and columns of a table. */
 export function createReport(
@@ -35,7 +42,7 @@ export function createReport(
   };
 }
 
-/** Says what was read: `6 lines, 3 columns used, column "tickets" not used, line 9 left out as a total`. */
+/** Says what was read: `7 lines = 6 counted + 1 left out, 3 columns used, line 8 left out as a total`. */
 export function describeReport(
   report: Omit<TableReport, "format" | "headerLine"> & { readonly headerLine?: number },
 ): string {
@@ -44,18 +51,20 @@ export function describeReport(
   const counted = (n: number, what: string): string => `${n} ${what}${n === 1 ? "" : "s"}`;
   const named = (what: string, names: readonly string[], rest: string): readonly string[] =>
     names.length === 0 ? [] : [`${what}${names.length === 1 ? "" : "s"} ${names.map(quoted).join(", ")} ${rest}`];
-  const reasons = new Map<string, number[]>();
-  for (const { line, why } of leftOut) reasons.get(why)?.push(line) ?? reasons.set(why, [line]);
   const isOther = (name: string): boolean => name !== sheet;
   return [
-    counted(rows, "line"),
+    leftOut.length === 0
+      ? counted(rows, "line")
+      : `${rows + leftOut.length} lines = ${rows} counted + ${leftOut.length} left out`,
     `${counted(used.length, "column")} used`,
     ...used.flatMap(({ column, as }) =>
       column.toLowerCase() === as.toLowerCase() ? [] : `${quoted(column)} read as ${quoted(as)}`,
     ),
-    ...named("column", unused, "not used"),
+    ...(unused.length > MAX_UNUSED ? [`${unused.length} columns not used`] : named("column", unused, "not used")),
     ...(headerLine === undefined ? [] : [headerLine === 0 ? "no heading" : `heading in line ${headerLine}`]),
-    ...[...reasons].map(([why, lines]) => `${nameLines(lines)} left out ${REASONS[why] ?? `because ${why}`}`),
+    ...groupByReason(leftOut).map(
+      ({ why, lines }) => `${nameLines(lines)} left out ${REASONS[why] ?? `because ${why}`}`,
+    ),
     ...(keptLines.length === 0 ? [] : [`${nameLines(keptLines)} counted as you said`]),
     ...(blankLines === 0 ? [] : [counted(blankLines, "blank line")]),
     ...(hiddenLines.length === 0 ? [] : [`hidden ${nameLines(hiddenLines)} counted`]),
@@ -66,6 +75,32 @@ export function describeReport(
     ...(decimal === "," ? ["decimal commas"] : []),
     ...(dates === undefined ? [] : [`dates with the ${dates === "dmy" ? "day" : "month"} first`]),
   ].join(", ");
+}
+
+/**
+ * Warns about the lines that could be data or totals, if there are any.
+ *
+ * @param spell Formats an answer as an option.
+ */
+export function describeGuessedLines(
+  file: string,
+  { rows, leftOut, guessedLines = [] }: Pick<TableReport, "rows" | "leftOut" | "guessedLines">,
+  spell: typeof toFlag = toFlag,
+): readonly string[] {
+  const dropped = new Set(leftOut.flatMap(({ line, why }) => (why === LEFT_OUT_REASONS.total ? line : [])));
+
+  return [true, false].flatMap((isDropped) => {
+    const lines = guessedLines.filter((line) => dropped.has(line) === isDropped);
+    if (lines.length === 0) return [];
+
+    const doubt = { option: "lines", question: "", readings: [], lines };
+    const [total, was] = lines.length === 1 ? ["a total", "was"] : ["totals", "were"];
+    return (
+      `${file}: ${nameLines(lines)} could be data or ${total}, and ${was} ${isDropped ? "left out" : "taken as data"}: ` +
+      `${rows + leftOut.length} rows = ${rows} counted + ${leftOut.length} left out. ` +
+      `Add ${spell(doubt, "keep")} for data, or ${spell(doubt, "skip")} for ${total}.`
+    );
+  });
 }
 
 const REASONS: Readonly<Record<string, string>> = {

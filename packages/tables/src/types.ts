@@ -41,6 +41,10 @@ export type Expected = {
   readonly isLenient?: boolean | undefined;
   /** No line is a total, whatever its label. */
   readonly hasNoTotals?: boolean | undefined;
+  /** Asterisks mark totals. Default: only between vertical bars, as in SAP's lists. */
+  readonly hasStarredTotals?: boolean | undefined;
+  /** A person can answer, so the lines that would be in `guessedLines` are doubts instead. */
+  readonly canAsk?: boolean | undefined;
 };
 
 /** An option that specifies a file's format. */
@@ -142,4 +146,6 @@ export type Tally = {
   readonly keptLines: readonly number[];
   /** Rows that count although the workbook hides them. */
   readonly hiddenLines: readonly number[];
+  /** Rows that could be data or totals, and got the likelier reading. Absent if there are none. Warn about them. */
+  readonly guessedLines?: readonly number[];
 };

@@ -1,5 +1,7 @@
 import { utf8 } from "@quorate/core";
 import type { ProgramDescription } from "@quorate/programs";
+import { checkSavedAnswers } from "../mapping/saved-answers.ts";
+import type { TableMapping } from "../mapping/types.ts";
 import type { Cells } from "../read-table.ts";
 import type { ReadOptions } from "../types.ts";
 import { writeTable } from "../write-table.ts";
@@ -20,7 +22,7 @@ export type Values = {
   /** Of the columns that were interpreted, with their doubts. */
   readonly notation: Notation;
   readonly numbers: Numbers;
-};
+} & ReturnType<typeof checkSavedAnswers>;
 
 const MARKS = new Map<string, DecimalMark>([
   ["comma", ","],
@@ -39,7 +41,8 @@ export function readValues(
   original: Cells,
   program: Pick<ProgramDescription, "columns" | "options">,
   used: readonly UsedColumn[],
-  { decimal, dates }: ReadOptions,
+  given: Pick<ReadOptions, "decimal" | "dates">,
+  saved: TableMapping,
   decimalSetting = "",
 ): Values {
   const places = used.map(({ column }) => original.columns.indexOf(column));
@@ -55,30 +58,34 @@ export function readValues(
 
   // Names stay as they're written, even if they look like numbers. Days get one spelling, except in a draw.
   const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
-  const { kinds } = findNotation({ ...cells, rows: cells.rows.slice(0, SAMPLE) }, places, {});
+  const { kinds } = collectEvidence({ ...cells, rows: cells.rows.slice(0, SAMPLE) }, places).end({});
   const read = places.filter((_, n) => used[n]?.isNumber || (!isDraw && kinds[n]?.kind === "date"));
-  const notation = findNotation(cells, read, { decimal: decimal ?? numbers.mark, dates });
+  const evidence = collectEvidence(cells, read);
+
+  const delimiter = original.source.names.length > 1 ? original.source.known.delimiter : saved.delimiter;
+  const checked = checkSavedAnswers(original.release ? {} : saved, { ...evidence.end({}), delimiter });
+  const stale = checked.stale.filter((name) => given[name] === undefined);
+  const notation = evidence.end({
+    decimal: given.decimal ?? (stale.includes("decimal") ? undefined : saved.decimal) ?? numbers.mark,
+    dates: given.dates ?? (stale.includes("dates") ? undefined : saved.dates),
+  });
   if (notation.doubts.length === 0) requireComparable(cells, used);
 
   const columns = places.map((place, n) => {
     const index = read.indexOf(place);
     return index < 0 ? (raw[n] as string[]) : cells.rows.map((row) => interpretCell(row, index, notation, place));
   });
-  return { raw, columns, notation, numbers };
+  return { raw, columns, notation, numbers, ...checked, stale };
 }
 
-/** Finds the notation of some columns, whatever the others have. */
-function findNotation(
-  { columns, rows }: Cells,
-  places: readonly number[],
-  options: Pick<ReadOptions, "decimal" | "dates">,
-): Notation {
+/** Looks at some columns, whatever the others have. */
+function collectEvidence({ columns, rows }: Cells, places: readonly number[]): ReturnType<typeof createEvidence> {
   const evidence = createEvidence(
     places.map((place) => columns[place] as string),
     places,
   );
   for (const row of rows) evidence.see(row);
-  return evidence.end(options);
+  return evidence;
 }
 
 /** Whether the program would read these values from the file itself. */

@@ -4,13 +4,16 @@ import type { ColumnChoice } from "../columns.ts";
 import { splitWords } from "../internal/cells/cell-shapes.ts";
 import { isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
+import { LEFT_OUT_REASONS } from "../left-out.ts";
 import { neededColumns, type PrepareOptions, prepareTable, readFilters, type TableProgram } from "../prepare-table.ts";
 import type { Cells } from "../read-table.ts";
-import type { TableDoubt } from "../types.ts";
+import type { LeftOut, TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
+import { groupByReason, type LeftOutRows, listFilteredRows } from "./left-out-rows.ts";
+import { isPrivateColumn, listOtherValues } from "./private-filters.ts";
 import { proposeMapping } from "./propose.ts";
-import { assignRole, ignoreRest, LAYOUTS, listRoles } from "./roles.ts";
-import { filterRows, listCells, toRowFilter } from "./row-filter.ts";
+import { assignRole, ignoreRest, LAYOUTS, listRoles, respell } from "./roles.ts";
+import { listCells, toRowFilter } from "./row-filter.ts";
 import type { RowFilters, TableMapping } from "./types.ts";
 
 /** A column on the screen that confirms a mapping. It holds the table's values, so don't log it. */
@@ -20,6 +23,8 @@ export type ReviewedColumn = ValueCounts & {
   readonly role: string;
   /** The values whose rows count, if it filters them. */
   readonly keep?: readonly string[] | undefined;
+  /** It could identify people, so a job names lines instead of its filter's values. */
+  readonly isPrivate?: boolean | undefined;
 };
 
 /** What to show of a mapping before the user accepts it. */
@@ -29,9 +34,10 @@ export type MappingView = {
   readonly roles: readonly string[];
   /** The program's columns that the mapping goes without. */
   readonly open: readonly ProgramColumn[];
+  /** The file's lines, without the heading and blank ones. Each is counted or left out. */
   readonly rows: number;
-  /** How many of the rows count. */
   readonly counted: number;
+  readonly leftOut: readonly LeftOutRows[];
   /** Why the mapping can't be accepted. */
   readonly problem?: string | undefined;
 };
@@ -45,6 +51,8 @@ export type MappingReview = {
   setRole(mapping: TableMapping, column: string, role: string): TableMapping;
   /** @param keep The values whose rows count. Undefined removes the filter. */
   setFilter(mapping: TableMapping, column: string, keep: readonly string[] | undefined): TableMapping;
+  /** Sets a filter that keeps all of a column's values but these. */
+  exclude(mapping: TableMapping, column: string, values: readonly string[]): TableMapping;
 };
 
 /**
@@ -63,22 +71,38 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
     return { name, ...counter.end() };
   });
 
-  const tryMapping = (mapping: TableMapping): Pick<MappingView, "counted" | "problem"> => {
-    const kept = Object.entries(mapping.where ?? {}).map(([name, { keep }]) => [name, { keep }]);
-    const counted = filterRows(cells, Object.fromEntries(kept)).rows.length;
+  const tryMapping = (
+    mapping: TableMapping,
+  ): { readonly lines?: readonly LeftOut[] | undefined; readonly problem?: string } => {
     try {
-      const { input } = prepareTable(cells, program, { ...options, mapping });
-      return { counted: input?.report.rows ?? counted };
+      return { lines: prepareTable(cells, program, { ...options, mapping }).input?.report.leftOut };
     } catch (error) {
       if (!isQuorateError(error)) throw error;
-      return { counted, problem: error.message };
+      return { problem: error.message };
     }
+  };
+
+  const countRows = (mapping: TableMapping): Pick<MappingView, "rows" | "counted" | "leftOut" | "problem"> => {
+    const { lines = cells.source.leftOut, problem } = tryMapping(mapping);
+    const unfiltered = lines.filter(({ why }) => why !== LEFT_OUT_REASONS.filtered);
+    const leftOut = [...groupByReason(unfiltered), ...listFilteredRows(cells, mapping.where)];
+
+    const rows = cells.rows.length + cells.source.leftOut.length;
+    return { rows, counted: leftOut.reduce((rest, { lines }) => rest - lines.length, rows), leftOut, problem };
+  };
+
+  const setFilter: MappingReview["setFilter"] = (given, column, keep) => {
+    const mapping = respell(given, names);
+    const filters = Object.entries(mapping.where ?? {}).filter(([name]) => name !== column);
+    if (keep !== undefined) filters.push([column, toRowFilter(keep, listCells(cells, column))]);
+    return ignoreRest({ ...mapping, where: filters.length === 0 ? undefined : Object.fromEntries(filters) }, names);
   };
 
   return {
     headings: names,
     proposal: proposeWithoutDoubts(cells, needed, options.columns ?? {}, readFilters(cells, options)),
-    view(mapping) {
+    view(given) {
+      const mapping = respell(given, names);
       const roles = new Map(listRoles(mapping, names).map(({ column, role }) => [column, role]));
       const isOpen = ({ name, seriesUpTo }: ProgramColumn): boolean =>
         !mapping.columns[name] && (seriesUpTo === undefined || mapping.ranking === undefined);
@@ -88,19 +112,16 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
           ...column,
           role: roles.get(column.name) ?? "ignore",
           keep: mapping.where?.[column.name]?.keep,
+          isPrivate: column.isPartial || isPrivateColumn(cells, mapping, column.name),
         })),
         roles: listChoices(needed, mapping),
         open: needed.filter(isOpen),
-        rows: cells.rows.length,
-        ...tryMapping(mapping),
+        ...countRows(mapping),
       };
     },
-    setRole: (mapping, column, role) => assignRole(mapping, names, column, role),
-    setFilter(mapping, column, keep) {
-      const filters = Object.entries(mapping.where ?? {}).filter(([name]) => name !== column);
-      if (keep !== undefined) filters.push([column, toRowFilter(keep, listCells(cells, column))]);
-      return ignoreRest({ ...mapping, where: filters.length === 0 ? undefined : Object.fromEntries(filters) }, names);
-    },
+    setRole: (mapping, column, role) => assignRole(respell(mapping, names), names, column, role),
+    setFilter,
+    exclude: (mapping, column, values) => setFilter(mapping, column, listOtherValues(listCells(cells, column), values)),
   };
 }
 

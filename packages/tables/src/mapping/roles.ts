@@ -1,4 +1,5 @@
 // A mapping, seen column by column. A role is a program's column, a layout of ballots, `unique` or `ignore`.
+import { normalizeName } from "@quorate/programs";
 import { parseJoined } from "../internal/columns/full-names.ts";
 import { isRankedColumn } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
@@ -34,10 +35,39 @@ export function ignoreRest(mapping: Omit<TableMapping, "ignore">, names: readonl
   return { ...mapping, ignore: names.filter((name) => !deciding.has(name)) };
 }
 
+/** Finds the heading that is this one in other letter case. Otherwise, the name stays as it is. */
+export function matchHeading(name: string, names: readonly string[]): string {
+  const [match = name, other] = names.filter((one) => normalizeName(one) === normalizeName(name));
+  return other === undefined ? match : name;
+}
+
+/** Spells a mapping's headings as a table does. */
+export function respell(mapping: TableMapping, names: readonly string[]): TableMapping {
+  const { columns, ranking, unique, where, ignore } = mapping;
+  const match = (name: string): string => matchHeading(name, names);
+  const matchJoined = (name: string): string => {
+    const isOfFile = parseJoined(names, name) === undefined && !(ranking !== undefined && isRankedColumn(name));
+    if (!isOfFile) return name;
+    return names.includes(match(name)) ? match(name) : name.split("+").map(match).join("+");
+  };
+
+  return {
+    ...mapping,
+    columns: Object.fromEntries(Object.entries(columns).map(([own, name]) => [own, matchJoined(name)])),
+    ...(ranking && { ranking: { ...ranking, columns: ranking.columns.map(match) } }),
+    ...(unique !== undefined && { unique: match(unique) }),
+    ...(where && { where: Object.fromEntries(Object.entries(where).map(([name, filter]) => [match(name), filter])) }),
+    ignore: ignore.map(match),
+  };
+}
+
 /** Names the columns that a table has gained or lost since it was mapped. Undefined if it has the same. */
 export function describeColumnChanges(known: readonly string[], found: readonly string[]): string | undefined {
   const describe = (these: readonly string[], those: readonly string[], what: string): readonly string[] => {
-    const names = [...new Set(these)].filter((name) => !those.includes(name)).map((name) => `"${name}"`);
+    const unmatched = those.filter((name) => !these.includes(name));
+    const isKnown = (name: string): boolean =>
+      those.includes(name) || unmatched.includes(matchHeading(name, unmatched));
+    const names = [...new Set(these)].filter((name) => !isKnown(name)).map((name) => `"${name}"`);
     if (names.length === 0) return [];
     return [names.length === 1 ? `the column ${names} is ${what}` : `the columns ${names.join(", ")} are ${what}`];
   };

@@ -1,22 +1,29 @@
+import { normalizeName } from "@quorate/programs";
 import { TableProblem } from "../internal/formats/split-csv.ts";
+import { toReleasedFilterKey } from "../legacy/released-filters.ts";
 import type { Cells } from "../read-table.ts";
 import type { RowFilter, RowFilters } from "./types.ts";
 
-/** Spells a value as filters compare it. */
-function toFilterKey(value: string = ""): string {
-  return value.trim().normalize("NFC").toLowerCase();
+type Judge = (value: string | undefined) => "keep" | "skip" | "new";
+
+/** Compiles a filter, which compares values like names. It returns `new` for a value that nobody has decided on. */
+export function createRowFilter(filter: RowFilter): Judge {
+  return compileFilter(filter, normalizeName);
 }
 
-/** Compiles a filter. It returns `new` for a value that nobody has decided on. */
-export function createRowFilter({ keep, skip }: RowFilter): (value: string | undefined) => "keep" | "skip" | "new" {
+function compileFilter({ keep, skip }: RowFilter, toFilterKey: (value: string) => string): Judge {
   const kept = new Set(keep.map(toFilterKey));
   const skipped = skip && new Set(skip.map(toFilterKey));
 
-  return (value) => {
+  return (value = "") => {
     const key = toFilterKey(value);
     if (kept.has(key)) return "keep";
     return skipped === undefined || skipped.has(key) ? "skip" : "new";
   };
+}
+
+function getNormalizer({ release }: Cells): (value: string) => string {
+  return release === undefined ? normalizeName : toReleasedFilterKey;
 }
 
 /** Makes a filter that keeps some of a column's values, and knows all others. */
@@ -39,7 +46,7 @@ export function listCells({ columns, rows }: Cells, column: string): readonly st
 export function filterRows(table: Cells, where: RowFilters = {}): Cells {
   let { rows } = table;
   for (const [column, filter] of Object.entries(where)) {
-    const judge = createRowFilter(filter);
+    const judge = compileFilter(table.release ? { keep: filter.keep } : filter, getNormalizer(table));
     const place = table.columns.indexOf(column);
 
     const unknown = table.rows.find(({ cells }) => judge(cells[place]) === "new");
@@ -61,7 +68,7 @@ export function requireUnique(table: Cells, column: string): void {
   const lines = new Map<string, number>();
 
   for (const { line, cells } of table.rows) {
-    const key = toFilterKey(cells[place]);
+    const key = getNormalizer(table)(cells[place] ?? "");
     if (lines.has(key))
       throw new TableProblem(
         `lines ${lines.get(key)} and ${line} have the same "${column}", which has to be unique; delete the one that doesn't count`,

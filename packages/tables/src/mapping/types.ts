@@ -1,7 +1,7 @@
 import type { ColumnChoice } from "../columns.ts";
 import type { ReadOptions } from "../types.ts";
 
-/** Which rows count, by one column's values. Letter case and surrounding spaces are ignored. */
+/** Which rows count, by one column's values. Letter case, extra spaces and invisible characters are ignored. */
 export type RowFilter = {
   readonly keep: readonly string[];
   /** The values that don't count. If it's present, a value in neither list is an error. */
@@ -10,6 +10,9 @@ export type RowFilter = {
 
 /** Filters by column. A row counts if it passes all of them. */
 export type RowFilters = Readonly<Record<string, RowFilter>>;
+
+/** A filter without its values. Each number is a line that has one of them. */
+export type LineFilter = { readonly action: "keep" | "skip"; readonly lines: readonly number[] };
 
 /** Ballots that don't have a column per rank. */
 export type Ranking = {
@@ -27,6 +30,8 @@ export type TableMapping = Omit<ReadOptions, "name" | "expected" | "keepLines" |
   readonly version: 1;
   /** The table's column for each of the program's. `First+Last` joins two columns of names. */
   readonly columns: ColumnChoice;
+  /** How the numbers that `decimal` was answered for are written: `1.234` or `1,234`. It doesn't apply to the other. */
+  readonly decimalExample?: string | undefined;
   readonly ranking?: Ranking | undefined;
   /** A column in which no value may appear twice, such as the voters' email addresses. */
   readonly unique?: string | undefined;

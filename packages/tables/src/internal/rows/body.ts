@@ -3,15 +3,14 @@ import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../../types
 import { type RawRow, TableProblem } from "../formats/split-csv.ts";
 import { type Layout, lineAfter } from "./heading.ts";
 import { countFilledCells } from "./layout.ts";
-import { nameLines } from "./line-numbers.ts";
-import { createRowClassifier, type Role, type Verdict } from "./row-classifier.ts";
+import { type DoubtfulLine, hiddenDoubt, showRow, toLineDoubts } from "./line-doubts.ts";
+import { createRowClassifier, type Role, type TotalSigns, type Verdict } from "./row-classifier.ts";
 import { createSummaryFinder } from "./summary-rows.ts";
+import { createTotalGuesses } from "./total-guesses.ts";
 
 const MAX_ASIDES = 1_000;
 /** Rows to hold back until it's clear whether the table continues. A footer has fewer. */
 const MAX_HELD = 50;
-/** The most lines to ask about individually. */
-const MAX_QUESTIONS = 5;
 
 /** What is known once the last row was read. */
 type End = {
@@ -24,7 +23,7 @@ type End = {
   readonly tally: Tally;
 };
 
-type Kind = "title" | "total" | "remark";
+type Kind = DoubtfulLine["kind"];
 
 /**
  * Accounts for every line of a file as the heading, a row, blank, skipped with a reason, or ambiguous.
@@ -46,12 +45,13 @@ export function createBody(
   if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
   const judge = createRowClassifier(names, expected);
   const summaries = createSummaryFinder();
+  const guesses = createTotalGuesses();
   const mayRepeatHeading = headerLine > 0 && countFilledCells(names) > 1;
   /** Skipped lines that look like data. The end of the table must explain them. */
   const unexplained: number[] = [];
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
-  const doubtful: { readonly line: number; readonly text: string; readonly kind: Kind }[] = [];
+  const doubtful: DoubtfulLine[] = [];
   const [keptLines, hiddenLines]: [number[], number[]] = [[], []];
   let blankLines = 0;
   let next = 1;
@@ -65,9 +65,12 @@ export function createBody(
     kept.push(row);
   }
 
-  function settle(row: RawRow, role: Role | "title" | "title?"): void {
+  function settle(row: RawRow, role: Role | "title" | "title?", signs?: TotalSigns): void {
     const { line, cells } = row;
     const kind = (role.endsWith("?") ? role.slice(0, -1) : role) as Kind | "data";
+    if (keep.has(line)) guesses.see(row, "data", undefined);
+    else if (!skip.has(line) && (role === "data" || role === "total")) guesses.see(row, role, signs);
+
     if (kind === "data" || keep.has(line)) {
       if (keep.has(line)) keptLines.push(line);
       accept(row);
@@ -80,7 +83,7 @@ export function createBody(
   }
 
   function release(place: 0 | 1): void {
-    for (const { row, verdict } of held) settle(row, verdict[skip.has(row.line) ? 1 : place]);
+    for (const { row, verdict } of held) settle(row, verdict[skip.has(row.line) ? 1 : place], verdict[2]);
     held = [];
   }
 
@@ -98,9 +101,9 @@ export function createBody(
     else {
       const verdict = judge.classify(row, isAfterGap);
       if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(row, isAfterGap);
-      const isUnexplained = verdict[1] === "data" && skip.has(row.line);
-      if (isUnexplained) unexplained.push(row.line);
-      seeRow(row, isUnexplained ? ["total?", "total?"] : verdict);
+      const isSkippedData = verdict[1] === "data" && skip.has(row.line);
+      if (isSkippedData && verdict[2] === undefined) unexplained.push(row.line);
+      seeRow(row, isSkippedData ? ["total?", "total?"] : verdict);
     }
   }
 
@@ -112,14 +115,14 @@ export function createBody(
     if (atEnd === "data" || inside === "total") release(0);
   }
 
-  function doubtSummaries(): void {
+  function doubtSummaries(guessed: readonly RawRow[]): void {
     const found = summaries.end();
     const ordinary = unexplained.find((line) => !found.some((row) => row.line === line));
     if (ordinary !== undefined && !isTentative)
       throw new TableProblem(
         `line ${ordinary} should be skipped, but it looks like any other row; to leave it out, delete it from the file`,
       );
-    const settled = new Set([...keep, ...skip, ...[...doubtful, ...leftOut].map(({ line }) => line)]);
+    const settled = new Set([...keep, ...skip, ...[...doubtful, ...leftOut, ...guessed].map(({ line }) => line)]);
     for (const { line, cells } of found)
       if (!settled.has(line)) doubtful.push({ line, kind: "total", text: showRow(cells) });
     doubtful.sort((a, b) => a.line - b.line);
@@ -155,58 +158,23 @@ export function createBody(
     end() {
       kept = [];
       release(1);
-      doubtSummaries();
-      const isMany = doubtful.length > MAX_QUESTIONS;
-      const groups = isMany
-        ? (["title", "total", "remark"] as const).map((kind) => doubtful.filter((one) => one.kind === kind))
-        : doubtful.map((one) => [one]);
-      const doubts = groups.flatMap(([first, ...others]) =>
-        first === undefined ? [] : lineDoubt(first, [first.line, ...others.map(({ line }) => line)]),
-      );
+
+      const guessed = guesses.end();
+      doubtSummaries(guessed);
+
+      // The rows below a total are doubted because of it, so it's asked about first.
+      const asked = expected?.canAsk ? guessed : [];
+      const totals = asked.map(({ line, cells }): DoubtfulLine => ({ line, kind: "total", text: showRow(cells) }));
+      const doubts = [...toLineDoubts(totals), ...toLineDoubts(doubtful)];
+      const guessedLines = expected?.canAsk ? [] : guessed.map(({ line }) => line);
+
       return {
         rows: kept,
         leftOut: leftOut.sort((a, b) => a.line - b.line),
         asides,
         doubts: hiddenRows === undefined && hiddenLines.length > 0 ? [hiddenDoubt(hiddenLines), ...doubts] : doubts,
-        tally: { blankLines, keptLines, hiddenLines },
+        tally: { blankLines, keptLines, hiddenLines, ...(guessedLines.length > 0 && { guessedLines }) },
       };
     },
-  };
-}
-
-function showRow(cells: readonly string[]): string {
-  return cells
-    .filter((cell) => cell.trim() !== "")
-    .join(", ")
-    .slice(0, 200);
-}
-
-function lineDoubt(
-  { line, text, kind }: { readonly line: number; readonly text: string; readonly kind: Kind },
-  lines: readonly number[],
-): TableDoubt {
-  const isOne = lines.length === 1;
-  return {
-    option: "lines",
-    question: isOne ? `Is line ${line} a ${kind}, or data?` : `Are ${nameLines(lines)} ${kind}s, or data?`,
-    line,
-    lines,
-    text,
-    readings: [
-      { value: "skip", meaning: isOne ? `It's a ${kind}, so leave it out.` : `They're ${kind}s, so leave them out.` },
-      { value: "keep", meaning: isOne ? "It's data, so count it." : "They're data, so count them." },
-    ],
-  };
-}
-
-function hiddenDoubt(lines: readonly number[]): TableDoubt {
-  return {
-    option: "hiddenRows",
-    question: `The workbook hides ${nameLines(lines)}. Do hidden rows count?`,
-    lines,
-    readings: [
-      { value: "keep", meaning: "Count them." },
-      { value: "skip", meaning: "Leave them out." },
-    ],
   };
 }

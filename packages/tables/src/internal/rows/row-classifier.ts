@@ -7,8 +7,18 @@ import { createSums } from "./sums.ts";
 /** A row's role. `total?` and `remark?` may also be data, so the user has to decide. */
 export type Role = "data" | "total" | "total?" | "remark" | "remark?";
 
+/** The signs that a row is a total. */
+export type TotalSigns = {
+  /** Whether only a total has its label. */
+  readonly isUnmistakable: boolean;
+  /** Whether it has a total's label, and the sum of rows above it. */
+  readonly isLabeledSum: boolean;
+  /** Without this, it only has a total's label. */
+  readonly isPlausible: boolean;
+};
+
 /** A row's role if more data follows, and if it's the last. */
-export type Verdict = readonly [inside: Role, atEnd: Role];
+export type Verdict = readonly [inside: Role, atEnd: Role, signs?: TotalSigns];
 
 const DATA: Verdict = ["data", "data"];
 const TOTAL: Verdict = ["total", "total"];
@@ -25,8 +35,8 @@ const TOTAL_WITHIN = new RegExp(
 );
 /** No person or company has such a name, as one may be called Total or Suma. */
 const ONLY_A_TOTAL = /^(?:(?:sub-? ?|grand |sous-)total|(?:gesamt|end|zwischen)?summe|gesamtergebnis|insgesamt)\s*:?$/i;
-/** SAP marks its totals with asterisks. */
-const SUBTOTAL = /^(?:sub-? ?total|sous-total|zwischensumme|\*+$|summe:? \S)/i;
+const SUBTOTAL = /^(?:sub-? ?total|sous-total|zwischensumme|summe:? \S)/i;
+const ASTERISKS = /^\*+$/;
 const GRAND_TOTAL = /^(?:grand total|(?:gesamt|end)?summe\b|gesamtergebnis|insgesamt)/i;
 /** What spreadsheets call the subtotal of a group. */
 const GROUP_TOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal|集計|汇总)$/i;
@@ -76,13 +86,30 @@ export function createRowClassifier(
   let sinceFigure = Number.POSITIVE_INFINITY;
   let proseRows = 0;
   let gaps = 0;
+  let hadStarredTotal = false;
+
+  /** Outside SAP's lists, asterisks more often mask a name or flag a row. SAP's totals begin with one or two. */
+  function classifyStarred(row: RawRow, label: string, lacksText: boolean): Verdict {
+    const { addends } = sums.compare(row);
+    const isMask = label.length > 2;
+    const isPlausible = addends > 0 || (lacksText && (hadStarredTotal || !isMask));
+    const signs = { isUnmistakable: false, isLabeledSum: addends > 0 && hadStarredTotal, isPlausible };
+
+    const isTotal = lacksText && (hadStarredTotal || addends >= (isMask ? 2 : 1));
+    if (!isTotal) return ["data", "data", signs];
+
+    hadStarredTotal = true;
+    sums.restart();
+    return ["total", "total", signs];
+  }
 
   /** @returns Undefined if nothing points to a total. */
   function classifyTotal(row: RawRow, texts: readonly string[]): Verdict | undefined {
     const label = texts.find((text) => /[\p{L}*∑]/u.test(text) && !isNumberCell(text)) ?? "";
     const isKnown = seen.has(label);
     const [, group] = GROUP_TOTAL.exec(label) ?? [];
-    const isSubtotal = SUBTOTAL.test(label) || (group !== undefined && above.includes(group));
+    const isStarred = ASTERISKS.test(label);
+    const isSubtotal = isStarred || SUBTOTAL.test(label) || (group !== undefined && above.includes(group));
     const isCertain = isSubtotal || GRAND_TOTAL.test(label);
     const isAlone = texts.some((text) => TOTAL_ALONE.test(text) && !above.includes(text));
     const isWorded =
@@ -90,6 +117,11 @@ export function createRowClassifier(
     const isStatistic = STATISTIC.test(label) && !isKnown;
     const isAggregate = isStatistic || (AGGREGATE.test(label) && !isKnown);
     const isSparse = rows > 0 && alwaysFilled.some((is, n) => is && (texts[n] ?? "") === "" && !sums.isNumeric(n));
+    if (isStarred && !expected?.hasStarredTotals && !isAlone && countFilledCells(texts) > 1) {
+      const isOnlyText = texts.every((text) => text === label || text === "" || isNumberCell(text));
+      return classifyStarred(row, label, isSparse || isOnlyText);
+    }
+
     if (!isWorded && !isAggregate) {
       if (isKnown || rows < 2) return undefined;
       const { addends, isExact } = sums.compare(row);
@@ -120,7 +152,9 @@ export function createRowClassifier(
     if (verdict === TOTAL && !isSubtotal && rows > 0) sinceTotal = 0;
     // Other figures may follow, under any label.
     if (isStatistic && rows >= 2) sinceFigure = 0;
-    return verdict;
+
+    const isUnmistakable = ONLY_A_TOTAL.test(label) || (isStarred && (addends > 0 || label.length < 3));
+    return [verdict[0], verdict[1], { isUnmistakable, isLabeledSum: addends > 0, isPlausible: verdict[0] !== "data" }];
   }
 
   /** A row with a single cell. */

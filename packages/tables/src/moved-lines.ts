@@ -1,0 +1,32 @@
+// A program's messages count the lines of its copy, but the user edits the original.
+import type { RawRow } from "./internal/formats/split-csv.ts";
+import type { TableReport } from "./report.ts";
+
+/** @param columns The copy's cells, by column. It has no empty rows. */
+export function listMovedLines(
+  rows: readonly RawRow[],
+  columns: readonly (readonly string[])[],
+): NonNullable<TableReport["movedLines"]> {
+  const moved: [number, number][] = [];
+  let copyLine = 2;
+  let shift = 0;
+
+  for (const [at, { line }] of rows.entries()) {
+    const text = columns.map((cells) => cells[at]).join("");
+    if (text === "") continue;
+
+    if (line - copyLine !== shift) moved.push([copyLine, line]);
+    shift = line - copyLine;
+    copyLine += text.split(/\r\n|\r|\n/).length;
+  }
+  return moved;
+}
+
+/** Rewrites the line numbers in a ready program's message to those of the original table. */
+export function toFileLines(message: string, report: Pick<TableReport, "movedLines"> | undefined): string {
+  const { movedLines = [] } = report ?? {};
+  return message.replaceAll(/"[^"\n]*"|(?<=\bline )\d+/g, (match) => {
+    const [copyLine, fileLine] = movedLines.findLast(([start]) => start <= Number(match)) ?? [];
+    return copyLine === undefined || fileLine === undefined ? match : String(Number(match) - copyLine + fileLine);
+  });
+}
