@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { fromUtf8, isQuorateError } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
+import { withFileLines } from "@quorate/sdk/internal/node";
 import { type ConfirmMapping, type LoadedProgram, loadProgram, type TableOptions } from "@quorate/sdk/node";
 import { type TableMapping, writeTable } from "@quorate/tables";
 import { seededRandom } from "@quorate/testkit";
@@ -16,7 +17,7 @@ const SETTINGS: Record<string, Record<string, string>> = {
 
 const read = (name: string): string =>
   readFileSync(new URL(`../../vectors/tables/${name}.csv`, import.meta.url), "utf8");
-const load = (program: string, text: string, table?: TableOptions, confirmMapping?: ConfirmMapping) =>
+const load = (program: string, text: string | Uint8Array, table?: TableOptions, confirmMapping?: ConfirmMapping) =>
   loadProgram(
     { program, settings: SETTINGS[program], files: { "t.csv": text }, table },
     { rehearse: true, confirmMapping },
@@ -122,6 +123,48 @@ test("a mapping stops at a new or missing column, or a new value, and names it",
     /both uses and ignores "Net"/,
   );
   assert.match(await runWith(good, { mapping: { ...mapping, were: {} } as TableMapping }), /isn't a table's mapping/);
+});
+
+test("an answer about one file isn't applied to one that was saved differently", async () => {
+  const german = ["Shop\tSales", "Köln\t1.250", "Bonn\t980"].join("\n");
+  const answers = { decimal: ",", encoding: "windows-1252" } as const;
+  const mapping = (await load("totals", Buffer.from(german, "latin1"), answers)).tables?.[0]?.mapping as TableMapping;
+  const runWith = (text: string, table: TableOptions = { mapping }) => run(load("totals", text, table));
+
+  assert.match(await runWith(german), /Köln.*"1250"/);
+  assert.match(await runWith(german.toUpperCase()), /KÖLN.*"1250"/);
+  assert.match(await runWith(german.replace("1.250", "1,250.5")), /"1250\.5"/);
+
+  const american = german.replace("1.250", '"1,250"');
+  assert.match(await runWith(american), /Does a point or a comma/);
+  assert.match(await runWith(american, { mapping, decimal: "." }), /"1250"/);
+
+  // A mapping from 0.4.0 has no example, so the delimiter tells.
+  const released = { mapping: { ...mapping, decimalExample: undefined } };
+  assert.match(await runWith(german.replaceAll("\t", ";"), released), /"1250"/);
+  assert.match(await runWith(american.replaceAll("\t", ","), released), /Does a point or a comma/);
+
+  const mac = Buffer.from(german.replace("Köln", "M\x9fnchen"), "latin1");
+  assert.match(
+    (await load("totals", mac, { mapping })).notes?.join() ?? "",
+    /read as windows-1252, as the mapping says, but looks like/,
+  );
+});
+
+test("a filter that drops empty cells says so, and a confirmed table gets no warning", async () => {
+  const text = ["group,amount,Status", "Mug,10,paid", "Lamp,95,", "Mug,12,paid"].join("\n");
+  const { notes, tables } = await load("totals", text, { where: { Status: "paid" } });
+  assert.match(notes?.join() ?? "", /1 of its rows because "Status" is empty/);
+  assert.equal((await load("totals", text, { mapping: tables?.[0]?.mapping })).notes, undefined);
+});
+
+test("a program's error names the line of the file, not of its copy", async () => {
+  const pkg = await load(
+    "totals",
+    ["Spring round", "", "group,amount", '"Pa\nrk",12', "", "Pool,9", "Tower,tbd"].join("\n"),
+  );
+  const result = await withFileLines(await runPackage(pkg), pkg.tables);
+  assert.match("diagnostics" in result ? result.diagnostics : "", /line 8\b/);
 });
 
 test(`no job has a column that was neither used, confirmed as ignored, nor named in a warning (seed ${SEED})`, async (t) => {

@@ -188,7 +188,10 @@ test("a reader checks the published table against an announced filter", async (t
   const compare = async () =>
     (await check(certificate, "--rules", rules, "--table", file, "--provider", ...market.providers)).text;
 
-  assert.match(await compare(), /Totals by group [\d.]+\n.*Your table yields .*Rows: 1 counted, 1 left out/s);
+  assert.match(
+    await compare(),
+    /Totals by group [\d.]+\n.*Your table yields .*Rows: 2 in the file: 1 counted \+ 1 left out/s,
+  );
   writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Paid\n");
   assert.match(await compare(), /CERTIFICATE_REFUSED.*doesn't yield the job's data/);
 });

@@ -18,6 +18,7 @@ export type CertificateWording = {
   but(accepted: string, caveats: string): string;
   and(first: string, last: string): string;
   refused?(reason: string): string;
+  incomparable?(reason: string): string;
   unknown?(reason: string): string;
   readonly unanchored?: string;
   /** Why a check stopped. */
@@ -101,6 +102,7 @@ export const certificateWording: Required<CertificateWording> = {
   but: (accepted, caveats) => `${accepted}, but ${caveats}`,
   and: (first, last) => `${first}, and ${last}`,
   refused: (reason) => `Not accepted. ${reason}`,
+  incomparable: (reason) => `Can't compare. ${reason}`,
   unknown: (reason) => `Not known yet. ${reason}`,
   unanchored: "Not known: the chain was not asked whether this result was accepted.",
   reasons: {

@@ -53,7 +53,7 @@ export async function toJobDraft(
   const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
   if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
 
-  const draft = { ...withWork(job, work), hooks: request.frontEnd ?? createWarningHooks(call.warn) };
+  const draft = { ...withWork(job, work), hooks: request.frontEnd ?? createWarningHooks(call.warn, work.pkg.tables) };
   return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
 }
 

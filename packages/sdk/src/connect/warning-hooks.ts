@@ -1,18 +1,22 @@
+import { FailureCause } from "@quorate/core";
 import { requireSuccess } from "../jobs/local-run.ts";
 import type { PrepareHooks } from "../jobs/prepare/types.ts";
-import { explainRunError, findRunWarnings } from "../load/run-warnings.ts";
+import { explainRunError, findRunWarnings, withFileLines } from "../load/run-warnings.ts";
+import type { FileReport } from "../load/types.ts";
 import { warnAboutTrial } from "./batch.ts";
 
 /** Reports on the local run before payment, for a call that has no front end to do so. */
-export function createWarningHooks(warn: (message: string) => void): PrepareHooks {
+export function createWarningHooks(warn: (message: string) => void, tables?: readonly FileReport[]): PrepareHooks {
   return {
     async showPreview(pkg, fit) {
-      const { result } = await fit();
+      const fitted = await fit();
+      const result = await withFileLines(fitted.result, tables);
       for (const warning of await findRunWarnings(pkg, result)) warn(warning);
       if (result.kind !== "failed") return;
 
       const versions = await explainRunError(pkg, result.diagnostics);
       if (versions !== undefined) requireSuccess({ ...result, diagnostics: `${versions}\n${result.diagnostics}` });
+      if (result.cause === FailureCause.NonZeroExit && tables !== undefined) requireSuccess(result);
     },
 
     async showTrial(_tasks, run) {

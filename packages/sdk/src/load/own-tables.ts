@@ -1,8 +1,16 @@
 import { isUtf8 } from "node:buffer";
 import { FatalError, ownFiles, utf8 } from "@quorate/core";
-import { type Answers, openText, readCells, selectColumns, TableProblem, writeTable } from "@quorate/tables";
+import {
+  type Answers,
+  describeGuessedLines,
+  openText,
+  readCells,
+  selectColumns,
+  TableProblem,
+  writeTable,
+} from "@quorate/tables";
 import { resolveAmbiguities } from "./table-ambiguities.ts";
-import type { AskAboutTable, FileReport, LoadedProgram, OptionSpelling } from "./types.ts";
+import type { FileReport, LoadContext, LoadedProgram } from "./types.ts";
 import { TEXT, WORKBOOK } from "./warnings.ts";
 
 /**
@@ -13,7 +21,7 @@ import { TEXT, WORKBOOK } from "./warnings.ts";
 export async function withConvertedCopies(
   pkg: LoadedProgram,
   reading: Answers,
-  { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
+  { ask, spelling, released }: Pick<LoadContext, "ask" | "spelling" | "released">,
 ): Promise<LoadedProgram> {
   const unused = new Set(Object.entries(reading).flatMap(([name, value]) => (value === undefined ? [] : name)));
 
@@ -29,9 +37,13 @@ export async function withConvertedCopies(
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
 
+      const expected = { columns: [], canAsk: ask !== undefined, hasStarredTotals: released && true };
       const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
       const { columns, rows, report } = await resolveAmbiguities(settling, async (answers) => {
-        const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), { ...answers, name });
+        const { table, report } = selectColumns(await readCells(bytes, { ...answers, name, expected }), {
+          ...answers,
+          name,
+        });
         return { ...table, report };
       });
 
@@ -40,6 +52,7 @@ export async function withConvertedCopies(
       files.set(copy, utf8(writeTable([columns, ...rows])));
       if (manifest.stdin === name) manifest = { ...manifest, stdin: copy };
       notes.push(`The program gets the sheet "${reading.sheet}" of ${name} as ${copy}.`);
+      notes.push(...describeGuessedLines(name, report, spelling.answer));
       if (report.headerLine === 0) notes.push(`${copy} begins with the added heading ${columns.join(",")}.`);
       for (const option of unused) if (option !== "encoding" && option !== "delimiter") unused.delete(option);
     } else if (reading.encoding !== undefined && TEXT.test(name)) {

@@ -11,12 +11,16 @@ import {
   requireTableSize,
   reviewMapping,
 } from "@quorate/tables";
-import { encodeTableRecord, getFormatOptions, type PreparedFile } from "../tables/record.ts";
+import { getFormatOptions } from "../tables/record.ts";
+import { encodeTableRecord, type PreparedFile } from "../tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
+import { checkSavedEncoding } from "./saved-encoding.ts";
+import { PLACEHOLDERS } from "./seed-placeholders.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import { resolveTableOptions } from "./table-options.ts";
-import type { FileReport, LoadContext, LoadedProgram, OptionSpelling, TableOptions } from "./types.ts";
+import { adviseConfirming, describeGuess, listTableWarnings } from "./table-warnings.ts";
+import type { FileReport, LoadContext, LoadedProgram, TableOptions } from "./types.ts";
 
 const refuse: AmbiguityOptions["refuse"] = (message, options, doubt) =>
   doubt?.option === "column"
@@ -74,13 +78,14 @@ export async function withPreparedTables(
         `the heading ${headings}, plain numbers and no other lines.`
       : undefined;
     const asking = { file, answers: isExtra ? { settings } : typed, ask, spelling, refuse, advice };
-    const { input, options } = await readForProgram(bytes, program, asking, context);
+    const { warnings, ...result } = await readForProgram(bytes, program, asking, context);
 
+    const { input, options } = result;
     const { isCopy, report } = input;
     const renamed = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
     const own = files.has(renamed) ? name : renamed;
     prepared.set(own, input.bytes);
-    read.push({ file: own, original: bytes, options, input });
+    read.push({ file: own, original: bytes, ...result });
 
     const warning = describeGuess(file, input, advice ?? adviseConfirming(spelling));
     const unconfirmed = input.unconfirmed && { ...input.unconfirmed, warning };
@@ -88,13 +93,7 @@ export async function withPreparedTables(
     if (unconfirmed !== undefined) notes.push(warning);
 
     added = { ...added, ...input.settings };
-    if (isCopy)
-      notes.push(
-        `The program gets a copy of ${file} with only the lines and columns used. ` +
-          "It has its own SHA-256 and line numbers.",
-      );
-    else if (report.unused.length > 0)
-      notes.push(`${file} is sent as it is, so providers also see the columns that aren't used.`);
+    notes.push(...warnings, ...listTableWarnings(file, result, spelling));
   }
   const missing = Object.fromEntries(Object.entries(added).filter(([name]) => settings[name] === undefined));
   const pkg = {
@@ -104,7 +103,8 @@ export async function withPreparedTables(
     ...(tables.length === 0 ? {} : { tables }),
   };
   // Somebody else's program could read the note, or have its random numbers changed by it.
-  const hasTables = read.length > 0 || files.size === 1;
+  const isForRules = files.size === 1 && context.tasks === undefined;
+  const hasTables = read.length > 0 || isForRules;
   const isRecorded = hasTables && programOfHash(program.sha256) !== undefined;
   return isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
 }
@@ -115,29 +115,59 @@ async function readForProgram(
   program: Program,
   asking: AmbiguityOptions & { readonly answers: PrepareOptions },
   { confirmMapping: confirm, released }: LoadContext,
-): Promise<Pick<PreparedFile, "input" | "options">> {
+): Promise<Omit<PreparedFile, "file" | "original"> & { readonly warnings: readonly string[] }> {
   const {
     file: name,
     answers: { settings },
   } = asking;
   let { mapping } = asking.answers;
 
-  const { input, options } = await resolveAmbiguities(asking, async (answers) => {
+  const saved = asking.answers.encoding === undefined ? mapping?.encoding : undefined;
+  const { applies = true, likelier } = saved === undefined || released ? {} : await checkSavedEncoding(bytes, saved);
+  const expected = {
+    ...expectTable(program, settings),
+    canAsk: asking.ask !== undefined,
+    hasStarredTotals: released && true,
+  };
+
+  const { input, options, cells } = await resolveAmbiguities(asking, async (answers) => {
     const given = { ...answers, name };
-    const read = await readCells(bytes, { ...given, expected: expectTable(program, settings) });
+    const read = await readCells(bytes, {
+      ...given,
+      encoding: given.encoding ?? (applies ? saved : undefined),
+      expected,
+    });
     const cells = { ...read, release: released?.version };
 
     if (confirm !== undefined && mapping === undefined) {
       const settled = tryWithoutMapping(cells, program, given);
-      if (settled !== undefined) return { ...settled, options: given };
+      if (settled !== undefined) return { ...settled, options: given, cells };
       mapping = await confirm(name, reviewMapping(cells, program, given));
     }
 
     const options = { ...given, mapping };
-    return { ...prepareTable(cells, program, options), options };
+    return { ...prepareTable(cells, program, options), options, cells };
   });
   if (input === undefined) throw new Error("An unambiguous table always has an input.");
-  return { input, options };
+
+  const hidesColumns =
+    !input.isCopy && input.report.unused.length > 0 && !released && !mayUseWholeFile(program, settings);
+  const copy = hidesColumns ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
+
+  const advice = `Check its letters, and add ${asking.spelling.option("encoding", likelier)} if they're wrong.`;
+  const warnings = likelier
+    ? [`${name} is read as ${saved}, as the mapping says, but looks like ${likelier}. ${advice}`]
+    : [];
+  return { input: copy ?? input, options, hasOtherEncoding: !applies && options.encoding === undefined, warnings };
+}
+
+/**
+ * A draw depends on its file's hash, and one with a given seed must keep its winners. A published program may read
+ * columns that it doesn't describe.
+ */
+function mayUseWholeFile({ options, columns }: Program, settings: PrepareOptions["settings"] = {}): boolean {
+  const hasSeed = options.some(({ name, comesLater }) => comesLater && settings[name] !== PLACEHOLDERS[comesLater]);
+  return hasSeed || columns.every(({ holds }) => holds === undefined);
 }
 
 /** Undefined if a person has to see the mapping. That includes a refusal, which another role or a filter may resolve. */
@@ -153,25 +183,6 @@ function tryWithoutMapping(cells: Cells, program: Program, options: PrepareOptio
     if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || cells.rows.length === 0) throw error;
     return undefined;
   }
-}
-
-function describeGuess(file: string, { unconfirmed, mapping }: PreparedFile["input"], advice: string): string {
-  const { guessed = [], ignored = [] } = unconfirmed ?? {};
-  const roles = guessed.map(({ column, as }) => `"${column}" as ${as}`);
-  if (mapping.ranking?.layout === "ranks") roles.push("and 1 as the best rank");
-
-  return [
-    `Nobody confirmed how ${file} is read.`,
-    ...(roles.length === 0 ? [] : [`Guessed: ${roles.join(", ")}.`]),
-    ...(ignored.length === 0 ? [] : [`Ignored: ${ignored.map((column) => `"${column}"`).join(", ")}.`]),
-    advice,
-  ].join(" ");
-}
-
-function adviseConfirming(spelling: OptionSpelling): string {
-  return spelling === SOURCE_SPELLING
-    ? "Check the mapping in the result's tables, and pass it as table.mapping."
-    : `Confirm it once with job preview in a terminal, and pass the saved file with ${spelling.option("mapping")}.`;
 }
 
 /** @throws FatalError `USAGE_FILE` for a table that is too large, before any is parsed. */

@@ -1,7 +1,9 @@
+import { parse } from "node:path";
 import { type Package, programHashOf } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import type { RunResult } from "@quorate/sandbox";
 import { importRuntimes } from "./package-files.ts";
+import type { FileReport } from "./types.ts";
 
 const LOG_OMITTED =
   "Lines from console.log are left out of the result, because the script also prints, exports a result or writes a " +
@@ -13,6 +15,18 @@ export async function findRunWarnings(pkg: Package, result: RunResult): Promise<
   // Ready programs log a summary on purpose.
   if (result.wasLogOmitted) return programOfHash(programHashOf(pkg)) === undefined ? [LOG_OMITTED] : [];
   return (await importRuntimes())?.findOutputWarnings(pkg, result.output) ?? [];
+}
+
+/** Gives a ready program's error the line numbers of the user's file, and not those of its copy. */
+export async function withFileLines(result: RunResult, tables: readonly FileReport[] = []): Promise<RunResult> {
+  if (result.kind !== "failed" || tables.length === 0) return result;
+
+  const { toFileLines } = await import("@quorate/tables");
+  const isNamed = ({ file }: FileReport): boolean => result.diagnostics.includes(`${parse(file).name}.`);
+  return {
+    ...result,
+    diagnostics: toFileLines(result.diagnostics, tables.length === 1 ? tables[0] : tables.find(isNamed)),
+  };
 }
 
 /** A sentence that names the interpreter's versions, if they may be why a local run failed. */

@@ -25,7 +25,9 @@ export function resolveTableOptions(table: TableOptions, { option }: OptionSpell
   }
 
   const mapping = parseTableMapping(typeof given === "string" ? readMappingFile(given) : given);
-  return { ...answers, ...getFormatOptions({ ...answers, mapping }), mapping };
+  // These three only apply to a file that was saved like the one that they were given for.
+  const { encoding, decimal, dates, ...format } = getFormatOptions({ ...answers, mapping });
+  return { ...answers, ...format, mapping };
 }
 
 function readMappingFile(path: string): unknown {

@@ -12,7 +12,7 @@ import { listRunnableData } from "./data-as-code.ts";
 import { formatEngine, isCurrentEngine } from "./engines.ts";
 import { type AnnouncedDraw, differsOnlyInTable, getRulesHash } from "./hash-rules.ts";
 import { findUnmetRule } from "./requirements.ts";
-import { listTableHashes } from "./table-rules.ts";
+import { findTableCoverage, listTableHashes, type TableCoverage } from "./table-rules.ts";
 import type { RulesWording, RuleTopic } from "./wording.ts";
 
 /** A choice of the requester's that the reader didn't require. */
@@ -41,6 +41,7 @@ export type RuleFindings = {
   readonly met: readonly string[];
   /** The required hash covers every choice about the job's table. */
   readonly isReadingRequired?: boolean;
+  readonly tableCoverage?: TableCoverage | undefined;
   /** It covers some, but they're hidden with the data. */
   readonly isReadingHidden?: boolean;
   readonly facts: readonly CertificateFact<string>[];
@@ -70,19 +71,23 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
   const isUnnamed = differsOnlyInTable(getRulesHash(job), wanted);
   const announced = isUnnamed ? undefined : findAnnouncedDraw(job, accepts.chainId, requester);
   const base = getRulesHash(job, announced);
-  const hashes: readonly string[] = isWhole && program.kind === "ready" ? listTableHashes(job, base) : [base];
+  const hasTable = isWhole && program.kind === "ready";
+  const hashes = hasTable ? listTableHashes(job, base) : [base];
   const hash = isWhole || program.kind === "ready" ? hashes[0] : undefined;
 
   const isReadingHidden =
     !isWhole && wanted !== base && differsOnlyInTable(base, wanted) && readDataNote(job) !== undefined;
-  if (wanted !== undefined && !hashes.includes(wanted) && !isReadingHidden) return wording.unmet.rules;
+  const tableCoverage = hasTable && wanted !== undefined ? findTableCoverage(job, base, wanted) : undefined;
+  const isMet = wanted === undefined || wanted === base || tableCoverage !== undefined || isReadingHidden;
+  if (!isMet) return wording.unmet.rules;
 
   const implied =
     wanted === undefined ? accepts : { ...accepts, program: program.sha256, draw: accepts.draw ?? announced?.name };
   return {
     accepts: implied,
     met,
-    isReadingRequired: isWhole && wanted === hash,
+    isReadingRequired: tableCoverage === "all" || tableCoverage === "allButSkips",
+    tableCoverage,
     isReadingHidden,
     facts: listRuleFacts(job, wanted ?? hash, wording),
     listCaveats: (draw) => [...listRuleCaveats(job, draw, { ...parameters, accepts: implied })],

@@ -2,7 +2,13 @@ import { canonicalJson, FatalError, type Package, utf8 } from "@quorate/core";
 import { type Address, type Hex, sha256 } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { parseDrawName } from "../draws/draw-name.ts";
-import { isPlainReading, normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
+import {
+  isPlainReading,
+  listSkipHashes,
+  normalizeChoices,
+  readTableRecord,
+  type TableChoices,
+} from "../tables/record.ts";
 import { type IdentifiedJob, listDataFiles, listRules } from "./coverage.ts";
 import { listRunnableData } from "./data-as-code.ts";
 
@@ -59,16 +65,31 @@ export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw): Hex {
 
 /** In hex digits. */
 const SHARED_SUFFIX = 24;
+const MAPPING_SUFFIX = 40;
 
 /**
  * Extends a rules hash to how a table is read. The first 20 bytes cover everything. The last 12 stay, so that a
- * certificate that hides its data, and with it the mapping, still proves the other rules.
+ * certificate that hides its data, and with it the mapping, still proves the other rules. If filters say what they
+ * skip, the first 12 bytes cover that too, and the others are those of 0.4.0's hash, which didn't.
  */
 export function addTableRules(hash: Hex, choices: TableChoices): Hex {
   if (isPlainReading(choices)) return hash;
 
   const rules = { format: "quorate/table-rules/v1", hash, table: normalizeChoices(choices) };
-  return (sha256(utf8(canonicalJson(rules))).slice(0, -SHARED_SUFFIX) + hash.slice(-SHARED_SUFFIX)) as Hex;
+  const mapped = replacePrefix(rules, SHARED_SUFFIX);
+
+  const skipped = listSkipHashes(choices);
+  const skipRules = { format: "quorate/skip-rules/v1", hash: mapped, skipped };
+  return skipped === undefined ? mapped : replacePrefix(skipRules, MAPPING_SUFFIX);
+}
+
+function replacePrefix(rules: { readonly hash: Hex }, suffix: number): Hex {
+  return (sha256(utf8(canonicalJson(rules))).slice(0, -suffix) + rules.hash.slice(-suffix)) as Hex;
+}
+
+/** Whether two hashes differ at most in the values that filters skip. */
+export function differsOnlyInSkips(hash: string, other: string): boolean {
+  return hash.slice(-MAPPING_SUFFIX) === other.slice(-MAPPING_SUFFIX);
 }
 
 /** Whether two hashes differ at most in how a table is read. */

@@ -122,7 +122,7 @@ test("what a certificate hides meets no requirement", async () => {
   const [script, election] = [await loadScript("main.js"), await loadElection({})];
   const rules = hashRules(election).hash;
   assert.equal(await check(election, { rules }, "program"), "the data is hidden");
-  assert.match(await check(script, { rules: hashRules(script).hash }, "program"), /^Not accepted/);
+  assert.match(await check(script, { rules: hashRules(script).hash }, "program"), /^Can't compare/);
   for (const accepts of [{ rules }, { settings: {} }, { args: [] }, { engine: "quickjs@0.32.0+8" }, { notBefore: 0 }])
-    assert.match(await check(election, accepts, "result"), /^Not accepted/);
+    assert.match(await check(election, accepts, "result"), /^Can't compare/);
 });

@@ -3,22 +3,52 @@ import { extraFiles, settingsOf } from "@quorate/programs";
 import type { Hex } from "viem";
 import { normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
 import { getReadyProgram, type IdentifiedJob } from "./coverage.ts";
-import { addTableRules } from "./hash-rules.ts";
+import { addTableRules, differsOnlyInSkips, differsOnlyInTable } from "./hash-rules.ts";
+
+/**
+ * How much of a job's reading a rules hash covers:
+ *
+ * - `all`: every choice.
+ * - `allButSkips`: the same, but it doesn't say which values filters skip.
+ * - `some`: it leaves choices open, or skips other values.
+ * - `unknown`: it may have a filter that the job keeps private.
+ */
+export type TableCoverage = "all" | "allButSkips" | "some" | "unknown";
 
 /**
  * Lists the rules hashes that a job with a ready program meets. The first covers every choice about its table. The
- * others leave some open: one has the options that the job began with, and one none, as in earlier releases.
+ * others leave some open: the answers about one file, those given after the job began, or all, as in earlier releases.
  *
  * @param base The hash of its other rules.
  */
 export function listTableHashes(job: IdentifiedJob, base: Hex): readonly Hex[] {
+  const { choices, options } = readChoices(job);
+  const { keepLines, skipLines, ...anyLines } = choices;
+  const { encoding, delimiter, sheet, header, decimal, dates, hiddenRows, ...anyFile } = anyLines;
+
+  const met = [choices, anyLines, anyFile, ...(followsOptions(choices, options) ? [options] : [])];
+  return [...met.map((each) => addTableRules(base, each)), base];
+}
+
+/** Undefined if the job has other rules than the wanted ones. */
+export function findTableCoverage(job: IdentifiedJob, base: Hex, wanted: string): TableCoverage | undefined {
+  const { choices } = readChoices(job);
+  if (wanted === addTableRules(base, choices)) return "all";
+  if (wanted === addTableRules(base, { ...choices, skipHashes: undefined })) return "allButSkips";
+
+  const hashes = listTableHashes(job, base);
+  const hasFilter = choices.where !== undefined;
+  if (hashes.some((hash) => hash === wanted || (hasFilter && differsOnlyInSkips(hash, wanted)))) return "some";
+
+  return choices.privateFilters !== undefined && differsOnlyInTable(base, wanted) ? "unknown" : undefined;
+}
+
+function readChoices(job: IdentifiedJob): Record<"choices" | "options", TableChoices> {
   const { options = {}, tables = [] } = readTableRecord(job) ?? {};
   const extras = extraFiles(getReadyProgram(job), settingsOf(job.program.args)).map(({ file }) => file);
   const main = [...job.files.keys()].find((name) => name !== job.program.file && !extras.includes(name));
   const choices = main === undefined ? options : (tables.find(({ file }) => file === main)?.choices ?? {});
-
-  const met = followsOptions(choices, options) ? [choices, options] : [choices];
-  return [...met.map((each) => addTableRules(base, each)), base];
+  return { choices, options };
 }
 
 function followsOptions(choices: TableChoices, { columns = {}, ...others }: TableChoices): boolean {

@@ -22,6 +22,10 @@ const mapping = {
   ignore: ["Remark"],
 } as const;
 
+const withSkip = (skip: string[] | undefined) => ({ ...mapping, where: { Status: { keep: ["Paid"], skip } } });
+/** What 0.4.0 announced for that mapping, whatever it skipped. */
+const RELEASED_HASH = "0xa7aa88355d665c4b058ba5071851d9f2870ccae1ef506459cf0ac93ad121956f";
+
 const load = (table: TableOptions, text = GIFTS) =>
   loadProgram({ program: "totals@1.2", files: { "t.csv": text }, table });
 const announce = async (table: TableOptions) => hashRules(await loadProgram({ program: "totals@1.2", table })).hash;
@@ -46,7 +50,7 @@ test("a certificate with the data says which columns and how many rows were left
   assert.match(facts["Original table"] ?? "", /says the requester/);
   assert.deepEqual(
     [facts["Columns left out"], facts["Only rows with"], facts.Rows],
-    ['"Remark"', '"Status" = "Paid"', "2 counted, 1 left out"],
+    ['"Remark"', '"Status" = "Paid"', "3 in the file: 2 counted + 1 left out (1 by a filter)"],
   );
   assert.doesNotMatch(JSON.stringify(checked), /Refunded/);
 });
@@ -88,7 +92,8 @@ test("the rules hash covers the mapping and every table option, and never change
   const hashes = await Promise.all(Object.entries(all).map(([name, value]) => announce({ [name]: value })));
   const noTotals = hashRules(await loadProgram({ program: "totals@1.2", settings: { "total-line": "data" } })).hash;
   assert.equal(new Set([...hashes, noTotals, await announce({})]).size, hashes.length + 2);
-  assert.equal(hashes[0], "0xa7aa88355d665c4b058ba5071851d9f2870ccae1ef506459cf0ac93ad121956f");
+  assert.equal(await announce({ mapping: withSkip(undefined) }), RELEASED_HASH);
+  assert.equal(hashes[0], "0x251621eb8bd0438fb60da4721851d9f2870ccae1ef506459cf0ac93ad121956f");
 });
 
 test("a hash that leaves choices open is accepted with a caveat, and other choices are refused", async () => {
@@ -150,4 +155,75 @@ test("a run is the same with and without its note, so an update doesn't pay for 
 
   const pkg = await load({ mapping });
   assert.deepEqual(identify(pkg), identify(withDataNote(pkg, undefined)));
+});
+
+async function getLeftOut(pkg: Package, table: string): Promise<string | undefined> {
+  return (await check(pkg, { table: utf8(table) })).ruleFacts?.find(({ id }) => id === "tableLeftOut")?.text;
+}
+
+test("rows with a value that wasn't announced are never green, however the job words its filter", async () => {
+  const text = `${GIFTS}South,70,P\u0430id,d\nSouth,5,P\u0430id,e\n`;
+  const [rules, table] = [await announce({ mapping }), utf8(text)];
+  const open = await load({ mapping: withSkip(undefined) }, text);
+  const longer = await load({ mapping: withSkip(["Refunded", "P\u0430id"]) }, text);
+
+  assert.equal(await judge(open, { rules, table }), "tableChosen");
+  assert.equal(await judge(longer, { rules, table }), "tableChosen");
+  assert.equal(await judge(await load({ mapping }), { rules, table }), "tableRows");
+  assert.equal(await judge(longer, { rules: RELEASED_HASH, table }), "tableRows");
+  assert.equal(await getLeftOut(open, text), '"Status" = "P\\u{430}id" (2); "Status" = "Refunded" (1)');
+});
+
+test("a hash that 0.4.0 announced still fits its mapping", async () => {
+  assert.equal(await judge(await load({ mapping }), { rules: RELEASED_HASH }), "");
+});
+
+test("an invisible character doesn't make another value", async () => {
+  const pkg = await load({ mapping }, GIFTS.replace("45,Paid", "45,Paid\u200b"));
+  assert.equal(pkg.tables?.[0]?.rows, 2);
+});
+
+test("a row that is dropped as a total is only green if its line was announced", async () => {
+  const text = ["Sales", "", "group,amount", "A,60", "B,45", "Subtotal,7", ""].join("\n");
+  const [pkg, rules] = [await load({}, text), await announce({})];
+  const lying = withDataNote(pkg, readDataNote(pkg)?.replace('"total"', '"empty"'));
+  assert.equal(await judge(pkg, { rules }), "tableRows");
+  assert.equal(await judge(lying, { rules, table: utf8(text) }), "tableRows");
+  assert.equal(await getLeftOut(pkg, text), "line 1 as a title; line 6 as a total");
+
+  const options = { skipLines: [6] };
+  assert.equal(await judge(await load(options, text), { rules: await announce(options), table: utf8(text) }), "");
+});
+
+test("one person can be left out, and a reader with the file sees who", async () => {
+  const picked = { ...mapping, where: { ...mapping.where, Remark: { keep: ["a", "b"], skip: ["c"] } }, ignore: [] };
+  const [pkg, table] = [await load({ mapping: picked }), utf8(GIFTS)];
+  assert.equal(await judge(pkg, { rules: await announce({ mapping }), table }), "tableRows");
+  assert.equal(await judge(pkg, { rules: await announce({ mapping: picked }), table }), "tableRows,tableChosen");
+  assert.match((await getLeftOut(pkg, GIFTS)) ?? "", /"Remark" = "c" \(1\)/);
+});
+
+test("a file that was saved differently meets the announced mapping", async () => {
+  const saved = { ...mapping, encoding: "windows-1252", decimal: "," } as const;
+  const text = GIFTS.replace("South,45", "Süd,45.5");
+  const accepts = { rules: await announce({ mapping: saved }), table: utf8(text) };
+  assert.equal(await judge(await load({ mapping: saved }, text), accepts), "");
+});
+
+test("what can't be compared is told apart from what differs", async () => {
+  const [pkg, rules] = [await load({ mapping }), await announce({ mapping })];
+  const cases: [Partial<CertificateAccepts>, CertificateShows, RegExp][] = [
+    [{ table: pkg.files.get("t.csv") }, "everything", /^Can't compare.*own copy/],
+    [{ table: utf8(GIFTS) }, "program", /^Can't compare.*doesn't show its data/],
+    [{ rules }, "result", /^Can't compare.*hidden/],
+    [{ program: "totals" }, "result", /^Can't compare.*doesn't show its program/],
+    [{ table: utf8(GIFTS.replace("60", "61")) }, "everything", /^Not accepted/],
+    [{ program: "draw" }, "program", /^Not accepted/],
+  ];
+
+  for (const [accepts, shows, expected] of cases) {
+    const { verdict, sentence, isIncomparable = false } = await check(pkg, accepts, shows);
+    assert.match(sentence, expected);
+    assert.deepEqual([verdict, isIncomparable], ["refused", sentence.startsWith("Can't")]);
+  }
 });

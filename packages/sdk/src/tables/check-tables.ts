@@ -5,11 +5,15 @@ import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { CertificateFact } from "../certificates/facts.ts";
 import { decodeOrigins } from "../origins/recipe.ts";
 import { getReadyProgram, type IdentifiedJob, normalizeSetting } from "../rules/coverage.ts";
-import { isPlainReading, type RecordedTable, readTableRecord, type TableChoices } from "./record.ts";
+import type { TableCoverage } from "../rules/table-rules.ts";
+import { describeChoices } from "./describe-choices.ts";
+import { describeLeftOut, describeRows, hasPickedRows, hasUnannouncedValues } from "./left-out.ts";
+import { isPlainReading, type RecordedTable, readTableRecord } from "./record.ts";
 import { inspectData, type JobTable, rereadOriginal } from "./reread.ts";
-import type { TableWording } from "./wording.ts";
+import { type TableWording, tableWording } from "./wording.ts";
+import { recordTable } from "./write-record.ts";
 
-type Reason = keyof TableWording["caveats"];
+type Reason = keyof TableWording["caveats"] | "tableRows";
 
 /** What a check found out about a job's tables. */
 export type TableFindings = {
@@ -25,10 +29,16 @@ type TableCheck = {
   readonly published: Uint8Array | undefined;
   /** Whether the reader's rules hash covers every choice about the main table. */
   readonly isReadingRequired: boolean;
-  readonly wording: TableWording;
+  readonly coverage?: TableCoverage | undefined;
+  readonly wording: Required<TableWording>;
 };
 
-type Finding = { readonly reason: Reason | undefined; readonly facts: TableFindings["facts"] };
+type Finding = { readonly reasons: readonly (Reason | undefined)[]; readonly facts: TableFindings["facts"] };
+
+/** Adds the English texts that a translation for an earlier release lacks. */
+export function completeWording(wording: TableWording): Required<TableWording> {
+  return { leftOut: { ...tableWording.leftOut, sum: wording.rows }, ...wording };
+}
 
 /**
  * Checks how a job's data came from its tables.
@@ -36,7 +46,7 @@ type Finding = { readonly reason: Reason | undefined; readonly facts: TableFindi
  * @returns The findings, or why the certificate isn't accepted.
  */
 export async function checkTables(parameters: TableCheck): Promise<TableFindings | string> {
-  const { job, published, wording } = parameters;
+  const { job, published, coverage, wording } = parameters;
   const record = job.program.kind === "ready" ? readTableRecord(job) : { tables: [] };
   if (record === undefined) return wording.unmet.unreadable;
 
@@ -56,11 +66,12 @@ export async function checkTables(parameters: TableCheck): Promise<TableFindings
     findings.push(found);
   }
 
-  const reasons = new Set(findings.flatMap(({ reason }) => reason ?? []));
+  const reasons = new Set(findings.flatMap(({ reasons }) => reasons.flatMap((reason) => reason ?? [])));
+  const caveats = { ...wording.caveats, tableRows: wording.leftOut.caveat };
   return {
-    met: published === undefined ? [] : [wording.met],
+    met: [...(coverage === "unknown" ? [wording.leftOut.privateFilter] : []), ...(published ? [wording.met] : [])],
     facts: findings.flatMap(({ facts }) => facts),
-    caveats: [...reasons].map((reason) => ({ id: "typedChoice", reason, ...wording.caveats[reason] })),
+    caveats: [...reasons].map((reason) => ({ id: "typedChoice", reason, ...caveats[reason] })),
   };
 }
 
@@ -88,22 +99,26 @@ function isExtra({ file, program, settings }: JobTable): boolean {
 async function checkTable(
   table: JobTable,
   claimed: RecordedTable | undefined,
-  { published, isReadingRequired, wording }: TableCheck,
+  { published, isReadingRequired, coverage, wording }: TableCheck,
 ): Promise<Finding | string> {
   const isOwnOriginal = claimed?.original === sha256(table.bytes).slice(2);
   const original = published ?? (isOwnOriginal ? table.bytes : undefined);
-  const verified = original && (await rereadOriginal(table, original, claimed?.choices));
+  const isOwnCopy =
+    claimed !== undefined && !isOwnOriginal && published !== undefined && equalBytes(published, table.bytes);
+  const read = original && (await rereadOriginal(table, original, claimed));
+  const verified = read && recordTable(read);
 
   // Such a job has the reader's file, and the inspection below says what's wrong with it.
   const isSentAsItIs = claimed === undefined && original !== undefined && equalBytes(original, table.bytes);
   if (original !== undefined && verified === undefined && !isSentAsItIs) {
     if (published === undefined) return wording.unmet.untrue;
+    if (isOwnCopy) return wording.leftOut.ownCopy;
     return claimed === undefined ? wording.unmet.unrecorded : wording.unmet.differs;
   }
 
   const spare = verified === undefined ? await inspectData(table, claimed?.choices) : [];
   const known = verified ?? claimed;
-  const choices = known?.choices ?? { ignore: spare ?? [] };
+  const choices = (claimed ?? verified)?.choices ?? { ignore: spare ?? [] };
 
   const getReason = (): Reason | undefined => {
     if (spare === undefined) return "tableUnsafe";
@@ -114,43 +129,29 @@ async function checkTable(
     const isExplained = claimed?.choices.hasNoTotals === true || keepsLines;
     if ((countsTotals || keepsLines) && !(isExplained && isReadingRequired)) return "tableTotals";
 
-    if (isPlainReading(choices) || (isReadingRequired && claimed !== undefined)) return undefined;
+    const isPlain = isPlainReading(choices) && coverage !== "unknown";
+    if (isPlain || (isReadingRequired && claimed !== undefined)) return undefined;
     return claimed?.isConfirmed === true ? "tableChosen" : "tableGuessed";
   };
+
+  // Without a hash for the filter, the verdict already says that the requester chose it.
+  const announced = coverage === "allButSkips" ? {} : choices;
+  const hasOtherValues = isReadingRequired && read !== undefined && hasUnannouncedValues(read, announced);
+  const isPicked = [claimed, verified && { ...verified, choices }].some(
+    (one) => one !== undefined && hasPickedRows(one),
+  );
 
   const remark = claimed !== undefined && known?.original !== claimed.original ? ` ${wording.otherFile}` : "";
   const texts = {
     ...(known && { tableOriginal: wording.original(known.original, verified !== undefined) + remark }),
-    ...describeChoices(choices),
-    ...(known && { tableRows: wording.rows(known.rows, known.leftOut) }),
+    ...describeChoices(choices, claimed?.stale),
+    ...(known && { tableRows: describeRows(known, wording.leftOut) }),
+    ...(read && { tableLeftOut: describeLeftOut(read, wording.leftOut) }),
   };
+  const labels = { ...wording.facts, ...wording.leftOut.facts };
   const suffix = isExtra(table) ? ` (${table.file})` : "";
   const facts = Object.entries(texts)
     .filter(([, text]) => text !== "")
-    .map(([id, text]) => ({ id, label: wording.facts[id as keyof typeof texts] + suffix, text: visibleText(text) }));
-  return { reason: getReason(), facts };
-}
-
-/** Names and values are quoted, because the requester could phrase them to look like a verdict. */
-function describeChoices(
-  choices: TableChoices,
-): Record<"tableColumns" | "tableIgnored" | "tableFilter" | "tableOptions", string> {
-  const { columns = {}, ranking, unique, where = {}, ignore = [], ...options } = choices;
-  const quote = (names: readonly string[]): string => names.map((name) => JSON.stringify(name)).join(", ");
-  const roles = [
-    ...(ranking === undefined ? [] : [`${quote(ranking.columns)} → ${ranking.layout}`]),
-    ...Object.entries(columns).map(([own, name]) => `${quote([name])} → ${/^\w+$/.test(own) ? own : quote([own])}`),
-    ...(unique === undefined ? [] : [`${quote([unique])} → unique`]),
-  ];
-
-  return {
-    tableColumns: roles.join("; "),
-    tableIgnored: quote(ignore),
-    tableFilter: Object.entries(where)
-      .map(([column, { keep }]) => `${quote([column])} = ${quote(keep)}`)
-      .join("; "),
-    tableOptions: Object.entries(options)
-      .flatMap(([name, value]) => (value === undefined ? [] : `${name}=${JSON.stringify(value)}`))
-      .join(" "),
-  };
+    .map(([id, text]) => ({ id, label: labels[id as keyof typeof texts] + suffix, text: visibleText(text) }));
+  return { reasons: [isPicked || hasOtherValues ? "tableRows" : undefined, getReason()], facts };
 }

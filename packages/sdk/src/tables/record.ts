@@ -1,6 +1,7 @@
 // What a job says about the tables that its data was made from. It travels as the package's data note.
-import { FatalError, type Package, readDataNote, readJson } from "@quorate/core";
-import type { PreparedTable, PrepareOptions, ReadOptions, TableMapping } from "@quorate/tables";
+import { FatalError, type Package, readDataNote, readJson, utf8 } from "@quorate/core";
+import { normalizeName } from "@quorate/programs";
+import type { LEFT_OUT_REASONS, LineFilter, PrepareOptions, ReadOptions, TableMapping } from "@quorate/tables";
 import { sha256 } from "viem";
 import * as z from "zod";
 
@@ -9,6 +10,10 @@ export type TableChoices = Partial<Omit<TableMapping, "version">> &
   Pick<ReadOptions, "keepLines" | "skipLines"> & {
     /** The requester typed `total-line=data`, so no line is a total. */
     readonly hasNoTotals?: true | undefined;
+    /** By column, the hashes of the values that its filter skips. */
+    readonly skipHashes?: Readonly<Record<string, readonly string[]>> | undefined;
+    /** Filters on columns that could identify people. No rules hash covers them. */
+    readonly privateFilters?: Readonly<Record<string, LineFilter>> | undefined;
   };
 
 /** How one of a job's files was made. */
@@ -22,7 +27,17 @@ export type RecordedTable = {
   readonly rows: number;
   /** Lines that don't count, other than the heading and blank ones. */
   readonly leftOut: number;
+  /** How many of those have each reason. Version 1 doesn't say. */
+  readonly reasons?: Readonly<Partial<Record<LeftOutReason, number>>> | undefined;
+  /** The choices that weren't applied, because this file was saved differently and shows its own. */
+  readonly stale?: readonly StaleAnswer[] | undefined;
 };
+
+/** The name of a reason to leave out a line. */
+export type LeftOutReason = keyof typeof LEFT_OUT_REASONS;
+
+/** An answer in a mapping that may not fit the next file. */
+export type StaleAnswer = "encoding" | "decimal" | "dates";
 
 /** The requester's claims. Only the original file proves them. */
 export type TableRecord = {
@@ -31,9 +46,21 @@ export type TableRecord = {
   readonly tables: readonly RecordedTable[];
 };
 
+/** Records hold these names. */
+export const REASONS: readonly LeftOutReason[] = [
+  "filtered",
+  "total",
+  "remark",
+  "skipped",
+  "hidden",
+  "empty",
+  "title",
+  "heading",
+];
+
 const text = z.string().refine((value) => value.isWellFormed());
 const texts = z.array(text);
-const lines = z.array(z.int().positive()).optional();
+const lines = z.array(z.int().positive());
 const count = z.int().nonnegative();
 
 const mappingShape = {
@@ -50,15 +77,21 @@ const mappingShape = {
   where: z.record(text, z.strictObject({ keep: texts, skip: texts.optional() })).optional(),
   ignore: texts.default([]),
 };
-const mappingSchema = z.strictObject({ version: z.literal(1), ...mappingShape });
+const mappingSchema = z.strictObject({
+  version: z.literal(1),
+  ...mappingShape,
+  decimalExample: z.enum(["1.234", "1,234"]).optional(),
+});
 const choicesSchema = z.strictObject({
   ...mappingShape,
-  keepLines: lines,
-  skipLines: lines,
+  keepLines: lines.optional(),
+  skipLines: lines.optional(),
+  skipHashes: z.record(text, texts).optional(),
+  privateFilters: z.record(text, z.strictObject({ action: z.enum(["keep", "skip"]), lines })).optional(),
   hasNoTotals: z.literal(true).optional(),
 });
 const recordSchema = z.strictObject({
-  version: z.literal(1),
+  version: z.literal([1, 2]),
   options: choicesSchema,
   tables: z.array(
     z.strictObject({
@@ -68,6 +101,8 @@ const recordSchema = z.strictObject({
       isConfirmed: z.boolean(),
       rows: count,
       leftOut: count,
+      reasons: z.partialRecord(z.enum(REASONS), count).optional(),
+      stale: z.array(z.enum(["encoding", "decimal", "dates"])).optional(),
     }),
   ),
 });
@@ -94,23 +129,34 @@ export function getFormatOptions(options: PrepareOptions): Pick<TableMapping, ke
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** Leaves out the values that a filter skips, because they aren't part of the job's data. */
-function toChoices(options: PrepareOptions): TableChoices {
-  const { mapping, keepLines, skipLines } = options;
-  const { columns = options.columns ?? {}, ranking, unique, ignore = [] } = mapping ?? {};
-  const filters =
-    mapping === undefined
-      ? Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }])
-      : Object.entries(mapping.where ?? {}).map(([column, { keep }]) => [column, { keep }]);
+/** Stands for a value that a filter skips, which isn't part of the job's data. Published rules hashes depend on it. */
+export function hashSkipped(value: string): string {
+  return sha256(utf8(normalizeName(value))).slice(2, 34);
+}
 
-  const where = filters.length === 0 ? undefined : Object.fromEntries(filters);
-  const hasNoTotals = options.settings?.["total-line"]?.trim().toLowerCase() === "data" || undefined;
-  return { ...getFormatOptions(options), hasNoTotals, keepLines, skipLines, columns, ranking, unique, where, ignore };
+/** What each filter skips, whether the choices have the values or their hashes. Undefined if none says. */
+export function listSkipHashes({ where = {}, skipHashes = {} }: TableChoices): TableChoices["skipHashes"] {
+  const entries = Object.entries(where).flatMap(([column, { skip = [] }]) => {
+    const hashes = Object.hasOwn(skipHashes, column) ? skipHashes[column] : skip.map(hashSkipped);
+    return hashes?.length ? [[column, [...new Set(hashes)].sort()]] : [];
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
 /** Spells equal choices alike, and drops what goes without saying. Published rules hashes depend on it. */
 export function normalizeChoices(choices: TableChoices): Readonly<Record<string, unknown>> {
-  const { columns = {}, ranking, unique, where = {}, ignore, keepLines, skipLines, ...format } = choices;
+  const {
+    columns = {},
+    ranking,
+    unique,
+    where = {},
+    ignore,
+    keepLines,
+    skipLines,
+    skipHashes,
+    privateFilters,
+    ...format
+  } = choices;
   const toSet = (items: readonly (string | number)[] = []): readonly string[] => [...new Set(items.map(String))].sort();
 
   // A column that nothing else mentions can only have the role that its heading names.
@@ -136,38 +182,6 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
 /** Whether a table is read as its headings say, with no option. */
 export function isPlainReading(choices: TableChoices): boolean {
   return Object.keys(normalizeChoices(choices)).length === 0;
-}
-
-/** A table that was prepared for a program. */
-export type PreparedFile = {
-  /** Its name in the package. */
-  readonly file: string;
-  readonly original: Uint8Array;
-  /** All that `prepareTable` was given. */
-  readonly options: PrepareOptions;
-  readonly input: NonNullable<PreparedTable["input"]>;
-};
-
-/** Says how a table was read. */
-export function recordTable({ file, original, options, input }: PreparedFile): RecordedTable {
-  return {
-    file,
-    original: sha256(original).slice(2),
-    choices: toChoices({ ...options, mapping: input.mapping }),
-    isConfirmed: input.unconfirmed === undefined,
-    rows: input.report.rows,
-    leftOut: input.report.leftOut.length,
-  };
-}
-
-/** Writes a job's record. Undefined if there is nothing to say, because its data is the tables as they are. */
-export function encodeTableRecord(given: PrepareOptions, files: readonly PreparedFile[]): string | undefined {
-  const options = toChoices(given);
-  const isAsItIs = ({ options, input }: PreparedFile): boolean =>
-    input.isReadable && isPlainReading(toChoices({ ...options, mapping: input.mapping }));
-  if (isPlainReading(options) && files.every(isAsItIs)) return undefined;
-
-  return JSON.stringify({ version: 1, options, tables: files.map(recordTable) });
 }
 
 /** Reads an untrusted package's record, which may be empty. Undefined if it's sealed, malformed or too new. */

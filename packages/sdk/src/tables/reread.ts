@@ -9,9 +9,11 @@ import {
   prepareTable,
   readCells,
   requireTableSize,
+  restoreFilter,
   type TableMapping,
 } from "@quorate/tables";
-import { type RecordedTable, recordTable, type TableChoices } from "./record.ts";
+import type { RecordedTable, TableChoices } from "./record.ts";
+import type { PreparedFile } from "./write-record.ts";
 
 /** A data file of a job that ran a ready program. */
 export type JobTable = {
@@ -29,21 +31,25 @@ export type JobTable = {
 export async function rereadOriginal(
   table: JobTable,
   original: Uint8Array,
-  choices: TableChoices | undefined,
-): Promise<RecordedTable | undefined> {
+  claimed: RecordedTable | undefined,
+): Promise<PreparedFile | undefined> {
+  const { choices, stale = [] } = claimed ?? {};
+
   // Keeping a line adds this setting after the table was read.
   const totalLine = choices && { "total-line": choices.hasNoTotals ? "data" : "" };
   const settings = { ...table.settings, ...totalLine };
-  const options = { ...(choices && toOptions(choices)), settings };
+  const { columns, where, ...format } = choices ?? {};
+  const options = { ...format, ...Object.fromEntries(stale.map((name) => [name, undefined])), settings };
 
   const alwaysCopy = !equalBytes(original, table.bytes);
   const input = await unlessRefused(async () => {
     const cells = await readTable({ ...table, bytes: original, settings }, options);
-    return prepareTable(cells, table.program, { ...options, alwaysCopy }).input;
+    const mapping = choices && toMapping(choices, cells);
+    return prepareTable(cells, table.program, { ...options, mapping, alwaysCopy }).input;
   });
   if (input === undefined || !equalBytes(input.bytes, table.bytes)) return undefined;
 
-  return recordTable({ file: table.file, original, options, input });
+  return { file: table.file, original, options, input };
 }
 
 /**
@@ -86,8 +92,14 @@ function mapByHeadings(names: readonly string[], { program, settings }: JobTable
   return { version: 1, columns, ignore: names.filter((name) => !isRead(name)) };
 }
 
-function toOptions({ columns = {}, ignore = [], ranking, unique, where, ...format }: TableChoices): PrepareOptions {
-  return { ...format, mapping: { version: 1, columns, ignore, ranking, unique, where } };
+function toMapping(choices: TableChoices, cells: Cells): TableMapping {
+  const { columns = {}, ranking, unique, privateFilters = {} } = choices;
+  const restored = Object.entries(privateFilters).map(([name, filter]) => [name, restoreFilter(cells, name, filter)]);
+
+  // A private filter can't replace one that the rules hash covers.
+  const where = { ...Object.fromEntries(restored), ...choices.where };
+  const ignore = (choices.ignore ?? []).filter((name) => !Object.hasOwn(privateFilters, name));
+  return { version: 1, columns, ignore, ranking, unique, where };
 }
 
 async function readTable({ bytes, program, settings }: JobTable, options: PrepareOptions): Promise<Cells> {

@@ -1,5 +1,6 @@
 // What a check says of a job's tables. The web app's build translates this file, so it imports no logic.
 import type { CaveatWords } from "../certificates/caveat-words.ts";
+import type { LeftOutReason } from "./record.ts";
 
 /** The texts about how a table became a job's data. */
 export type TableWording = {
@@ -8,15 +9,30 @@ export type TableWording = {
     Record<"tableOriginal" | "tableColumns" | "tableIgnored" | "tableFilter" | "tableOptions" | "tableRows", string>
   >;
   original(sha256: string, isCompared: boolean): string;
+  /** @deprecated Only used without `leftOut`. */
   rows(counted: number, leftOut: number): string;
+  /** Default: the English texts. */
+  readonly leftOut?: RowWording;
   readonly met: string;
   readonly otherFile: string;
   readonly hiddenReading: string;
   readonly unmet: Readonly<Record<"hidden" | "differs" | "unrecorded" | "untrue" | "unreadable", string>>;
 };
 
+/** The texts about the rows that don't count, and about a file that can't show them. */
+export type RowWording = {
+  readonly caveat: CaveatWords;
+  readonly facts: Readonly<Record<"tableLeftOut" | "tablePicked", string>>;
+  sum(counted: number, leftOut: number): string;
+  line(line: number): string;
+  /** Each follows a count or a line. */
+  readonly reasons: Readonly<Record<LeftOutReason, string>>;
+  readonly privateFilter: string;
+  readonly ownCopy: string;
+};
+
 /** The English texts. */
-export const tableWording: TableWording = {
+export const tableWording: Required<TableWording> = {
   caveats: {
     tableGuessed: {
       label: "table not confirmed",
@@ -54,11 +70,35 @@ export const tableWording: TableWording = {
       ? `SHA-256 ${sha256}. Read as follows, it yields the job's data.`
       : `SHA-256 ${sha256}, read as follows, says the requester. Only a check with that file proves it.`,
   rows: (counted, leftOut) => `${counted} counted, ${leftOut} left out`,
+  leftOut: {
+    caveat: {
+      label: "rows left out",
+      clause: "rows were left out for a reason that wasn't announced",
+      words: "Leaving out rows can change the result. A check with the original table lists them.",
+    },
+    facts: { tableLeftOut: "Left out", tablePicked: "Rows picked by" },
+    sum: (counted, leftOut) => `${counted + leftOut} in the file: ${counted} counted + ${leftOut} left out`,
+    line: (line) => `line ${line}`,
+    reasons: {
+      filtered: "by a filter",
+      total: "as a total",
+      remark: "as a remark",
+      skipped: "by line number",
+      hidden: "as hidden",
+      empty: "as blank",
+      title: "as a title",
+      heading: "as a repeated heading",
+    },
+    privateFilter:
+      "That hash also covers how a table is read, which can't be checked because the job keeps a filter private.",
+    ownCopy: "Your file is the certificate's own copy of the table. Ask the organizer for the original.",
+  },
   met: "Your table yields the job's data.",
   otherFile: "The job names another file as its original, so the two may differ in what was left out.",
   hiddenReading: "That hash also covers how a table is read, which can't be checked while the data is hidden.",
   unmet: {
-    hidden: "It doesn't show its data and a known program, so it can't be compared with your table.",
+    hidden:
+      "It doesn't show its data and a known program, so it can't be compared with your table. Ask for a certificate that shows everything.",
     differs: "Your table doesn't yield the job's data.",
     unrecorded: "The job doesn't say how its table was read, and without options, yours doesn't yield its data.",
     untrue: "The job's table wasn't read as the job says.",

@@ -1,0 +1,108 @@
+// Decides what a job says about its tables. Providers read it, so it has nothing that could identify a person.
+import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables";
+import { sha256 } from "viem";
+import {
+  getFormatOptions,
+  isPlainReading,
+  type LeftOutReason,
+  listSkipHashes,
+  REASONS,
+  type RecordedTable,
+  type StaleAnswer,
+  type TableChoices,
+} from "./record.ts";
+
+/** A table that was prepared for a program. */
+export type PreparedFile = {
+  /** Its name in the package. */
+  readonly file: string;
+  readonly original: Uint8Array;
+  /** All that `prepareTable` was given. */
+  readonly options: PrepareOptions;
+  readonly input: NonNullable<PreparedTable["input"]>;
+  /** The mapping's encoding wasn't applied. */
+  readonly hasOtherEncoding?: boolean | undefined;
+};
+
+/** Says how a table was read. */
+export function recordTable({ file, original, options, input, hasOtherEncoding }: PreparedFile): RecordedTable {
+  const { mapping, report, privateFilters = {} } = input;
+  const privateColumns = Object.keys(privateFilters);
+  const choices = toChoices({ ...options, mapping }, privateColumns);
+  const stale: StaleAnswer[] = [...(hasOtherEncoding ? ["encoding" as const] : []), ...(input.stale ?? [])];
+
+  const reasons: Partial<Record<LeftOutReason, number>> = {};
+  for (const reason of listReasons({ options, input }).values()) reasons[reason] = (reasons[reason] ?? 0) + 1;
+
+  return {
+    file,
+    original: sha256(original).slice(2),
+    choices: privateColumns.length === 0 ? choices : { ...choices, privateFilters },
+    isConfirmed: input.unconfirmed === undefined,
+    rows: report.rows,
+    leftOut: report.leftOut.length,
+    reasons: report.leftOut.length === 0 ? undefined : reasons,
+    stale: stale.length === 0 ? undefined : stale,
+  };
+}
+
+/** Why each line was left out. A total that the options name is no longer the table reader's decision. */
+export function listReasons({
+  options,
+  input,
+}: Pick<PreparedFile, "options" | "input">): ReadonlyMap<number, LeftOutReason> {
+  const skipped = new Set(options.skipLines);
+  const getName = (why: string) => REASONS.find((name) => LEFT_OUT_REASONS[name] === why) as LeftOutReason;
+  return new Map(input.report.leftOut.map(({ line, why }) => [line, skipped.has(line) ? "skipped" : getName(why)]));
+}
+
+/**
+ * Writes a job's record. Undefined if there is nothing to say, because its data is the tables as they are.
+ *
+ * @param files Without any, nothing tells which filters are private. Only hash such a record, and never send it.
+ */
+export function encodeTableRecord(given: PrepareOptions, files: readonly PreparedFile[]): string | undefined {
+  const tables = files.map(recordTable);
+
+  // The user may have changed a filter on the screen. Only one that was checked against the table is repeated here.
+  const isChecked = ([column, { keep }]: readonly [string, RowFilter]): boolean =>
+    tables.some(({ choices }) => JSON.stringify(choices.where?.[column]?.keep) === JSON.stringify(keep));
+  const filters = files.length === 0 ? [] : Object.entries(toChoices(given, []).where ?? {});
+  const options = toChoices(
+    given,
+    filters.filter((filter) => !isChecked(filter)).map(([column]) => column),
+  );
+
+  const isAsItIs =
+    files.every(({ input }) => input.isReadable) &&
+    tables.every(({ choices }) => isPlainReading(choices) && !choices.privateFilters);
+  if (isPlainReading(options) && isAsItIs) return undefined;
+
+  // Released checkers only read version 1.
+  const isNewer = tables.some(
+    ({ choices, reasons, stale }) => choices.skipHashes ?? choices.privateFilters ?? reasons ?? stale,
+  );
+  return JSON.stringify({ version: isNewer || options.skipHashes ? 2 : 1, options, tables });
+}
+
+/** @param privateColumns Their filters are left out, as if they had been added after the mapping was announced. */
+function toChoices(options: PrepareOptions, privateColumns: readonly string[]): TableChoices {
+  const { mapping, keepLines, skipLines } = options;
+  const { columns = options.columns ?? {}, ranking, unique } = mapping ?? {};
+  const typed = Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }] as const);
+  const all = mapping === undefined ? typed : Object.entries(mapping.where ?? {});
+
+  // A screen lists values in the order of their rows, so they're sorted.
+  const filters = all.filter(([column]) => !privateColumns.includes(column));
+  const sorted = filters.map(([column, { keep }]) => [column, { keep: keep.toSorted() }]);
+  const where = filters.length === 0 ? undefined : Object.fromEntries(sorted);
+  const skipHashes = listSkipHashes({ where: Object.fromEntries(filters) });
+
+  const read = [Object.values(columns).flatMap((name) => [name, ...name.split("+")]), ranking?.columns, unique].flat();
+  const ignore =
+    mapping === undefined ? [] : [...mapping.ignore, ...privateColumns.filter((name) => !read.includes(name))];
+
+  const hasNoTotals = options.settings?.["total-line"]?.trim().toLowerCase() === "data" || undefined;
+  const format = { ...getFormatOptions(options), hasNoTotals, keepLines, skipLines };
+  return { ...format, columns, ranking, unique, where, skipHashes, ignore };
+}
