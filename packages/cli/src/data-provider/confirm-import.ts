@@ -1,7 +1,9 @@
 import { isQuorateError } from "@quorate/core";
 import type { ColumnCounts, ImportInspection, ImportMapping } from "@quorate/domain";
+import { groupByReason } from "@quorate/tables";
 import type { Context } from "../framework/context.ts";
-import { confirmOnScreen, type Screen } from "../input/mapping-screen.ts";
+import type { Screen } from "../input/format-mapping.ts";
+import { confirmOnScreen } from "../input/mapping-screen.ts";
 import { loadDataProvider } from "./access.ts";
 import { describeDoubt } from "./column-roles.ts";
 import { completeMapping, listRoles, setFilter, setOption, setRole } from "./edit-mapping.ts";
@@ -36,10 +38,13 @@ export async function confirmImport(context: Context, reader: Reader, proposal: 
     countedWhere = draft.where;
 
     const mapping = completeMapping(draft, counts.columns);
+    const { leftOut = [] } = counts;
     const roles = listRoles(draft);
     const attributes = draft.records.flatMap((record) => ("attribute" in record ? record.attribute : []));
     return {
       ...counts,
+      rows: counts.rows + leftOut.length,
+      leftOut: groupByReason(leftOut),
       file: reader.file,
       columns: counts.columns.map((column) => ({
         ...column,

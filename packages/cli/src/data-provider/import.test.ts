@@ -208,7 +208,7 @@ test("reports what was read to a script before storing anything, without printin
   writeFileSync(file, "Payroll March\n\nid,income,team\nE1,58200,Sales\n\nE2,41250,Sales\nTotal,99450,\n");
   assert.match(await take({ yes: true }), /2 added/);
   const read =
-    /2 lines, 2 columns used, column "team" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines\n.*saved the mapping/s;
+    /4 lines = 2 counted \+ 2 left out, 2 columns used, column "team" not used, heading in line 3, line 1 left out as a title, line 7 left out as a total, 2 blank lines\n.*saved the mapping/s;
   assert.match(printed.logged, read);
   writeFileSync(file, '[{"id":"E1","income":58200},{"id":"E2","income":41250,"bonus":{"q1":7}}]');
   assert.match(await take(), /2 unchanged/);
@@ -296,7 +296,7 @@ test("a new import settles the period, full-time pay and leavers, also for unkno
   lines.push("", "2=reference", "4=income", "", "times=12", "5=fte", "1=left Yes", "6=only N", "", "y");
   assert.match(await take(), /2 added/);
   assert.match(printed.logged, /Amounts: actual.*Leavers: no column.*Which period does "MonthlyIncome" cover/s);
-  assert.match(printed.logged, /3 of 4 rows count.*multiplied by "Load"\n.*marked by "Attrition".*from 30000 to/s);
+  assert.match(printed.logged, /multiplied by "Load"\n.*marked by "Attrition".*3 of 4 rows count.*from 30000 to/s);
   assert.doesNotMatch(await take({ yes: true }), /Nobody confirmed/);
 
   writeFileSync(file, staff.replace(",S\n", ",West\n"));
@@ -400,4 +400,39 @@ test("the screen settles whom a file lists", async (t) => {
     const [outcome] = /records (end|stay)/.exec(await take({ yes: true })) ?? [];
     assert.equal(outcome, typed.length === 0 ? "records end" : undefined);
   }
+});
+
+test("an answer about the decimal mark is asked again for a file that was saved differently", async (t) => {
+  const { file, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
+  const write = (mark: string, heading = "Employee ID\tTeam\tAnnual Salary") =>
+    writeFileSync(file, `${heading}\nE1\tIT\t112${mark}400\nE2\tHR\t61${mark}300\n`);
+
+  write(".");
+  lines.push("", "2", "y");
+  assert.match(await take(), /2 added/);
+
+  write(",");
+  await assert.rejects(take({ yes: true }), /can mean two things/);
+  lines.push("1", "y");
+  assert.match(await take(), /2 unchanged/);
+
+  write(",", "EMPLOYEE ID\tTEAM\tANNUAL SALARY");
+  assert.match(await take({ yes: true }), /2 unchanged/);
+
+  write(".");
+  await assert.rejects(take({ yes: true }), /can mean two things/);
+  assert.match(await take({ yes: true, decimal: "," }), /2 unchanged/);
+  assert.match(await take({ yes: true }), /2 unchanged/);
+});
+
+test("a row that could be a total gets a warning in a script, and a question in a terminal", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
+  writeFileSync(file, "Employee ID,Name,Annual Salary\n1,Ada,40000\n2,Ben,35000\n4,***,75000\n7,Dev,50000\n");
+  await take({ yes: true });
+  assert.match(printed.logged, /line 4 could be data or a total/);
+
+  lines.push("2", "", "y");
+  assert.match(await take(), /1 added.*3 unchanged/);
 });

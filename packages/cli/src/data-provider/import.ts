@@ -5,11 +5,12 @@ import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError, shellWord } from "@quorate/core";
 import type { ImportInspection, ImportMapping, ImportReport, StateSummary } from "@quorate/domain";
 import { setJsonMembers } from "@quorate/service";
-import { type Answers, describeReport, withAnswer } from "@quorate/tables";
+import { type Answers, describeGuessedLines, describeReport, withAnswer } from "@quorate/tables";
 import { type Command, Option } from "commander";
 import { askTerminal } from "../account/passphrase.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { listAnswerOptions } from "../input/table-options.ts";
 import { createAsk } from "../input/table-prompts.ts";
@@ -20,6 +21,7 @@ import { applyRoleOptions, describeDoubt, type RoleOptions, withRoleOptions } fr
 import { confirmImport, describeGuess, describeMapping, describeMultipliers } from "./confirm-import.ts";
 import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
 import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "./records-source.ts";
+import { fitNotation } from "./saved-notation.ts";
 import { dataProviderFolder } from "./settings.ts";
 
 type ImportOptions = SourceOptions &
@@ -158,13 +160,23 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     output.step(`--lists ${options.lists} applies only to this file. To keep it, change "lists" in ${file}.`);
 
   let chosen = applyRoleOptions({ ...written, lists: written.lists ?? options.lists }, options);
-  const mapping = (base = chosen): ImportMapping => ({ ...base, ...answers }) as ImportMapping;
+  let fitted: Partial<ImportMapping> | undefined;
+  const mapping = (base = chosen): ImportMapping => ({ ...base, ...fitted, ...answers }) as ImportMapping;
+  const asking = (): typeof source => (source.format === "csv" ? { ...source, canAsk: isAsking } : source);
   // A database URL may contain a password.
   const name = source.format === "postgres" ? "query" : path;
   const reader = {
     file: name,
-    count: (draft: ImportMapping) => resolveAmbiguities(() => domain.countColumns(source, mapping(draft), signal)),
-    inspect: (draft: ImportMapping) => domain.inspectRecords({ source, mapping: mapping(draft), definition }, signal),
+    count: (draft: ImportMapping) => resolveAmbiguities(() => domain.countColumns(asking(), mapping(draft), signal)),
+    async inspect(draft: ImportMapping) {
+      if (source.format === "csv") {
+        const bare = { ...source, decimal: undefined, dates: undefined };
+        fitted ??= await fitNotation(draft, answers, (mapping) =>
+          domain.inspectRecords({ source: bare, mapping }, signal),
+        );
+      }
+      return await domain.inspectRecords({ source: asking(), mapping: mapping(draft), definition }, signal);
+    },
   };
 
   const isGuess = own === undefined && chosen.ignore === undefined;
@@ -216,6 +228,10 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     if (preview.read !== undefined) {
       output.step(`${name}: ${describeReport(preview.read)}`);
       output.addToResult("tables", { file: name, ...preview.read });
+      for (const warning of describeGuessedLines(name, preview.read)) {
+        output.warn(warning);
+        output.addToResult("warnings", warning);
+      }
     }
     return preview;
   };
@@ -262,11 +278,13 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     output.warn(warning);
     output.addToResult("warnings", warning);
   }
-  const learned = Object.entries(mapping()).filter(
+  // An answer that didn't fit this file stays for the next.
+  const toSave = { ...chosen, ...omitUndefined({ ...fitted }), ...answers };
+  const learned = Object.entries(toSave).filter(
     ([name, value]) => !isDeepStrictEqual(written[name as keyof ImportMapping], value),
   );
   const isRewritten = learned.some(([, value]) => value === undefined);
-  if (text === undefined || isRewritten) saveMapping(context, file, `${JSON.stringify(mapping(), null, 2)}\n`, {});
+  if (text === undefined || isRewritten) saveMapping(context, file, `${JSON.stringify(toSave, null, 2)}\n`, {});
   else if (learned.length > 0) saveMapping(context, file, text, Object.fromEntries(learned));
   output.result(report, [
     describeCounts(report),

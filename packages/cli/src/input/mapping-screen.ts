@@ -1,35 +1,19 @@
 // The one screen on which a person confirms what a table's columns mean, for jobs and for imports.
-import { FatalError, isQuorateError, visibleText } from "@quorate/core";
-import { createRowFilter, type ReviewedColumn, type ValueCounts } from "@quorate/tables";
+import { FatalError, isQuorateError } from "@quorate/core";
+import { createRowFilter, type ReviewedColumn } from "@quorate/tables";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
-
-/** A mapping as the screen shows it. */
-export type Screen = {
-  readonly file: string;
-  readonly columns: readonly ReviewedColumn[];
-  readonly rows: number;
-  readonly counted: number;
-  /** What the mapping implies. */
-  readonly notes: readonly string[];
-  /** The roles that can be typed. */
-  readonly help: readonly string[];
-  /** Why it can't be accepted. */
-  readonly problem?: string | undefined;
-};
+import { formatScreen, formatValues, type Screen } from "./format-mapping.ts";
 
 /** Shows and changes one kind of mapping. A change returns undefined if it doesn't know the role or setting. */
 export type MappingEditor<M> = {
   show(mapping: M): Screen | Promise<Screen>;
   setRole(mapping: M, column: ReviewedColumn, role: string): M | undefined;
   setFilter(mapping: M, column: ReviewedColumn, keep: readonly string[] | undefined): M;
+  exclude?(mapping: M, column: ReviewedColumn, values: readonly string[]): M;
   setOption?(mapping: M, name: string, value: string): M | undefined;
 };
 
-const MAX_NAME = 30;
-const MAX_VALUE = 20;
-const MAX_ROLE = 24;
-const MAX_VALUES = 4;
 const MAX_LISTED = 50;
 
 /** Shows a mapping, and applies the user's changes until they accept it. */
@@ -78,6 +62,7 @@ function applyChange<M>(editor: MappingEditor<M>, mapping: M, screen: Screen, ty
 
   if (change === "all") return editor.setFilter(mapping, column, undefined);
   if (change.startsWith("only ")) return editor.setFilter(mapping, column, parseValues(column, change.slice(5)));
+  if (change.startsWith("not ")) return editor.exclude?.(mapping, column, parseValues(column, change.slice(4)));
   return editor.setRole(mapping, column, change === "ignored" ? "ignore" : change);
 }
 
@@ -98,52 +83,4 @@ export function parseValues({ name, values, isPartial }: ReviewedColumn, typed: 
     if (found !== undefined || isPartial) return found?.value ?? wanted;
     throw new FatalError("USAGE_FORMAT", `The column "${name}" has no value "${wanted}". Separate several with |.`);
   });
-}
-
-function formatScreen({ file, columns, rows, counted, notes, help }: Screen, width: number): string {
-  const names = padAll(["Column", ...columns.map(({ name }) => shorten(name, MAX_NAME))]);
-  const roles = padAll(["Role", ...columns.map((column) => shorten(formatRole(column), MAX_ROLE))]);
-  const lines = [undefined, ...columns].map((column, n) => {
-    const start = `${String(n || "#").padStart(2)}  ${names[n]}  ${roles[n]}  `;
-    return start + (column ? formatValues(column, MAX_VALUES, width - start.length - 2) : "Commonest values");
-  });
-
-  return [
-    `How ${file} is read:`,
-    ...lines,
-    "",
-    `${counted} of ${rows} rows count.`,
-    ...notes,
-    "",
-    "2=ROLE gives column 2 a role, and 2 lists its values.",
-    "2=only A|B counts only the rows with these values, and 2=all undoes that.",
-    ...help,
-  ]
-    .join("\n  ")
-    .replace(/ +$/gm, "");
-}
-
-function formatRole({ role, keep }: ReviewedColumn): string {
-  const filter = keep === undefined ? [] : [`only ${keep.map((value) => value || "(empty)").join("|")}`];
-  return [...(role === "ignore" ? [] : [role]), ...filter].join(", ") || "ignored";
-}
-
-function formatValues({ values, isPartial }: ValueCounts, limit: number, width: number): string {
-  const length = Number.isFinite(width) ? MAX_VALUE : width;
-  const shown = values.slice(0, limit).map(({ value, count }) => `${shorten(value, length) || "(empty)"} (${count})`);
-  const rest = values.length - shown.length;
-  const text = [...shown, ...(rest === 0 ? [] : [`${rest}${isPartial ? "+" : ""} more`])].join(", ");
-  return text.length <= width || limit === 1 ? text : formatValues({ values, isPartial }, limit - 1, width);
-}
-
-/** Cuts the middle, because a form's headings differ only at their ends. */
-function shorten(text: string, length: number): string {
-  const letters = [...visibleText(text.replace(/\s+/g, " "))];
-  if (letters.length > length) letters.splice(length / 2 - 1, letters.length - length + 1, "…");
-  return letters.join("");
-}
-
-function padAll(texts: readonly string[]): readonly string[] {
-  const width = Math.max(...texts.map(({ length }) => length));
-  return texts.map((text) => text.padEnd(width));
 }

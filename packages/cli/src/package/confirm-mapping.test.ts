@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import type { Context } from "../framework/context.ts";
 import { createOutput } from "../output/output.ts";
-import { loadAndConfirm } from "./confirm-mapping.ts";
+import { loadAndConfirm, loadWithInputs } from "./confirm-mapping.ts";
 
-test("a terminal confirms a mapping once, and scripts pass its file or get a warning", async (t) => {
+/** A terminal that types `lines` at its prompts. */
+function createTerminal(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), "quorate-mapping-"));
   t.after(() => rmSync(home, { recursive: true }));
 
@@ -16,7 +17,7 @@ test("a terminal confirms a mapping once, and scripts pass its file or get a war
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   t.mock.getter(process, "stdin", () => stdin);
   t.mock.method(process.stderr, "write", (text: unknown) => {
-    if (String(text).endsWith("a change: "))
+    if (/(a change|Number): $/.test(String(text)))
       setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
     return true;
   });
@@ -31,20 +32,34 @@ test("a terminal confirms a mapping once, and scripts pass its file or get a war
   const file = join(home, "gifts.csv");
   const read = async (options: object = {}) =>
     (await loadAndConfirm(context, "totals", { data: [file], ...options }, false)).tables?.[0];
+  const pay = async (options: object = {}) =>
+    (await loadWithInputs(context, "totals", { data: [file], ...{ yes: true }, ...options }, false)).pkg.tables?.[0];
 
-  const gifts = "group,amount,Net,Status\nA,12,10,Paid\nA,90,80,Refunded\nB,25,21,Paid\n";
+  return { lines, file, read, pay, getLog: () => logged };
+}
+
+const gifts = "group,amount,Net,Status\nA,12,10,Paid\nA,90,80,Refunded\nB,25,21,Paid\n";
+
+test("a terminal confirms a mapping once, and scripts pass its file or get a warning", async (t) => {
+  const { lines, file, read, getLog } = createTerminal(t);
   writeFileSync(file, gifts);
   lines.push("1=ignore", "", "1=group", "3=sum", "Net=amount", "4=only Payed", "4=only paid", "");
   const confirmed = await read();
   assert.deepEqual([confirmed?.rows, confirmed?.mapping?.ignore, lines], [2, ["amount"], []]);
-  assert.match(logged, /4 +Status +ignored +Paid \(2\), Refunded \(1\)\n+ +3 of 3 rows count/);
-  assert.match(logged, /no column for "group".*has no value "Payed".*only Paid .*2 of 3 rows count/s);
+  assert.match(
+    getLog(),
+    /4 +Status +ignored +Paid \(2\), Refunded \(1\)\n.*2 +amount +amount [^\n]*\n+ +3 of 3 rows count/s,
+  );
+  assert.match(
+    getLog(),
+    /no column for "group".*has no value "Payed".*only Paid .*2 of 3 rows count, and 1 is left out:\s+1 because Status is Refunded \(line 3\)/s,
+  );
 
-  const [, mapping] = /--mapping '?([^'\n]+)/.exec(logged) ?? [];
+  const [, mapping] = /--mapping '?([^'\n]+)/.exec(getLog()) ?? [];
   assert.equal((await read())?.rows, 2);
   assert.equal((await read({ mapping, yes: true }))?.rows, 2);
   assert.deepEqual((await read({ where: ["Status=Paid"], yes: true }))?.unconfirmed?.ignored, ["Net"]);
-  assert.match(logged, /mapping that you confirmed isn't applied/);
+  assert.match(getLog(), /You confirmed another reading/);
 
   // One job's filter changes neither the default nor the file that scripts pass.
   lines.push("");
@@ -62,4 +77,43 @@ test("a terminal confirms a mapping once, and scripts pass its file or get a war
     lines.push("1=group", `${column}=amount`, "");
     assert.equal((await read({ header: "0" }))?.mapping?.columns.amount, `Column ${column}`);
   }
+});
+
+test("a script doesn't pay for another reading than the confirmed one", async (t) => {
+  const { lines, file, read, pay, getLog } = createTerminal(t);
+  writeFileSync(file, gifts);
+  assert.equal((await pay())?.rows, 3);
+
+  lines.push("4=not Refunded", "");
+  await read();
+  const [, mapping] = /--mapping '?([^'\n]+)/.exec(getLog()) ?? [];
+
+  for (const text of [gifts, gifts.toUpperCase()]) {
+    writeFileSync(file, text);
+    await assert.rejects(pay(), { code: "USAGE_PROGRAM", message: /Nothing was locked or paid.*--mapping/ });
+    assert.deepEqual([(await pay({ mapping }))?.rows, (await read())?.rows], [2, 2]);
+  }
+  await assert.rejects(pay({ column: ["amount=NET"] }), /another reading/);
+  assert.equal((await pay({ where: ["STATUS=Refunded"] }))?.rows, 1);
+});
+
+test("it goes on if the proposal was confirmed, until a preview with options confirms another", async (t) => {
+  const { lines, file, read, pay } = createTerminal(t);
+  writeFileSync(file, gifts);
+  lines.push("", "");
+  await read();
+  assert.equal((await pay())?.rows, 3);
+
+  await read({ where: ["Status=Paid"] });
+  await assert.rejects(pay(), /another reading/);
+});
+
+test("nor does it drop a line that the user said is data", async (t) => {
+  const { lines, file, read, pay } = createTerminal(t);
+  writeFileSync(file, "group,amount\nMint,4\nMint Total,4\nSoap,9\n");
+  lines.push("2");
+  assert.equal((await read())?.rows, 3);
+
+  await assert.rejects(pay(), /add: --keep-lines 3/);
+  assert.equal((await pay({ skipLines: ["3"] }))?.rows, 2);
 });

@@ -1,18 +1,14 @@
-import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { basename, join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
-import { parseTableMapping } from "@quorate/sdk/internal";
-import type { ConfirmMapping, FileReport } from "@quorate/sdk/node";
-import type { MappingReview, TableMapping } from "@quorate/tables";
+import type { ConfirmMapping } from "@quorate/sdk/node";
+import type { MappingReview, ReviewedColumn, TableMapping } from "@quorate/tables";
 import type { Context } from "../framework/context.ts";
-import { readJsonFile } from "../input/json-file.ts";
 import { confirmOnScreen, type MappingEditor } from "../input/mapping-screen.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { type LoadedPackage, type LoadHooks, loadPackage, type ProgramOptions } from "./load-package.ts";
 import { createNamePreview } from "./preview.ts";
+import { findDefaultMapping, findOtherReading, getMappingPath, saveLineAnswers } from "./saved-readings.ts";
 import type { Inputs } from "./track-inputs.ts";
 
 const MEANINGS = new Map([
@@ -35,24 +31,32 @@ export async function loadAndConfirm(
   hooks?: Pick<LoadHooks, "tasks" | "onInputs">,
 ): Promise<LoadedPackage> {
   const { home, output } = context;
+  const isPaying = hooks?.onInputs !== undefined;
   const unsaved = new Map<string, string | undefined>();
 
   const confirmMapping: ConfirmMapping = async (file, review) => {
-    const path = getMappingPath(home, program, review.headings.toSorted());
     // Options are for one job, and tables without headings only have their width in common.
     const hasHeadings = review.headings.some((name, n) => name !== `Column ${n + 1}`);
     const isReusable = hasHeadings && options.column === undefined && options.where === undefined;
-    const saved = isReusable && existsSync(path) ? readRoles(path) : undefined;
+    const { path, mapping: saved } = (isReusable && findDefaultMapping(home, program, review.headings)) || {};
     if (saved !== undefined && review.view(saved).problem === undefined) {
       output.step(`using the mapping that you confirmed for these headings. To choose again, delete ${path}`);
       return saved;
     }
 
-    unsaved.set(file, isReusable ? path : undefined);
+    unsaved.set(file, isReusable ? getMappingPath(home, program, review.headings.toSorted()) : undefined);
     return await confirmOnScreen(context, createEditor(file, review), saved ?? review.proposal);
   };
 
-  const ask = createAsk(context, options);
+  const askUser = createAsk(context, options);
+  const askedAboutLines = new Set<string>();
+  const ask: typeof askUser =
+    askUser &&
+    ((file, doubt) => {
+      if (doubt.option === "lines") askedAboutLines.add(file);
+      return askUser(file, doubt);
+    });
+
   const preview = options.preview !== false && createNamePreview(context);
   const pkg = await loadPackage(program, options, home, mayRehearse, {
     ...(ask && { ask, confirmMapping }),
@@ -62,8 +66,12 @@ export async function loadAndConfirm(
   reportTables(output, pkg.tables);
 
   for (const table of pkg.tables ?? []) {
-    const { file, mapping, unconfirmed } = table;
-    if (unconfirmed !== undefined) warnIfSaved(context, program, table);
+    const { file, mapping } = table;
+    if (askedAboutLines.has(file)) saveLineAnswers(home, table);
+
+    const other = unsaved.has(file) ? undefined : findOtherReading(home, program, table, options);
+    if (other !== undefined && isPaying) throw new FatalError("USAGE_PROGRAM", `Nothing was locked or paid. ${other}`);
+    if (other !== undefined) output.warn(other);
     if (!unsaved.has(file)) continue;
 
     const path = unsaved.get(file) ?? getMappingPath(home, program, mapping);
@@ -75,7 +83,11 @@ export async function loadAndConfirm(
   return pkg;
 }
 
-/** {@link loadAndConfirm} for a command that pays. */
+/**
+ * {@link loadAndConfirm} for a command that pays.
+ *
+ * @throws FatalError `USAGE_PROGRAM` if the user confirmed another reading of a table, and passed none.
+ */
 export async function loadWithInputs(
   context: Context,
   program: string,
@@ -88,29 +100,6 @@ export async function loadWithInputs(
   return { pkg: await loadAndConfirm(context, program, options, mayRehearse, { tasks, onInputs }), inputs };
 }
 
-/** A timer may repeat a command whose first run was confirmed in a terminal. */
-function warnIfSaved({ home, output }: Context, program: string, { file, used, mapping }: FileReport): void {
-  const { ignore = [], where = {} } = mapping ?? {};
-  const headings = new Set([...used.map(({ column }) => column), ...ignore, ...Object.keys(where)]);
-  const path = getMappingPath(home, program, [...headings].sort());
-  if (existsSync(path))
-    output.warn(
-      `The mapping that you confirmed isn't applied to ${file}. To apply it, add: --mapping ${shellWord(path)}`,
-    );
-}
-
-function getMappingPath(home: string, program: string, key: unknown): string {
-  const [name] = basename(program).split("@");
-  const hash = createHash("sha256").update(JSON.stringify(key)).digest("hex");
-  return join(home, "mappings", `${name}-${hash.slice(0, 12)}.json`);
-}
-
-/** Another file with the same headings may have another format. */
-function readRoles(path: string): TableMapping {
-  const { version, columns, ranking, unique, where, ignore } = readJsonFile(path, "mapping", parseTableMapping);
-  return { version, columns, ranking, unique, where, ignore };
-}
-
 function createEditor(file: string, review: MappingReview): MappingEditor<TableMapping> {
   return {
     show(mapping) {
@@ -119,13 +108,33 @@ function createEditor(file: string, review: MappingReview): MappingEditor<TableM
         const meaning = role.startsWith("+") ? `joined to the ${role.slice(1)}` : MEANINGS.get(role);
         return meaning === undefined ? [] : `  ${role}: ${meaning}`;
       });
-      const notes = open.map(
-        ({ name, about, isOptional }) => `No column is "${name}"${isOptional ? ", which is optional" : ""}. ${about}`,
+      const optional = open.flatMap(({ name, about, isOptional }) =>
+        isOptional ? `  ${name} (optional): ${about}` : [],
       );
-      return { file, ...view, notes, help: [`Roles: ${roles.join(", ")}`, ...explained] };
+      const help = [
+        "2=not A|B leaves out the rows with these values.",
+        `Roles: ${roles.join(", ")}`,
+        ...explained,
+        ...optional,
+      ];
+
+      const missing = open.flatMap(({ name, about, isOptional }) =>
+        isOptional ? [] : `Choose a column for "${name}". ${about}`,
+      );
+      return { file, ...view, notes: [...missing, ...view.columns.flatMap(describeFilter)], help };
     },
     setRole: (mapping, { name }, role) =>
       review.view(mapping).roles.includes(role) ? review.setRole(mapping, name, role) : undefined,
     setFilter: (mapping, { name }, keep) => review.setFilter(mapping, name, keep),
+    exclude: (mapping, { name }, values) => review.exclude(mapping, name, values),
   };
+}
+
+function describeFilter({ name, keep, isPrivate }: ReviewedColumn): readonly string[] {
+  if (keep === undefined) return [];
+  return [
+    isPrivate
+      ? `The filter on "${name}" stays on this computer. A certificate will say that rows were left out unannounced.`
+      : `Providers will see the values that the filter on "${name}" keeps.`,
+  ];
 }

@@ -24,8 +24,9 @@ import {
   isSameLimits,
   requireOutput,
 } from "@quorate/sdk/internal";
-import { findRunWarnings, nameInPackage } from "@quorate/sdk/internal/node";
+import { findRunWarnings, nameInPackage, withFileLines } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
+import type { LoadedProgram } from "@quorate/sdk/node";
 import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
 import { hitLimit, measureLimits } from "@quorate/sdk/steps";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
@@ -160,7 +161,7 @@ export async function requireResult(
 }
 
 async function runWithAutoLimits(
-  { manifest, files, autoLimits }: UnsizedPackage,
+  { manifest, files, autoLimits, tables }: UnsizedPackage & Pick<LoadedProgram, "tables">,
   { signal, output }: PreviewContext,
   run: typeof preview,
   fit: FitPackage = (onRaise) =>
@@ -173,7 +174,8 @@ async function runWithAutoLimits(
 
   const timer = "wallTimeMs" in autoLimits ? setTimeout(onLongRun, LONG_RUN_MS) : undefined;
   try {
-    return await fit(onRaise);
+    const fitted = await fit(onRaise);
+    return { ...fitted, result: await withFileLines(fitted.result, tables) };
   } finally {
     clearTimeout(timer);
   }

@@ -5,6 +5,7 @@ import { describeVersions } from "@quorate/runtimes";
 import { withLimits } from "@quorate/sdk/internal";
 import type { BatchOutput } from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
+import { describeGuessedLines } from "@quorate/tables";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
@@ -91,6 +92,7 @@ async function loadWork(
     return read("1");
   });
   reportTables(output, tables);
+  for (const table of tables ?? []) for (const text of describeGuessedLines(table.file, table)) output.warn(text);
 
   const { arg: _, ...rest } = options;
   // If the tasks come from a table, the table options apply to that one.

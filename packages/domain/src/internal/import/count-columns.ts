@@ -1,4 +1,4 @@
-import { createRowFilter, createValueCounter, type TableDoubt, type ValueCounts } from "@quorate/tables";
+import { createRowFilter, createValueCounter, type LeftOut, type TableDoubt, type ValueCounts } from "@quorate/tables";
 import type { ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
 import { type ImportSource, readRows, withSourceErrors } from "./rows.ts";
@@ -11,6 +11,8 @@ export type ColumnCounts = {
   readonly rows: number;
   /** The rows that pass the mapping's filters. */
   readonly counted: number;
+  /** Titles, totals and other lines that aren't among the rows. */
+  readonly leftOut?: readonly LeftOut[];
   /** The counts only hold once these are resolved. */
   readonly doubts: readonly TableDoubt[];
 };
@@ -28,7 +30,7 @@ export async function countColumns(
   const source = withFormatHints(given, mapping);
   const filters = Object.entries(mapping.where ?? {}).map(([column, one]) => ({ column, judge: createRowFilter(one) }));
   const counters = new Map<string, ReturnType<typeof createValueCounter>>();
-  const found = { rows: 0, counted: 0, doubts: [] as readonly TableDoubt[] };
+  const found = { rows: 0, counted: 0, leftOut: [] as readonly LeftOut[], doubts: [] as readonly TableDoubt[] };
 
   const see = (row: Row): void => {
     signal?.throwIfAborted();
@@ -50,6 +52,7 @@ export async function countColumns(
       const named = { ...table, names: table.names.map((name, n) => name || `Column ${n + 1}`) };
       const notation = { decimal: new Map(), dates: new Map() };
       for await (const page of table.rows()) for (const row of page) see(toNamedRow(row, named, notation));
+      found.leftOut = table.leftOut;
       return [...table.doubts, ...table.rowDoubts];
     }).finally(() => signal?.throwIfAborted());
   } else for await (const row of readRows(source)) see(row);

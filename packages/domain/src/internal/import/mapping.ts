@@ -47,6 +47,8 @@ export type ImportMapping = {
    * numbers.
    */
   readonly decimal?: "." | "," | undefined;
+  /** How the numbers that `decimal` was answered for are written. The CLI asks again about a file with the other kind. */
+  readonly decimalExample?: "1.234" | "1,234" | undefined;
   /** What comes first in dates where both can: `dmy` the day, `mdy` the month. */
   readonly dates?: "dmy" | "mdy" | undefined;
   /**
@@ -133,6 +135,7 @@ const meta = {
 export const importMappingSchema: z.ZodType<ImportMapping, unknown> = z.strictObject({
   version: z.literal(1),
   decimal: z.enum([".", ","]).optional(),
+  decimalExample: z.enum(["1.234", "1,234"]).optional(),
   dates: z.enum(["dmy", "mdy"]).optional(),
   timestamps: z.enum(TIMESTAMP_READINGS).optional(),
   timeZone: z.string().max(100).refine(isTimeZone, "expected a time zone such as Europe/Berlin").optional(),

@@ -4,7 +4,12 @@ import type { Row } from "./row.ts";
 /** Where records come from. */
 export type ImportSource =
   /** A CSV file or a workbook (.xlsx, .ods). Omitted options are detected. */
-  | ({ readonly format: "csv"; readonly path: string } & Omit<ReadOptions, "name" | "expected">)
+  | ({
+      readonly format: "csv";
+      readonly path: string;
+      /** A row that could be data or a total is a doubt. Default: it gets the likelier reading, and is reported. */
+      readonly canAsk?: boolean | undefined;
+    } & Omit<ReadOptions, "name" | "expected">)
   /** A JSON array of objects, possibly nested, or JSON Lines. */
   | {
       readonly format: "json";
