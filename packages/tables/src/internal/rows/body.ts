@@ -75,7 +75,7 @@ export function createBody(
       if (keep.has(line)) keptLines.push(line);
       accept(row);
     } else if (role.endsWith("?") && !skip.has(line)) {
-      doubtful.push({ line, kind, text: showRow(cells) });
+      doubtful.push({ line, kind, text: showRow(cells), isLabeled: signs !== undefined });
     } else {
       leftOut.push({ line, why: role.endsWith("?") ? LEFT_OUT_REASONS.skipped : LEFT_OUT_REASONS[kind] });
       if (kind !== "title" && asides.push({ ...row, isTotal: kind === "total" }) > MAX_ASIDES) asides.shift();

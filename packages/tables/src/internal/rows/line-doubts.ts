@@ -6,6 +6,8 @@ export type DoubtfulLine = {
   readonly line: number;
   readonly text: string;
   readonly kind: "title" | "total" | "remark";
+  /** It has a total's label, and isn't merely near one. */
+  readonly isLabeled?: boolean;
 };
 
 /** The most lines to ask about individually. */
@@ -13,9 +15,14 @@ const MAX_QUESTIONS = 5;
 
 /** Asks about each line, or about each kind if there are many. */
 export function toLineDoubts(doubtful: readonly DoubtfulLine[]): readonly TableDoubt[] {
+  const listAlike = (kind: DoubtfulLine["kind"]): readonly (readonly DoubtfulLine[])[] =>
+    [true, false].map((has) =>
+      doubtful.filter(({ isLabeled = false, ...one }) => one.kind === kind && isLabeled === has),
+    );
+
   const groups =
     doubtful.length > MAX_QUESTIONS
-      ? (["title", "total", "remark"] as const).map((kind) => doubtful.filter((one) => one.kind === kind))
+      ? (["title", "total", "remark"] as const).flatMap(listAlike)
       : doubtful.map((one) => [one]);
   return groups.flatMap(([first, ...others]) =>
     first === undefined ? [] : lineDoubt(first, [first.line, ...others.map(({ line }) => line)]),
