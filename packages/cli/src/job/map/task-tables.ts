@@ -21,6 +21,7 @@ export function checkTaskTables(
 
   return [
     "The tasks' files aren't checked as tables, and --column doesn't apply to them. " +
-      "The program ignores every column that isn't its own. To choose columns and rows, use job run for each file.",
+      "The program ignores every column that isn't its own, but providers see them all. " +
+      "To choose columns and rows, use job run for each file.",
   ];
 }
