@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { FatalError, type Store } from "@quorate/core";
+import { drawSeed, memorySendingStore, toFixedDraw } from "@quorate/sdk";
+import { loadReleasedPackages } from "@quorate/sdk/internal/node";
 import { JOB_DEFAULTS, type RunEvent } from "@quorate/sdk/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
 import { temporaryFolder } from "./fixture.ts";
@@ -275,3 +277,22 @@ it("no call reads all of 10,000 stored runs", async (t) => {
   const reads = store.get.mock.calls.filter(({ arguments: [key] }) => copies.has(key)).length;
   assert.ok(reads <= 16, `${reads} reads`);
 });
+
+for (const name of [undefined, "Door prize"]) {
+  it(`finishes a draw whose whole file a release locked, ${name ? "with" : "without"} a name`, async (t) => {
+    const { quorate } = await setUp(t);
+    const { chain } = market;
+    const source = { program: "draw", files: { "guests.csv": "name,email\nAda,a@example.org\nBen,b@example.org\n" } };
+    const onProgress = ({ step }: { step: string }) =>
+      void (step === "waiting" && chain.test.mine({ blocks: 5, interval: 1 }));
+    const draw = { name, seedFrom: "block", onProgress } as const;
+
+    const [released = assert.fail()] = await loadReleasedPackages(source, { rehearse: true });
+    const locked = toFixedDraw(released, ["seed", "from"]);
+    await drawSeed({ ...chain.client(1), sending: memorySendingStore() }, { ...draw, draw: locked });
+
+    const { text, warnings } = await quorate.runJob({ ...script, ...source, draw });
+    assert.equal(JSON.parse(text).listHash, locked.list);
+    assert.match(warnings.join(), /An earlier release locked/);
+  });
+}

@@ -8,6 +8,7 @@ import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { getDrawer, getDrawSettings, withLockedSeed } from "../jobs/prepare/draw.ts";
 import type { BatchDraft, JobDraft } from "../jobs/prepare/types.ts";
 import { findLockedVersion } from "../legacy/locked-version.ts";
+import { findLockedWork } from "../legacy/released-work.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { requireOriginBlocks } from "../origins/recipe.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";
@@ -36,6 +37,10 @@ export type Reloaded = { readonly draft: PackagedDraft } & WithWarnings & WithTa
 /** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
 
+const LOCKED_EARLIER =
+  "An earlier release locked this draw, so it's finished with the list as that release read it, " +
+  "including any unused columns.";
+
 /** @throws FatalError `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins` and `loadProgram` throw. */
 export async function toJobDraft(
   call: Call,
@@ -46,9 +51,14 @@ export async function toJobDraft(
   const job = toJobCall(context, request, purpose);
   const { draw } = job;
 
-  const work = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
+  const current = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
+  if (purpose !== "estimate") requireDrawOption(request, current.pkg);
+
+  const released = draw && (await findLockedWork(call, request, current, { ...draw, drawer: getDrawer(client, draw) }));
+  if (released !== undefined) call.warn(LOCKED_EARLIER);
+
+  const work = { ...current, ...released };
   const { pkg } = work;
-  if (purpose !== "estimate") requireDrawOption(request, pkg);
 
   const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
   if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);

@@ -2,7 +2,7 @@ import { withPlainJson } from "../internal/with-plain-json.ts";
 import { runBatchDraft } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
 import type { BatchDraft } from "../jobs/prepare/types.ts";
-import { loadReleasedWork } from "../legacy/released-runs.ts";
+import { loadReleasedWork } from "../legacy/released-work.ts";
 import { type BatchResult, decodeResults } from "./batch.ts";
 import { hashBatchCall } from "./call-hash.ts";
 import { type Call, toBatchDraft } from "./drafts.ts";

@@ -24,16 +24,23 @@ export async function findLockedPackage(
   { name, label }: Pick<DrawSeedParameters, "name" | "label">,
 ): Promise<Package | undefined> {
   const previous = await toPreviousVersion(pkg);
-  if (previous === undefined) return undefined;
+  return previous && (await isLockedAs(client, previous, { name, label })) ? previous : undefined;
+}
 
-  const draw = toFixedDraw(previous, getSeedSettings(previous));
+/** Whether the account locked a draw with this list and program. */
+export async function isLockedAs(
+  client: MarketClient,
+  pkg: Package,
+  { name, label }: Pick<DrawSeedParameters, "name" | "label">,
+): Promise<boolean> {
+  const draw = toFixedDraw(pkg, getSeedSettings(pkg));
   const noted = await findNotedProgram(client, { list: draw.list, name: label });
-  if (noted !== undefined) return noted === draw.program ? previous : undefined;
+  if (noted !== undefined) return noted === draw.program;
 
   const id = getDrawId({ draw, name, label });
   const found = await readCommitment(client.public, requireAccount(client).address, id, client.agreement);
   const sources = ["block" as const, ...getBeacons(client.chainId).map((beacon) => beacon.name)];
-  return sources.some((source) => getDrawDigest(draw, source) === found?.digest) ? previous : undefined;
+  return sources.some((source) => getDrawDigest(draw, source) === found?.digest);
 }
 
 /**

@@ -1,6 +1,5 @@
 // Releases up to 0.4.0 saved no hash of a call, so their runs are found by the packages that they made of it.
 import { type Call, type Job, type Reloaded, toPackagedDraft, withWork } from "../connect/drafts.ts";
-import type { LoadedWork } from "../connect/front-end.ts";
 import { describeTables } from "../connect/load-work.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { claim, claimPaid, hasPaid, type PaidClaim } from "../jobs/engine/claim.ts";
@@ -8,12 +7,10 @@ import { getRunKey } from "../jobs/engine/identity.ts";
 import { findRunsOfPackage, type JobCall } from "../jobs/engine/match-run.ts";
 import { loadState } from "../jobs/engine/saved-state.ts";
 import { getFirstJob, type RunState } from "../jobs/engine/state.ts";
-import { getAutoLimits } from "../jobs/limits.ts";
 import { getRuntime } from "../jobs/runtime.ts";
 import { readOpenRuns } from "../jobs/storage/open-runs.ts";
 import { listUnindexedKeys } from "../jobs/storage/run-index.ts";
-import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
-import { loadReleasedPackages } from "./released-packages.ts";
+import { loadReleasedWork } from "./released-work.ts";
 
 /** Each call reads this many runs at most, and marks those that have ended. So a large store is cleared bit by bit. */
 const MAX_READS = 16;
@@ -42,20 +39,6 @@ export async function claimReleasedRun(
     if (job.id !== undefined) for (const { key } of runs) await freeId(call, key);
   }
   return undefined;
-}
-
-/** What each of those releases made of a request. */
-export async function loadReleasedWork(
-  { client, signal }: Call,
-  request: Job,
-  rehearse: boolean,
-): Promise<readonly LoadedWork[]> {
-  const { frontEnd, origins, originRpc: rpc, id, limits } = request;
-  if (frontEnd !== undefined) return (await frontEnd.loadReleased?.()) ?? [];
-
-  const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal }));
-  const packages = await loadReleasedPackages(request, { rehearse, origins: fetched?.origins });
-  return packages.map((pkg) => ({ pkg, autoLimits: getAutoLimits(limits, pkg.manifest.limits) }));
 }
 
 /** Cancels a release's unpaid request, so that today's package can take its place even if it's another one. */
