@@ -184,13 +184,32 @@ export function isPlainReading(choices: TableChoices): boolean {
   return Object.keys(normalizeChoices(choices)).length === 0;
 }
 
+/**
+ * 0.4.0 refuses unknown members, and its readers upgrade when they like. So if version 1 can say how the table was
+ * read, the note is that, and version 2 stands in a repeated member on the first line, which JSON parsers discard.
+ */
+export function serializeRecord({ options, tables }: TableRecord): string {
+  const current = JSON.stringify({ version: 2, options, tables });
+  if (tables.some(({ choices, stale }) => choices.privateFilters ?? stale)) return current;
+
+  const toReleased = ({ skipHashes, ...choices }: TableChoices): TableChoices => choices;
+  const released = JSON.stringify({
+    version: 1,
+    options: toReleased(options),
+    tables: tables.map(({ reasons, ...table }) => ({ ...table, choices: toReleased(table.choices) })),
+  });
+  const isComplete = released === JSON.stringify({ version: 1, options, tables });
+  return isComplete ? released : `{"version":${current},\n${released.slice(1)}`;
+}
+
 /** Reads an untrusted package's record, which may be empty. Undefined if it's sealed, malformed or too new. */
 export function readTableRecord(pkg: Package): TableRecord | undefined {
   const note = readDataNote(pkg);
   if (note === undefined) return { options: {}, tables: [] };
 
+  const [, current = note] = /^\{"version":(\{[^\n]*\}),\n/.exec(note) ?? [];
   try {
-    return recordSchema.parse(readJson(note));
+    return recordSchema.parse(readJson(current));
   } catch {
     return undefined;
   }

@@ -9,6 +9,7 @@ import {
   REASONS,
   type RecordedTable,
   type StaleAnswer,
+  serializeRecord,
   type TableChoices,
 } from "./record.ts";
 
@@ -78,11 +79,7 @@ export function encodeTableRecord(given: PrepareOptions, files: readonly Prepare
     tables.every(({ choices }) => isPlainReading(choices) && !choices.privateFilters);
   if (isPlainReading(options) && isAsItIs) return undefined;
 
-  // Released checkers only read version 1.
-  const isNewer = tables.some(
-    ({ choices, reasons, stale }) => choices.skipHashes ?? choices.privateFilters ?? reasons ?? stale,
-  );
-  return JSON.stringify({ version: isNewer || options.skipHashes ? 2 : 1, options, tables });
+  return serializeRecord({ options, tables });
 }
 
 /** @param privateColumns Their filters are left out, as if they had been added after the mapping was announced. */
