@@ -44,7 +44,8 @@ export async function readProposals(client: MarketClient, { fingerprint }: Listi
 
 /** Whether the founders vote, and no longer the launcher. */
 export async function readIsHandedOver({ public: node, market }: MarketClient): Promise<boolean> {
-  const [launcher] = await read(node.readContract({ ...directoryContract, functionName: "listings", args: [market] }));
+  const listing = await read(node.readContract({ ...directoryContract, functionName: "listings", args: [market] }));
+  const [_deployment, _revision, _version, _roster, launcher] = listing;
   return BigInt(launcher) === 0n;
 }
 
