@@ -74,3 +74,19 @@ test("a link that was redirected gets no signature, and a site can require its a
   assert.deepEqual(await check(back), [true, undefined]);
   assert.deepEqual(await check("https://harbor.example/other"), [false, "RECEIPT_CHALLENGE"]);
 });
+
+test("a challenge needs a name of up to 200 characters, and a time in seconds", async () => {
+  assert.equal(partyOfChallenge(drawChallenge("n".repeat(200))), "n".repeat(200));
+  for (const name of [7, " ", "n".repeat(201)])
+    await assertCode(() => drawChallenge(name as string), "CHALLENGE_INVALID");
+  for (const now of [Date.now(), null])
+    await assertCode(() => drawChallenge(party, now as number), "CHALLENGE_INVALID");
+});
+
+test("a link's challenge must visibly name the site that gets the signature", () => {
+  const text = drawChallenge(party, { back });
+  assert.throws(() => checkChallengeDestination(text.replace(party, "bank.example"), back), /it's for bank/);
+  for (const unnamed of ["desk 7", text.replace(party, "har\u00adbor.example")])
+    assert.throws(() => checkChallengeDestination(unnamed, back), /doesn't say whom/);
+  assert.throws(() => checkChallengeDestination(drawChallenge("a.localhost"), "http://b.a.localhost/"), /plain page/);
+});

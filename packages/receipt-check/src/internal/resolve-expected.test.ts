@@ -56,3 +56,34 @@ test("a scorecard needs its definition for an amount, or with several providers"
   assert.throws(() => resolve("500", ["a"]), /Replace the name with the definition/);
   assert.throws(() => resolve("0", ["a", "b"]), /Replace the name with the definition/);
 });
+
+test("a scorecard's name is enough unless a clause mixes units, or compares with an amount", () => {
+  const resolve = (units: readonly string[], weightOfSecond: string, atLeast: string, providers = ["a"]) => {
+    const fields = units.map((unit, index) => ({ ...attribute, name: `f${index}`, unit }));
+    const clauses = [{ coefficients: { f0: "1", f1: weightOfSecond }, atLeast, weight: 1 }];
+    const question = { kind: "scorecard", scorecard: "file", clauses, cutoff: 1 } as const;
+    const shown = { ...question, scorecard: { name: "file", description: "", fields }, asOf: 1_800_000_000 };
+    return resolveExpected(question, shown, providers).kind;
+  };
+
+  assert.equal(resolve(["", ""], "-1", "5", ["a", "b"]), "scorecard");
+  assert.equal(resolve(["", "JPY"], "0", "5"), "scorecard");
+  assert.throws(() => resolve(["USD", "JPY"], "-1", "0"), /doesn't say its units/);
+});
+
+test("a unit is needed only if the attribute has one, and its name doesn't supply it", () => {
+  const resolve = (name: string, unit: string, atLeast: string) => {
+    const shown = {
+      kind: "attribute",
+      attribute: { ...attribute, name, unit },
+      relation: "at-least",
+      value: "5",
+      asOf: 1_800_000_000,
+    } as const;
+    return resolveExpected({ attribute: name, atLeast, asOf: "2027-01-15" }, shown, []).kind;
+  };
+
+  assert.equal(resolve("children", "", "5"), "attribute");
+  assert.equal(resolve("work", "hours a week", "5 hours a week"), "attribute");
+  assert.throws(() => resolve("pay in JPY", "JPY", "5"), /doesn't say the unit/);
+});

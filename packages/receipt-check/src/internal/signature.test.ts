@@ -44,3 +44,14 @@ test("verifies a smart account's signature on chain, and throws if the chain doe
   const away = stubChain(() => Promise.reject(new Error("connection lost")));
   await assert.rejects(isSignedBy(contract, message, "0x12", away), /connection lost/);
 });
+
+test("a key's signature of either parity counts, but not with a byte more", async () => {
+  const signer = privateKeyToAccount(padHex("0x01"));
+  const parities = new Set<string>();
+  for (let number = 0; parities.size < 2; number++) {
+    const signature = await signer.signMessage({ message: `${number}` });
+    parities.add(signature.slice(-2));
+    assert.equal(await isSignedBy(signer.address, `${number}`, signature, undefined), true);
+    assert.equal(await isSignedBy(signer.address, `${number}`, `${signature}00`, undefined), false);
+  }
+});
