@@ -1,0 +1,66 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { NOBODY } from "@quorate/proofs";
+import { openVisit } from "../../testing/consent-visit.ts";
+import type { StoredSubject } from "../storage/subjects.ts";
+import type { ConsentContext } from "./context.ts";
+import { agree, sendAgreements } from "./decide.ts";
+import { type Review, reviewLink } from "./review.ts";
+
+test("each obstacle stops a review that would otherwise be shown", async (t) => {
+  const { visit, link, subject } = await openVisit(t);
+  const review = async (signedIn: StoredSubject | undefined, changes: Partial<ConsentContext> = {}, asked = link) => {
+    const result = await reviewLink({ ...visit, ...changes }, asked, signedIn);
+    return typeof result === "string" ? result : "shown";
+  };
+  const withUses = (count: number) => ({ uses: { ...visit.uses, count: () => count } });
+  const about = (change: object) => ({
+    ...link,
+    request: { ...link.request, statement: { ...link.request.statement, ...change } },
+  });
+  const twice = { subjects: { ...visit.subjects, withIdentity: () => [subject, subject] } };
+
+  assert.equal(await review(subject, withUses(2)), "shown");
+  assert.equal(await review(subject, withUses(3)), "budgetSpent");
+  assert.equal(await review(undefined), "unknownLogin");
+  assert.equal(await review({ ...subject, person: NOBODY }), "noIdentity");
+  assert.equal(await review({ ...subject, id: subject.id + 1 }), "noRecord");
+  assert.equal(await review(subject, {}, about({ asOf: 1 })), "noRecord");
+  assert.equal(await review(subject, { config: { ...visit.config, maxRecordAgeS: -Infinity } }), "noRecord");
+  assert.equal(await review(subject, twice), "severalRecords");
+
+  await agree(visit, link, (await reviewLink(visit, link, subject)) as Review, { method: "code", reference: "E1" });
+  const oneThreshold = { config: { ...visit.config, thresholdsPerAsker: 1 } };
+  assert.equal(await review(subject, oneThreshold), "shown");
+  assert.equal(await review(subject, oneThreshold, about({ value: "51000" })), "thresholdLimit");
+});
+
+test("another reference opens a record only if it's part of its sum", async (t) => {
+  const { visit, link, subject } = await openVisit(t);
+  const { stored } = (await reviewLink(visit, link, subject)) as Review;
+  t.mock.method(visit.records, "of", () => [{ ...stored, body: { ...stored.body, sumOf: [subject.id, 7] } }]);
+  t.mock.method(visit.subjects, "withIdentity", () => [subject]);
+
+  assert.partialDeepStrictEqual(await reviewLink(visit, link, { ...subject, id: 7 }), {
+    signedInId: 7,
+    subject: { id: subject.id },
+  });
+  assert.equal(await reviewLink(visit, link, { ...subject, id: 8 }), "noRecord");
+});
+
+test("a record that an import ends during the comparison isn't shown", async (t) => {
+  const { visit, link, subject } = await openVisit(t);
+  const reviewing = reviewLink(visit, link, subject);
+  t.mock.method(visit.records, "of", () => []);
+  assert.equal(await reviewing, "noRecord");
+});
+
+test("a consent asks for a root while none can be queried", async (t) => {
+  const { visit, link, subject } = await openVisit(t);
+  await agree(visit, link, (await reviewLink(visit, link, subject)) as Review, { method: "code", reference: "E1" });
+  t.mock.method(visit.publications, "findQueryable", () => undefined);
+
+  const requestRoot = t.mock.fn();
+  await sendAgreements({ ...visit, requestRoot });
+  assert.deepEqual([requestRoot.mock.callCount(), visit.replies.find(link.secret)?.isSent], [1, false]);
+});
