@@ -1,0 +1,89 @@
+// How the steps after the settlement decide a verdict. Their own rules are tested beside them.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Package, utf8 } from "@quorate/core";
+import type { SeedSource } from "@quorate/programs";
+import { buildPackage } from "@quorate/testkit";
+import { mockJobMarket } from "../mock/index.ts";
+import { makePackage } from "../requester/request/make-package.ts";
+import { examplePackage } from "../testing/example-package.ts";
+import { hangUp } from "../testing/fake-chain.ts";
+import { BY_BEACON, BY_BLOCK, createDrawChain, DRAW, getDrawArguments, LOCKED } from "../testing/locked-draw.ts";
+import type { CertificateAccepts } from "./accepts.ts";
+import { type Certificate, type CertificateShows, parseCertificate } from "./certificate.ts";
+import { type CheckCertificateOptions, checkCertificate } from "./check-certificate.ts";
+import { certificateWording } from "./wording.ts";
+
+const market = mockJobMarket();
+const example = await examplePackage(DRAW);
+const script = buildPackage({ engine: example.manifest.engine });
+
+function certify(pkg: Package, shows: CertificateShows = "everything", result = "42\n"): Certificate {
+  return parseCertificate(market.certificate(result, { prepared: makePackage(pkg), shows }));
+}
+
+function check(
+  certificate: Certificate,
+  accepts: Partial<CertificateAccepts> = {},
+  options: Partial<CheckCertificateOptions> = {},
+) {
+  return checkCertificate(certificate, {
+    client: market.client,
+    accepts: { ...market.accepts, ...accepts },
+    ...options,
+  });
+}
+
+/** The verdict, and the last step. */
+async function summarize(...given: Parameters<typeof check>): Promise<string> {
+  const { verdict, steps } = await check(...given);
+  return `${verdict}: ${steps.at(-1)?.id} ${steps.at(-1)?.state}`;
+}
+
+const drawBy = (source: SeedSource | string): Package => ({
+  ...example,
+  manifest: { ...example.manifest, args: getDrawArguments(source) },
+});
+const [byBeacon, byBlock, typed] = [certify(drawBy(BY_BEACON)), certify(drawBy(BY_BLOCK)), certify(drawBy("dice"))];
+const hideList = (listHash: string): Certificate => certify(drawBy(BY_BLOCK), "program", JSON.stringify({ listHash }));
+const [beacons, blocks] = [createDrawChain(BY_BEACON, {}, market.client), createDrawChain(BY_BLOCK, {}, market.client)];
+const announced = { requester: market.requester, draw: "May raffle" };
+
+for (const [what, certificate, accepts, client, expected] of [
+  ["has the required name and a beacon", byBeacon, announced, beacons, "accepted: draw passed"],
+  ["has a beacon, but another name", byBeacon, { ...announced, draw: "June raffle" }, beacons, "refused: draw refused"],
+  ["has the required name, but no beacon", byBlock, announced, blocks, "refused: draw refused"],
+  ["is locked after the required time", byBlock, { notBefore: 1 }, blocks, "accepted: draw passed"],
+  ["is locked before the required time", byBlock, { notBefore: 2e9 }, blocks, "refused: draw refused"],
+  ["has a typed seed", typed, {}, blocks, "accepted: draw skipped"],
+  ["has a typed seed, and a required time", typed, { notBefore: 1 }, blocks, "refused: draw refused"],
+  ["hides the list that was locked", hideList(LOCKED.list), {}, blocks, "accepted: draw passed"],
+  ["hides another list", hideList("0".repeat(64)), {}, blocks, "refused: draw refused"],
+  ["can't be looked up", byBlock, {}, { ...blocks, getCode: hangUp }, "unknown: draw unknown"],
+] as const) {
+  test(`the verdict on a draw that ${what}`, async () => {
+    assert.equal(await summarize(certificate, accepts, { client }), expected);
+  });
+}
+
+test("a rerun confirms only the same bytes, and is a caveat if it can't finish or lacks the data", async () => {
+  for (const [shows, run, expected, hasCaveat] of [
+    ["everything", { kind: "ok", output: utf8("42\n") }, "passed", false],
+    ["everything", { kind: "ok", output: utf8("43\n") }, "refused", false],
+    ["everything", { kind: "report", detail: "" }, "unknown", true],
+    ["program", { kind: "ok", output: utf8("42\n") }, "skipped", true],
+  ] as const) {
+    const { steps, sentence } = await check(certify(script, shows), {}, { again: async () => run as never });
+    assert.deepEqual([steps.at(-1)?.state, sentence.includes("run again")], [expected, hasCaveat]);
+  }
+});
+
+test("the first step says how much is shown", async () => {
+  const { result, partial, everything } = certificateWording.shows;
+  for (const [shows, words] of [
+    ["result", result],
+    ["program", partial],
+    ["everything", everything],
+  ] as const)
+    assert.equal((await check(certify(script, shows))).steps[0]?.words, words);
+});

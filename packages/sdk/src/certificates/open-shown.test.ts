@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { derivePackageKeys, encodePackage, showParts, utf8 } from "@quorate/core";
+import { findProgram, type Program } from "@quorate/programs";
+import { buildManifest, testHash } from "@quorate/testkit";
+import { mockJobMarket } from "../mock/index.ts";
+import { makePackage, type PreparedPackage } from "../requester/request/make-package.ts";
+import { examplePackage } from "../testing/example-package.ts";
+import { type CertificateShows, parseCertificate, type ShownPackage } from "./certificate.ts";
+import { openShown } from "./open-shown.ts";
+import { certificateWording } from "./wording.ts";
+
+const { foreignFiles, noProgram, newerProgram } = certificateWording.reasons;
+const market = mockJobMarket();
+const example = await examplePackage(findProgram("totals") as Program);
+const ready = makePackage(example);
+const manifest = buildManifest({ engine: example.manifest.engine });
+const script = makePackage({ manifest, files: { "main.js": "print(1)", "lib.js": "print(3)" }, shared: ["lib.js"] });
+
+function open(prepared: PreparedPackage, shows: CertificateShows, changes: object = {}): ReturnType<typeof openShown> {
+  const certificate = parseCertificate(market.certificate("", { prepared, shows }));
+  return openShown(
+    { ...certificate, package: { ...certificate.package, ...changes } as ShownPackage },
+    certificateWording,
+  );
+}
+
+function showOnly({ packageKey, package: pkg }: PreparedPackage, names: string[]): object {
+  return showParts(derivePackageKeys(packageKey).contentKey, pkg, names);
+}
+
+test("opens a script's shared files, and fills in a ready program", async () => {
+  for (const shows of ["program", "everything"] as const) {
+    assert.deepEqual((await open(script, shows))?.files.get("lib.js"), utf8("print(3)"));
+    assert.deepEqual((await open(ready, shows))?.files.get("totals.js"), example.files.get("totals.js"));
+  }
+});
+
+const withDecoy = encodePackage({ ...example, files: new Map(example.files).set("totals.js", utf8("decoy")) });
+const withEmptyData = makePackage({ ...example, files: new Map(example.files).set("a.csv", utf8("")) });
+
+for (const [what, prepared, shows, changes, message] of [
+  [
+    "a shared file with other content of the same length",
+    script,
+    "everything",
+    { shared: { "lib.js": utf8("print(4)") } },
+    foreignFiles,
+  ],
+  ["a shared file under another name", script, "everything", { shared: { "main.js": utf8("print(3)") } }, foreignFiles],
+  ["an empty shared file", script, "everything", { shared: { "lib.js": utf8("") } }, foreignFiles],
+  ["another content key", script, "everything", { contentKey: testHash(1) }, foreignFiles],
+  ["genuine parts without the program", script, "program", showOnly(script, []), noProgram],
+  ["a ready program that isn't known", ready, "everything", { ready: "0".repeat(64) }, newerProgram],
+  ["another ready program", ready, "everything", { ready: findProgram("draw")?.sha256 }, foreignFiles],
+  [
+    "another ready program among its parts",
+    ready,
+    "program",
+    { ready: findProgram("draw")?.sha256 },
+    /isn't part of it/,
+  ],
+  ["a file in the place of a ready program", ready, "everything", { bytes: withDecoy }, foreignFiles],
+  [
+    "a part in the place of a ready program",
+    withEmptyData,
+    "program",
+    showOnly(withEmptyData, ["a.csv", "totals.js"]),
+    foreignFiles,
+  ],
+  ["a ready program without a manifest", ready, "program", { parts: [] }, foreignFiles],
+] as const) {
+  test(`refuses ${what}`, async () => {
+    await assert.rejects(open(prepared, shows, changes), { message });
+  });
+}
