@@ -9,11 +9,11 @@ import { listContracts } from "./verify/contract.ts";
 
 const USAGE = `usage: npm run verify:contracts -- [options]
 
-Attacks against weakened contracts, invariants and fuzz at length, the contracts beside a model, proofs, coverage and mutants; two
+Attacks against weakened contracts, invariants and fuzz at length, the contracts beside a model, proofs, Slither, coverage and mutants; two
 parts at a time. Takes hours on two cores. What held is not run again until something changes that it depends on, so that a run that
 was ended goes on where it was.
 
-  --only <part>   one of attacks, invariants, fuzz, differential, formal, coverage, mutation, orders, directory; may be repeated
+  --only <part>   one of attacks, invariants, fuzz, differential, formal, slither, coverage, mutation, orders, directory; may be repeated
   --contract <name>
                   only the checks of one contract beside the markets, such as RewardDistributor: its tests, its properties and
                   invariants at length, and every mutant of it. Takes minutes; may be repeated
@@ -32,6 +32,7 @@ const PARTS = [
   "fuzz",
   "differential",
   "formal",
+  "slither",
   "coverage",
   "mutation",
   "orders",
