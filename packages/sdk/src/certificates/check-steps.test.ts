@@ -1,14 +1,17 @@
 // How the steps after the settlement decide a verdict. Their own rules are tested beside them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, utf8 } from "@quorate/core";
-import type { SeedSource } from "@quorate/programs";
-import { buildPackage } from "@quorate/testkit";
+import { jobIdOf, type Package, utf8 } from "@quorate/core";
+import { findProgram, type Program, type SeedSource } from "@quorate/programs";
+import { buildPackage, startRpcNode, testHash } from "@quorate/testkit";
 import { mockJobMarket } from "../mock/index.ts";
+import { encodeOrigins } from "../origins/recipe.ts";
 import { makePackage } from "../requester/request/make-package.ts";
+import { hashRules } from "../rules/hash-rules.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { hangUp } from "../testing/fake-chain.ts";
 import { BY_BEACON, BY_BLOCK, createDrawChain, DRAW, getDrawArguments, LOCKED } from "../testing/locked-draw.ts";
+import { TOKEN, TRANSFER } from "../testing/origin-chain.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import { type Certificate, type CertificateShows, parseCertificate } from "./certificate.ts";
 import { type CheckCertificateOptions, checkCertificate } from "./check-certificate.ts";
@@ -86,4 +89,68 @@ test("the first step says how much is shown", async () => {
     ["everything", everything],
   ] as const)
     assert.equal((await check(certify(script, shows))).steps[0]?.words, words);
+});
+
+const earlier = parseCertificate(market.certificate("1\n"));
+const recipe = { version: 1, kind: "job", jobId: jobIdOf(earlier.request, market.accepts), file: "a.csv" } as const;
+const events = {
+  version: 1,
+  kind: "events",
+  file: "a.csv",
+  chainId: 7,
+  contract: TOKEN,
+  event: TRANSFER,
+  fromBlock: 1,
+} as const;
+
+function certifyWithOrigin(text: string, ...origins: Parameters<typeof encodeOrigins>[0]): Certificate {
+  return certify(buildPackage({ ...script.manifest, env: encodeOrigins(origins) }, { "a.csv": utf8(text) }));
+}
+
+const [derived, altered] = ["1\n", "2\n"].map((text) =>
+  certifyWithOrigin(text, { ...recipe, resultKey: earlier.resultKey }),
+) as [Certificate, Certificate];
+const fromElsewhere = certifyWithOrigin("", { ...events, block: 1, blockHash: testHash(1) });
+const rewards = certify(await examplePackage(findProgram("holder-rewards") as Program), "program");
+
+for (const [what, certificate, origins, expected] of [
+  ["is the required one", derived, [recipe], "accepted: chain passed"],
+  ["is untrue", altered, undefined, "refused: chain refused"],
+  ["is required, but missing", certify(script), [recipe], "refused: chain refused"],
+  ["can't be checked", fromElsewhere, undefined, "accepted: chain unknown"],
+  ["is required, but can't be checked", fromElsewhere, [events], "unknown: chain unknown"],
+  ["the program needs, but doesn't have", rewards, undefined, "accepted: chain unknown"],
+] as const) {
+  test(`the verdict on an origin that ${what}`, async () => {
+    assert.equal(await summarize(certificate, { origins }), expected);
+  });
+}
+
+test("a verdict lists the origins that passed", async () => {
+  assert.partialDeepStrictEqual((await check(derived)).origins, [{ origin: recipe }]);
+});
+
+test("an origin is read from its own endpoints, and from `rpc` unless a client takes its place", async (t) => {
+  const node = await startRpcNode({}, (method, params) => market.client.request({ method, params } as never));
+  t.after(() => node.close());
+  const originRpc = t.mock.fn(() => []);
+  await check(fromElsewhere, {}, { rpc: [node.url], originRpc });
+  assert.deepEqual([node.asked, originRpc.mock.calls[0]?.arguments], [[], [7]]);
+
+  const local = certifyWithOrigin("", { ...events, chainId: market.accepts.chainId, block: 1, blockHash: testHash(1) });
+  const viaClient = await check(local);
+  assert.deepEqual((await check(local, {}, { client: undefined, rpc: [node.url] })).steps, viaClient.steps);
+});
+
+test("a script's table is compared, and unmet rules are incomparable only if files are hidden", async () => {
+  const table = utf8("1\n");
+  const unidentified = certify({ ...example, manifest: { ...example.manifest, env: { A: "1" } } });
+  for (const [certificate, accepts, expected] of [
+    [derived, { table }, /^Accepted/],
+    [altered, { table }, /^Not accepted.*doesn't yield/],
+    [unidentified, { table }, /^Can't compare/],
+    [certify(script, "program"), { rules: hashRules(script).hash }, /^Can't compare/],
+    [certify(script), { rules: testHash(1) }, /^Not accepted/],
+  ] as const)
+    assert.match((await check(certificate, accepts)).sentence, expected);
 });

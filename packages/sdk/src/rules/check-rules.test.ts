@@ -1,0 +1,144 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withDataNote } from "@quorate/core";
+import { testAddress, testDomain, testHash } from "@quorate/testkit";
+import type { CertificateAccepts } from "../certificates/accepts.ts";
+import type { VerifiedDraw } from "../draws/verify-draw.ts";
+import { buildJob } from "../testing/identified-job.ts";
+import { BY_BEACON, getDrawArguments } from "../testing/locked-draw.ts";
+import { type CheckRulesParameters, checkRules, type RuleFindings } from "./check-rules.ts";
+import type { IdentifiedJob } from "./coverage.ts";
+import { addTableRules, getRulesHash } from "./hash-rules.ts";
+import { rulesWording as wording } from "./wording.ts";
+
+const { unmet } = wording;
+const requester = testAddress(1);
+const partly = { isWhole: false };
+
+function check(
+  job: IdentifiedJob,
+  required: Partial<CertificateAccepts> = {},
+  changes: Partial<CheckRulesParameters> = {},
+) {
+  const accepts = { ...testDomain, ...required };
+  return checkRules({
+    accepts,
+    pkg: job,
+    program: job.program,
+    isWhole: true,
+    requester,
+    wording,
+    locale: "en",
+    ...changes,
+  });
+}
+
+function accept(...given: Parameters<typeof check>): RuleFindings {
+  const found = check(...given);
+  return typeof found === "string" ? assert.fail(found) : found;
+}
+
+const script = buildJob("print(1)", {}, { args: ["a"] });
+const election = buildJob("stv@1.1", {}, { args: ["seats=2", "total-line=data"] });
+const draw = buildJob("draw", {}, { args: getDrawArguments(BY_BEACON) });
+const announced = { ...testDomain, requester, name: "May raffle" };
+
+const choices = { where: { Status: { keep: ["Paid"] } }, skipHashes: { Status: ["00"] } };
+const plain = buildJob("totals");
+const mapped = { ...plain, ...withDataNote(plain, JSON.stringify({ version: 2, options: choices, tables: [] })) };
+const mappedHash = addTableRules(getRulesHash(plain), choices);
+
+for (const [what, found, expected] of [
+  ["a hidden program", () => check(script, { args: ["a"] }, { program: { kind: "hidden" } }), unmet.unknown],
+  [
+    "an unidentified program",
+    () => check(script, { args: ["a"] }, { program: { kind: "unidentified", reason: "files" } }),
+    unmet.unknown,
+  ],
+  ["a job without its package", () => check(script, { args: ["a"] }, { pkg: undefined }), unmet.unknown],
+  ["another engine", () => check(script, { engine: "quickjs@1" }), unmet.engine],
+  ["other arguments", () => check(script, { args: ["b"] }), unmet.args],
+  [
+    "arguments that tasks add to",
+    () => check(buildJob("1", {}, { tasks: [{ args: ["b"] }] }), { args: [] }),
+    unmet.args,
+  ],
+  ["a script where settings are required", () => check(script, { settings: {} }), unmet.notReady],
+  [
+    "another setting about the table",
+    () => check(election, { settings: { seats: "2", "total-line": "" } }),
+    unmet.settings("total-line"),
+  ],
+  ["another seed", () => check(draw, { settings: { seats: "1", seed: "1" } }), unmet.settings("seed")],
+  ["a script that hides files", () => check(script, { rules: getRulesHash(script) }, partly), unmet.hiddenFiles],
+  ["a script with other rules", () => check(script, { rules: testHash(1) }), unmet.rules],
+  ["another mapping", () => check(mapped, { rules: addTableRules(getRulesHash(plain), { header: 2 }) }), unmet.rules],
+  ["hidden data without a mapping", () => check(plain, { rules: mappedHash }, partly), unmet.rules],
+  ["a hidden mapping with other rules", () => check(mapped, { rules: testHash(1) }, partly), unmet.rules],
+  [
+    "a draw of another name",
+    () => check(draw, { rules: getRulesHash(draw, { ...announced, name: "June" }) }),
+    unmet.rules,
+  ],
+  [
+    "another account's draw",
+    () => check(draw, { rules: getRulesHash(draw, announced) }, { requester: testAddress(2) }),
+    unmet.rules,
+  ],
+] as const) {
+  test(`refuses ${what}`, () => assert.equal(found(), expected));
+}
+
+test("a hidden program is no refusal if nothing is required", () => {
+  assert.deepEqual(accept(script, {}, { program: { kind: "hidden" } }).met, []);
+});
+
+test("a table's reading counts as required only if the hash covers it and the data is shown", () => {
+  const withoutSkips = addTableRules(getRulesHash(plain), { where: choices.where });
+  for (const [rules, isWhole, isReadingRequired, isReadingHidden] of [
+    [mappedHash, true, true, false],
+    [withoutSkips, true, true, false],
+    [getRulesHash(plain), true, false, false],
+    [undefined, true, false, false],
+    [mappedHash, false, false, true],
+    [getRulesHash(plain), false, false, false],
+  ] as const)
+    assert.partialDeepStrictEqual(accept(mapped, { rules }, { isWhole }), { isReadingRequired, isReadingHidden });
+});
+
+test("a hash that names a draw requires that draw", () => {
+  const required = [announced, undefined].map(
+    (named) => accept(draw, { rules: getRulesHash(draw, named) }).accepts.draw,
+  );
+  assert.deepEqual(required, ["May raffle", undefined]);
+});
+
+test("the facts have a script's limits, and a hash only if all that it covers is shown", () => {
+  const list = (...given: Parameters<typeof check>) =>
+    Object.fromEntries(accept(...given).facts.map(({ id, text }) => [id, text]));
+  const imitation = buildJob("print(1)", {}, { args: draw.manifest.args });
+  const unnamed = buildJob("draw", {}, { args: getDrawArguments({ ...BY_BEACON, id: { unnamed: "0".repeat(16) } }) });
+  for (const job of [imitation, unnamed]) assert.equal(list(job).rules, getRulesHash(job));
+
+  assert.deepEqual([list(mapped).rules, list(mapped, {}, partly).rules], [mappedHash, getRulesHash(plain)]);
+  assert.deepEqual(Object.keys(list(script, {}, partly)), ["engine", "limits"]);
+  assert.match(`${list(script).limits}`, /^(\S+=\d+ ?)+$/);
+});
+
+test("caveats name what is open about a trusted program, and a required draw's time", () => {
+  const list = (job: IdentifiedJob, required: Partial<CertificateAccepts>, verified?: Partial<VerifiedDraw>): string =>
+    accept(job, required)
+      .listCaveats(verified as VerifiedDraw)
+      .map(({ reason }) => reason)
+      .join();
+
+  const loader = buildJob("require(name)", { "v.txt": "" });
+  assert.deepEqual([list(loader, {}), list(loader, { rules: getRulesHash(loader) })], ["", "dataAsCode"]);
+
+  const passed = { state: "passed", committedAt: 10 } as const;
+  assert.deepEqual([list(election, {}, { state: "skipped" }), list(election, {}, passed)], ["rulesUnconfirmed", ""]);
+  assert.deepEqual(
+    [10, undefined].map((notBefore) => list(draw, { draw: "May raffle", notBefore }, passed)),
+    ["", "drawDate"],
+  );
+});

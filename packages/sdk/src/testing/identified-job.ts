@@ -1,0 +1,20 @@
+import { type Manifest, utf8 } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
+import { newestEngine } from "@quorate/sandbox";
+import { buildManifest } from "@quorate/testkit";
+import { identifyProgram } from "../certificates/identify-program.ts";
+import type { IdentifiedJob } from "../rules/coverage.ts";
+
+/** A job as a check has identified it, with a ready program by name or else a script's source in `main.js`. */
+export function buildJob(
+  program: string,
+  texts: Record<string, string> = {},
+  changes: Partial<Manifest> = {},
+): IdentifiedJob {
+  const manifest = buildManifest({ engine: newestEngine("quickjs"), ...changes });
+  const files = new Map(Object.entries({ "main.js": program, ...texts }).map(([name, text]) => [name, utf8(text)]));
+
+  const ready = findProgram(program);
+  const identified = ready && { ...ready, kind: "ready", file: "main.js", args: manifest.args };
+  return { manifest, files, program: identified ?? identifyProgram({ manifest, files }) } as IdentifiedJob;
+}
