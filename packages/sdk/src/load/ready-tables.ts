@@ -1,6 +1,14 @@
 import { isUtf8 } from "node:buffer";
 import { FatalError, isQuorateError, type Package, withDataNote } from "@quorate/core";
-import { argumentsOf, extraFiles, nativeFormat, type Program, programOfHash, settingsOf } from "@quorate/programs";
+import {
+  argumentsOf,
+  extraFiles,
+  nameKey,
+  nativeFormat,
+  type Program,
+  programOfHash,
+  settingsOf,
+} from "@quorate/programs";
 import {
   type Cells,
   expectTable,
@@ -150,8 +158,7 @@ async function readForProgram(
   });
   if (input === undefined) throw new Error("An unambiguous table always has an input.");
 
-  const hidesColumns =
-    !input.isCopy && input.report.unused.length > 0 && !released && !mayUseWholeFile(program, settings);
+  const hidesColumns = hasSpareColumns(input) && !released && !mayUseWholeFile(program, settings);
   const copy = hidesColumns ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
 
   const advice = `Check its letters, and add ${asking.spelling.option("encoding", likelier)} if they're wrong.`;
@@ -159,6 +166,12 @@ async function readForProgram(
     ? [`${name} is read as ${saved}, as the mapping says, but looks like ${likelier}. ${advice}`]
     : [];
   return { input: copy ?? input, options, hasOtherEncoding: !applies && options.encoding === undefined, warnings };
+}
+
+/** A column that only invisibly differs from a used one isn't spare: the program refuses to choose between them. */
+function hasSpareColumns({ isCopy, report: { used, unused } }: PreparedFile["input"]): boolean {
+  const isTwin = (name: string): boolean => used.some(({ column }) => nameKey(column) === nameKey(name));
+  return !isCopy && unused.length > 0 && !unused.some(isTwin);
 }
 
 /**
