@@ -76,6 +76,9 @@ export function DataCard({
     const added = addFiles(before, readable);
     setNotices(added.notices);
     changeFiles(added.files);
+    // The editor would go on showing the old text.
+    if (isWritten && added.files.program !== before.program) change({ source: "file" });
+
     const name = added.files.program?.name;
     if (isNew && name !== undefined) {
       change({

@@ -43,6 +43,18 @@ it("sorts dropped files into program and data, with names that are valid in a pa
   assert.deepEqual([beside.files.program?.name, beside.files.data.at(-1)?.name], ["sum.js", "helper.js"]);
 });
 
+it("replaces a script, a data file or a batch's input that is dropped again", () => {
+  const make = (text: string) => {
+    const file = (name: string) => ({ name, bytes: utf8(text) });
+    return { program: file("sales.py"), data: [file("rates.csv")], each: [file("may.csv")] };
+  };
+  const corrected = make("480");
+
+  const { files, notices } = addFiles(make("240"), Object.values(corrected).flat());
+  assert.deepEqual(files, corrected);
+  assert.deepEqual(notices, ["sales.py was replaced with the new version."]);
+});
+
 describe("the parts of a package", () => {
   it("are a package that can be encoded", () => {
     const draft = { ...emptyDraft, args: "a\nb\n", stdin: "prices.csv" };

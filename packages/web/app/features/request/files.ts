@@ -93,12 +93,20 @@ export function addFiles(
     ...file,
     name: names[index] as string,
   }));
-  const found = files.program ?? named.find((file) => findProgramProblem(file) === undefined);
+  const replacement = named.find(({ name }) => name === files.program?.name);
+  const found = replacement ?? files.program ?? named.find((file) => findProgramProblem(file) === undefined);
   const data = named.filter(({ name }) => name !== found?.name);
   const taken = new Set([...names, ...given.map(({ name }) => name), found?.name]);
+
+  // A batch's inputs stay inputs.
+  const each = files.each?.map((old) => data.find((file) => isNamesake(file, old)) ?? old);
+  const added = data.filter((file) => !each?.includes(file));
+  const kept = files.data.filter(({ name }) => !taken.has(name));
+
   return {
-    files: { ...files, program: found, data: [...files.data.filter(({ name }) => !taken.has(name)), ...data] },
+    files: { ...files, ...(each && { each }), program: found, data: [...kept, ...added] },
     notices: [
+      ...(replacement === undefined ? [] : [`${replacement.name} was replaced with the new version.`]),
       ...(found === undefined ? named.flatMap((file) => findProgramProblem(file) ?? []) : []),
       ...given.flatMap(({ name }, index) =>
         name === names[index] || names[index] === found?.name || isSpacedFileName(name)
@@ -107,6 +115,11 @@ export function addFiles(
       ),
     ],
   };
+}
+
+/** Whether two files were dropped under the same name. */
+export function isNamesake(one: DraftFile, other: DraftFile): boolean {
+  return (one.givenName ?? one.name) === (other.givenName ?? other.name);
 }
 
 /** The text of a file, with normalized line endings. */

@@ -4,7 +4,7 @@ import { count, formatBytes } from "../../../lib/format.ts";
 import { Button, Choices, FileDrop, Note, Select } from "../../../ui/index.ts";
 import type { Each } from "../draft.ts";
 import { FileRow, readFile } from "../file-row.tsx";
-import { isTable } from "../files.ts";
+import { isNamesake, isTable } from "../files.ts";
 import styles from "../request.module.css";
 import { SheetView } from "../table/sheet-view.tsx";
 import type { StoredDraft } from "../use-draft.ts";
@@ -31,7 +31,8 @@ export default function HowOften({
   const take = async (dropped: readonly File[]): Promise<void> => {
     const given = await Promise.all(dropped.map(readFile));
     const { draft, files } = latest();
-    changeFiles({ ...files, each: draft.each === "files" ? [...(files.each ?? []), ...given] : given.slice(0, 1) });
+    const kept = (files.each ?? []).filter((old) => !given.some((file) => isNamesake(file, old)));
+    changeFiles({ ...files, each: draft.each === "files" ? [...kept, ...given] : given.slice(0, 1) });
   };
   const [table] = each;
   return (
