@@ -9,7 +9,8 @@ const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
 const PROGRAMS = /\/programs\/src\/(index|catalog|summaries|descriptions\/.+)\.ts$/;
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
-const VERDICT = /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules)\/wording)\.ts$/;
+const VERDICT =
+  /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules|tables)\/wording)\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
 const WARNINGS = /\/runtimes\/src\/(index|(python-|output-)?warnings|python\/(explain-run|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */

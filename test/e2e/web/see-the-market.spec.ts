@@ -59,8 +59,8 @@ test("the market shows its figures, jobs, providers and their pay, and a provide
   await expect(page.getByText(`of ${await listed.count()} online`)).toBeVisible();
   const row = listed.filter({ has: page.locator(`a[href="#/providers/${market.providers[0]?.provider}" i]`) });
   await expect(row.getByText(/JavaScript, Lua, Python, Ruby/)).toBeVisible();
-  const record = row.getByRole("link", { name: /^Right in/ });
-  const [words = ""] = /^Right in \d+ of \d+ jobs?/.exec((await record.textContent()) ?? "") ?? [];
+  const record = row.getByRole("link", { name: /^Agreed in/ });
+  const [words = ""] = /^Agreed in \d+ of \d+ jobs?/.exec((await record.textContent()) ?? "") ?? [];
   await record.click();
   await expect(page.getByRole("region", { name: "Track record" }).getByText(words, { exact: true })).toBeVisible();
   const history = page.getByRole("region", { name: "Jobs of this provider" });

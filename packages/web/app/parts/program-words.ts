@@ -48,9 +48,23 @@ const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> 
   chart: { most: "Maximum bars" },
 };
 
+/** The same for settings that several programs have. */
+const sharedTitles: ReadonlyMap<string, string> = new Map([
+  ["total-line", "Rows that look like totals"],
+  ["places", "Decimal places"],
+  ["decimal", "Decimal mark"],
+  ["twice", "Accounts listed twice"],
+  ["lower", "Amounts lower than before"],
+  ["for", "Proof for an address"],
+]);
+
 /** The label of a setting's field. */
 export function settingTitle(program: string, setting: string): string {
-  return settingTitles[program]?.[setting] ?? setting.replace(/^./, (letter) => letter.toUpperCase());
+  return (
+    settingTitles[program]?.[setting] ??
+    sharedTitles.get(setting) ??
+    setting.replace(/^./, (letter) => letter.toUpperCase())
+  );
 }
 
 /**

@@ -98,6 +98,18 @@ export function WalletButtons({ onDone }: { readonly onDone?: () => void }): Rea
           {connector.id === "injected" ? "Connect this browser's wallet" : `Connect ${connector.name}`}
         </Button>
       ))}
+      {burner === undefined || pairing ? undefined : (
+        <>
+          <Button
+            kind={wallets.length === 0 ? "primary" : "secondary"}
+            isDisabled={isBusy}
+            onPress={() => choose(burner)}
+          >
+            Use a test wallet
+          </Button>
+          <p className="soft small">It comes with 5,000 test dollars. This browser keeps its key, unprotected.</p>
+        </>
+      )}
       {hasWallet && networks.walletConnect === undefined ? undefined : (
         <Suspense fallback={<Wait>Looking for wallets</Wait>}>
           <OtherWallets
@@ -108,18 +120,6 @@ export function WalletButtons({ onDone }: { readonly onDone?: () => void }): Rea
             onDone={onDone}
           />
         </Suspense>
-      )}
-      {burner === undefined || pairing ? undefined : (
-        <>
-          <Button
-            kind={wallets.length === 0 && hasWallet ? "primary" : "secondary"}
-            isDisabled={isBusy}
-            onPress={() => choose(burner)}
-          >
-            Use a test wallet
-          </Button>
-          <p className="soft small">It comes with 5,000 test dollars. This browser keeps its key, unprotected.</p>
-        </>
       )}
       {isBusy ? <Wait>{step}</Wait> : undefined}
       {error === undefined ? undefined : <ErrorNote error={error} />}

@@ -80,7 +80,7 @@ test("a sponsored account without a gas coin runs a program for each line of a t
   await page.getByRole("button", { name: "Trust the founding providers" }).click();
   await page.getByRole("button", { name: "Run the free preview first" }).click();
   await getPayButton(page).click();
-  await expect(page.getByText(/(?<!Right in )2 of 2/)).toBeVisible();
+  await expect(page.getByText(/(?<!Agreed in )2 of 2/)).toBeVisible();
   expect(await prompts(), "the request and the payment").toStrictEqual(["wallet_sendCalls", "wallet_sendCalls"]);
   expect(await market.client.getBalance({ address: contract })).toBe(0n);
   await leave();

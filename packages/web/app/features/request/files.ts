@@ -44,7 +44,8 @@ export function getEngineName(name: string): Manifest["engine"]["name"] | undefi
 /** Names the engine or interpreter. A program's imports decide which interpreter it gets. */
 export function describeEngine(name: string, files: ReadonlyMap<string, Uint8Array>): string {
   const runtime = runtimeOf(name, files);
-  if (runtime !== undefined) return `${runtime.title} ${runtime.version}`;
+  // The version is the language's, not that of a library in the title.
+  if (runtime !== undefined) return runtime.title.replace(/(?= with )|$/, ` ${runtime.version}`);
   return getEngineName(name) === "wasi-p1" ? "WASI preview 1" : "JavaScript";
 }
 

@@ -2,10 +2,10 @@ import type { Program } from "@quorate/programs";
 import { argumentsOf, markTypedSeed } from "@quorate/programs";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
-import { settingTitle } from "../../parts/program-words.ts";
-import { Button, Disclosure, Note, TextField } from "../../ui/index.ts";
+import { Button, Disclosure, Note } from "../../ui/index.ts";
 import { getExampleSettings } from "./fixed-list.ts";
 import { LaterNumber } from "./later-number.tsx";
+import { SettingField } from "./setting-field.tsx";
 import { MappingForm } from "./table/mapping-form.tsx";
 import type { Prepared } from "./table/prepare.ts";
 import type { Terms } from "./terms/use-terms.ts";
@@ -13,7 +13,7 @@ import type { StoredDraft } from "./use-draft.ts";
 import type { Ready } from "./use-ready.ts";
 
 /** Settings whose defaults suit almost everyone. */
-const RARE = new Set(["places", "decimal", "total-line", "lower"]);
+const RARE = new Set(["places", "decimal", "total-line", "lower", "withdrawn"]);
 
 /** A ready program: which columns it reads, and its settings. */
 export default function ReadyProgram({
@@ -39,15 +39,8 @@ export default function ReadyProgram({
   const rest = options.filter((option) => !first.includes(option));
   const fields = (shown: Program["options"]): ReactNode => (
     <div className="grid-2">
-      {shown.map(({ name, about, otherwise }) => (
-        <TextField
-          key={name}
-          label={settingTitle(program.name, name)}
-          hint={otherwise === undefined ? about : `${about} If you leave it out: ${otherwise}.`}
-          value={settings[name] ?? ""}
-          isDisabled={isFixed}
-          onChange={(value) => set(name, value)}
-        />
+      {shown.map((option) => (
+        <SettingField key={option.name} ready={ready} option={option} onChange={(value) => set(option.name, value)} />
       ))}
     </div>
   );

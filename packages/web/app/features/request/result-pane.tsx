@@ -74,9 +74,6 @@ export function ResultPane({
     <div className={styles.preview}>
       <Card isPlain title="Preview" aside={<Badge>Free, not verified</Badge>}>
         <div className="stack">
-          <p className="soft small">
-            This runs in your browser only. Nobody else has checked it, so it proves nothing to others.
-          </p>
           {parts === undefined || waitsFor !== undefined ? (
             <p className="soft">{waitsFor ?? "It appears here."}</p>
           ) : (
@@ -162,7 +159,7 @@ function Tried({
             {isTrial ? (
               <Note tone="warn">
                 <p>
-                  <strong>This is a trial.</strong> The real draw needs a number that nobody knows yet.
+                  <strong>This is a trial.</strong> The real winners are drawn after you lock the list.
                 </p>
               </Note>
             ) : undefined}
@@ -171,7 +168,7 @@ function Tried({
                 <p>Holders may be missing or wrong. To compare this list with the token, use the command line.</p>
               </Note>
             ) : undefined}
-            {summary && <p>{summary.headline}</p>}
+            {summary && !isTrial && <p>{summary.headline}</p>}
             <ResultView bytes={ended.output} name="result" headings={headings} summary={summary} />
           </div>
         ) : (

@@ -279,7 +279,7 @@ function Numbers({ draft, onChange }: Part): ReactNode {
           <div className="stack">
             <div className="grid-2">
               {field("leastAligned", "Minimum right answers")}
-              {field("mostFaults", "Maximum wrong answers")}
+              {field("mostFaults", "Maximum outvoted answers")}
               {field("mostMissed", "Late or declined, at most", { unit: "% of its jobs" })}
               {field("leastKnownCoPanelists", "Minimum trusted providers in the same job", {
                 hint: "A stranger's job counts only if this many providers on your list gave the same answer.",

@@ -81,7 +81,7 @@ export default function AdvancedOptions({
             inputMode="decimal"
             hint={
               <>
-                A provider loses its <Term of="bond">bond</Term> if it's late. After a wrong answer, the bond is{" "}
+                A provider loses its <Term of="bond">bond</Term> if it's late. If it's outvoted, the bond is{" "}
                 <Term of="quarantine">put on hold</Term>.
               </>
             }

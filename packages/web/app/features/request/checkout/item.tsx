@@ -15,7 +15,7 @@ export function Item({ order }: { readonly order: Order }): ReactNode {
   const { state } = live;
 
   const output = state.kind === "done" && state.run.kind === "ok" ? state.run.output : undefined;
-  const isShown = batch === undefined && parts !== undefined && output !== undefined;
+  const isShown = batch === undefined && !order.ready?.isTrial && parts !== undefined && output !== undefined;
   const excerpt = useMemo(() => (isShown ? describeOutput(parts, output) : undefined), [isShown, parts, output]);
 
   return (
