@@ -18,6 +18,8 @@ export type ResultSummary = {
   };
   /** Names of the table's fields that make a bar chart, if one makes sense. */
   readonly chart?: { readonly x: string; readonly y: string };
+  /** The rounds of a vote count. `field` is the table's field with each candidate's votes, empty once they're out. */
+  readonly rounds?: readonly { readonly field: string; readonly event: string; readonly quota: string }[];
 };
 
 type SummaryOptions = {
@@ -39,7 +41,7 @@ type Format = {
 const MAX_NAMES = 10;
 
 /** Columns that hold labels, even where these look like numbers. */
-const TEXT_FIELDS = /^(place|rank|round|name|event|project|hash|bidder|meter|period|group|entry|found)$/;
+const TEXT_FIELDS = /^(place|rank|name|event|project|hash|bidder|meter|period|group|entry|found)$/;
 
 /**
  * Summarizes the result of a ready program.
@@ -89,13 +91,7 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     const who = all.length > MAX_NAMES ? count(all.length, "candidate") : names(all);
     return {
       headline: `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`,
-      table:
-        all.length > MAX_NAMES
-          ? table(
-              all.map((name) => ({ name })),
-              { name: "Elected" },
-            )
-          : table(rounds, { round: "Round", event: "Outcome" }),
+      ...tabulateVotes(list(rounds), all.map(text)),
     };
   },
   "quadratic-funding": ({ pool, notGiven, projects }, { number, count }) => {
@@ -178,6 +174,25 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     chart: { x: "name", y: "amount" },
   }),
 };
+
+/** A row for each candidate, and a column for each round. The elected come first, then those who lasted longest. */
+function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): Pick<ResultSummary, "table" | "rounds"> {
+  const trim = (votes: unknown): string => text(votes).replace(/\.0*$|(\.\d*[1-9])0+$/, "$1");
+  const tallies = rounds.map(({ votes }) => new Map(Object.entries(votes as Fields)));
+  const ranked = tallies.toReversed().flatMap((tally) => [...tally].sort(([, a], [, b]) => Number(b) - Number(a)));
+  const byRound = (getCell: (n: number) => string): Fields =>
+    Object.fromEntries(rounds.map((_, n) => [`round${n + 1}`, getCell(n)]));
+
+  const rows = [...new Set([...elected, ...ranked.map(([name]) => name)])].map((name) => ({
+    name,
+    event: elected.includes(name) ? "Elected" : "",
+    ...byRound((n) => trim(tallies[n]?.get(name) ?? "")),
+  }));
+  return {
+    table: table(rows, { name: "Candidate", ...byRound((n) => `Round ${n + 1}`), event: "Outcome" }),
+    rounds: rounds.map(({ event, quota }, n) => ({ field: `round${n + 1}`, event: text(event), quota: trim(quota) })),
+  };
+}
 
 /** Groups without a grand total may be different currencies, so none of them is the largest. */
 function describeTotals({ lines, total, groups }: Fields, { number, count }: Format): ResultSummary {

@@ -1,10 +1,10 @@
 import { readProgramResult, utf8, visibleText } from "@quorate/core";
 import type { ResultSummary } from "@quorate/programs";
 import { Download } from "lucide-react";
-import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
+import { lazy, type ReactNode, Suspense, useEffect, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";
 import { saveBytes } from "../lib/save.ts";
-import { Button, Chart, Disclosure, Facts, Note, type Plot, Select, Table, Tabs } from "../ui/index.ts";
+import { Button, Disclosure, Facts, Note, Table, Tabs } from "../ui/index.ts";
 import {
   classifyResult,
   type DisplayTable,
@@ -24,6 +24,9 @@ import {
   toSingleRow,
 } from "./result.ts";
 import styles from "./result-view.module.css";
+
+const Bars = lazy(() => import("./result-bars.tsx"));
+const VoteChart = lazy(() => import("./vote-chart.tsx"));
 
 type ResultProps = {
   readonly bytes: Uint8Array;
@@ -69,7 +72,11 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
     () => (summary === undefined ? found && guessDisplay(found) : describeDisplay(summary, headings)),
     [summary, found, headings],
   );
-  const table = useMemo(() => found ?? (shown.kind === "json" ? toSingleRow(shown.text) : undefined), [found, shown]);
+  const table = useMemo(() => {
+    // A count prints each round's votes as one value, which a spreadsheet can't use.
+    if (display?.rounds) return { columns: display.columns.map(({ field }) => field), rows: display.rows };
+    return found ?? (shown.kind === "json" ? toSingleRow(shown.text) : undefined);
+  }, [display, found, shown]);
 
   const renderResult = (): ReactNode => {
     if (display !== undefined && "text" in shown)
@@ -192,7 +199,8 @@ function Tabular({
   readonly title: string | undefined;
   readonly text: string;
 }): ReactNode {
-  const { columns, rows, formatCell, chart } = display;
+  const { columns, rows, formatCell, chart, rounds } = display;
+  const drawn = rounds ? <VoteChart rows={rows} rounds={rounds} /> : chart && <Bars {...display} {...chart} />;
   const table = (
     <div className="stack-tight">
       <Table
@@ -218,48 +226,11 @@ function Tabular({
       label="Ways to look at the result"
       tabs={[
         { id: "table", title: "Table", content: table },
-        ...(chart ? [{ id: "chart", title: "Chart", content: <Bars {...display} {...chart} /> }] : []),
+        ...(drawn ? [{ id: "chart", title: "Chart", content: <Suspense>{drawn}</Suspense> }] : []),
         { id: "text", title: "Text", content: <TextView text={text} /> },
       ]}
       first={title === "chart" && chart ? "chart" : "table"}
     />
-  );
-}
-
-function Bars({ columns, rows, formatCell, x, y }: DisplayTable & NonNullable<DisplayTable["chart"]>): ReactNode {
-  const [chosen, choose] = useState<string>();
-  const options = columns
-    .filter(({ field }) => y.includes(field))
-    .map(({ field, title }) => ({ id: field, label: title }));
-  const { id: field = "", label: title = "" } = options.find(({ id }) => id === chosen) ?? options.at(-1) ?? {};
-  const bars = useMemo(
-    () =>
-      rows.map((row, index) => ({
-        name: String(x === undefined ? index + 1 : getCell(row, x)),
-        value: getCell(row, field),
-      })),
-    [rows, x, field],
-  );
-  const draw = useCallback(
-    (plot: Plot) => ({
-      height: 320,
-      marginLeft: 56,
-      marginBottom: 40,
-      x: { type: "band" as const, label: null, domain: bars.map(({ name }) => name) },
-      y: { label: title, grid: true },
-      marks: [
-        plot.barY(bars, { x: "name", y: ({ value }) => Number(value), fill: "var(--chart-1)", rx: 3 }),
-        plot.ruleY([0], { stroke: "var(--line-strong)" }),
-      ],
-    }),
-    [bars, title],
-  );
-  const summary = `${title}: ${bars.map(({ name, value }) => `${name} ${formatCell(value, field)}`).join(", ")}`;
-  return (
-    <div className="stack">
-      {options.length > 1 ? <Select label="Column" value={field} onChange={choose} options={options} /> : undefined}
-      <Chart summary={summary} draw={draw} />
-    </div>
   );
 }
 

@@ -157,6 +157,7 @@ export type DisplayTable = {
   readonly formatCell: (cell: string, field: string) => string;
   /** Bars are named by `x`, or else numbered. The reader picks one of `y`. */
   readonly chart: { readonly x: string | undefined; readonly y: readonly string[] } | undefined;
+  readonly rounds?: ResultSummary["rounds"];
 };
 
 /** More bars than this can't be read. */
@@ -179,7 +180,10 @@ export function guessDisplay({ columns, rows }: Pick<ResultTable, "columns" | "r
 }
 
 /** Lays out a ready program's table as the program describes it. */
-export function describeDisplay({ table, chart }: ResultSummary, headings?: Headings): DisplayTable | undefined {
+export function describeDisplay(
+  { table, chart, rounds }: ResultSummary,
+  headings?: Headings,
+): DisplayTable | undefined {
   if (table === undefined || table.rows.length === 0) return undefined;
   const { fields } = table;
   const rows = table.rows.map((cells) => Object.fromEntries(fields.map(({ name }, n) => [name, cells[n] ?? ""])));
@@ -193,6 +197,7 @@ export function describeDisplay({ table, chart }: ResultSummary, headings?: Head
     rows,
     formatCell: (cell, field) => (places.has(field) && isNumeric(cell) ? formatDecimal(cell, places.get(field)) : cell),
     chart: chart !== undefined && canChart(rows) ? { x: chart.x, y: [chart.y] } : undefined,
+    rounds,
   };
 }
 
