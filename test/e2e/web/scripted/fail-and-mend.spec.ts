@@ -40,7 +40,7 @@ test("a program from a link fails at three providers, says why, and is fixed in 
   await expect(page.getByRole("textbox", { name: "Source of rate.js" })).toBeVisible();
 
   await selectProviders(page);
-  await expect(page.getByRole("button", { name: "The preview failed" })).toBeDisabled();
+  await expect(page.getByRole("button", { name: "The preview failed" })).toBeVisible();
   await page.getByText("Send it without a successful preview.").click();
   await chain.pauseAfterNextTransaction(page);
   await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();

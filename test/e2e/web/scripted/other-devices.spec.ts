@@ -21,7 +21,7 @@ test("a phone names what Pay agrees to, and offers a file that a restricted brow
   await open(EXAMPLE);
   await selectProviders(page);
   await page.evaluate(() => scrollTo(0, 0));
-  for (const term of [/plus gas$/, /can read your program and data/, /a second round costs up to [\d.]+\stUSD more/])
+  for (const term of [/^At most [\d.]+\stUSD in all, plus gas$/, /can read your program and data/])
     await expect(getCheckout(page).getByText(term).last()).toBeInViewport({ ratio: 1 });
   await savePicture(page, "phone-checkout");
 

@@ -21,7 +21,9 @@ test("a job can't be paid while its preview is running, or after a change has br
 
   await page.getByRole("button", { name: "Arguments, input and limits" }).click();
   await page.getByRole("textbox", { name: "Memory" }).fill("much");
-  await expect(page.getByRole("button", { name: "Complete the form first" })).toBeDisabled();
+  await page.getByRole("button", { name: "Arguments, input and limits" }).click();
+  await page.getByRole("button", { name: "Complete the form" }).click();
+  await expect(page.getByRole("textbox", { name: "Memory" })).toBeFocused();
   await expect(getPayButton(page)).toHaveCount(0);
 });
 
@@ -51,7 +53,7 @@ test("a table of inputs can't be paid while it's being read, and the card then s
   await page.getByRole("button", { name: "Run it for each line or file" }).click();
   await page.getByText("For each line of a table").click();
   await page.getByRole("button", { name: "rates.csv", exact: true }).click();
-  await expect(page.getByRole("button", { name: "Complete the form first" })).toBeDisabled();
+  await expect(page.getByRole("button", { name: "Reading your files" })).toBeDisabled();
   release();
   await page.getByRole("button", { name: "Run the free preview first" }).click();
   await expect(page.getByText("2 runs, in 1 job")).toBeVisible();
@@ -74,5 +76,6 @@ test("the editor stands above its result and logs, and an empty result isn't sol
 
   await editor.fill('console.error("only a log");');
   await expect(logs).toContainText("only a log");
-  await expect(page.getByRole("button", { name: "The result is empty" })).toBeDisabled();
+  await expect(page.getByRole("button", { name: "The result is empty" })).toBeVisible();
+  await expect(getPayButton(page)).toHaveCount(0);
 });

@@ -122,7 +122,7 @@ export function DataCard({
 
   return (
     <Card isPlain title="Your files">
-      <div className="stack">
+      <div className="stack" data-step="data">
         <FileDrop
           label={
             files.data.length === 0

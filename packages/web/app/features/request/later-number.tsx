@@ -147,7 +147,7 @@ export function LaterNumber({
   };
 
   return (
-    <div className="stack">
+    <div className="stack" data-step="draw">
       {renderSource()}
       {drawing.error === null ? undefined : (
         <ErrorNote error={drawing.error}>

@@ -122,7 +122,7 @@ export function ProgramSection({
           )
         }
       >
-        <div className="stack">
+        <div className="stack" data-step="program">
           {loading.isBusy ? <Wait>Loading it</Wait> : undefined}
           {loading.error === undefined ? undefined : <ErrorNote error={loading.error} />}
           {files.program === undefined ? (

@@ -38,7 +38,7 @@ export default function ReadyProgram({
   const first = needed.length > 0 ? needed : common;
   const rest = options.filter((option) => !first.includes(option));
   const fields = (shown: Program["options"]): ReactNode => (
-    <div className="grid-2">
+    <div className="grid-2" data-step="settings">
       {shown.map((option) => (
         <SettingField key={option.name} ready={ready} option={option} onChange={(value) => set(option.name, value)} />
       ))}

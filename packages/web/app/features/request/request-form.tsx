@@ -9,6 +9,7 @@ import type { Order } from "./checkout/order.ts";
 import { useSubmission } from "./checkout/use-submission.ts";
 import { getHeadings, isEmptyForm } from "./draft.ts";
 import { FileNameNotes } from "./file-name-notes.tsx";
+import type { Obstacle } from "./form-steps.ts";
 import { listSpacedNames, nameParts } from "./name-parts.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
@@ -60,7 +61,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
 
   const describeMissing = () => {
     if (stored.files.program === undefined) return "Choose what to do with your data, and the result appears here.";
-    if (!hasTable) return "Drop your table, and the result appears here.";
+    if (!hasTable) return "Add your data, and the result appears here.";
     if (known.kind === "missing") return known.problem;
     if (isInDoubt) return "Answer the question about your table, and the result appears here.";
     if (prepared.shown?.view.problem !== undefined) return "Check your table's columns, and the result appears here.";
@@ -82,13 +83,19 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const terms = useTerms(stored, parts);
   const paying = useSubmission();
   const hasProgram = stored.files.program !== undefined;
-  const isIncomplete = waitsFor !== undefined || key === undefined;
 
-  const getObstacle = () => {
-    if (isIncomplete) return "Complete the form first";
-    if (prepared.shown?.isSettled === false) return "Confirm your columns first";
-    if (ready?.isTrial) return "Lock your list first";
-    return undefined;
+  const getObstacle = (): Obstacle | undefined => {
+    const isDraw = ready?.program.name === "draw";
+    if (!hasTable) return { label: isDraw ? "Add the names" : "Add your table", step: "data" };
+    if (prepared.problem !== undefined) return { label: "Correct your table", step: "data" };
+    if (isInDoubt) return { label: "Answer the question", step: known.kind === "doubt" ? "program" : "data" };
+    if (prepared.shown?.isSettled === false) return { label: "Check your columns", step: "mapping" };
+    if (ready?.problem !== undefined) return { label: "Fill in the settings", step: "settings" };
+
+    const hasProblem = waitsFor !== undefined || built?.problems !== undefined || known.kind === "refused";
+    if (hasProblem) return { label: "Complete the form", step: "program" };
+    if (ready?.isTrial) return { label: "Continue to the draw", step: "draw" };
+    return key === undefined ? { label: "Reading your files" } : undefined;
   };
   const order: Order = {
     stored,

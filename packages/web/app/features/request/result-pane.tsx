@@ -71,7 +71,7 @@ export function ResultPane({
   };
 
   return (
-    <div className={styles.preview}>
+    <div className={styles.preview} data-step="preview">
       <Card isPlain title="Preview" aside={<Badge>Free, not verified</Badge>}>
         <div className="stack">
           {parts === undefined || waitsFor !== undefined ? (

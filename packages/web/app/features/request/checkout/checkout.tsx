@@ -1,9 +1,10 @@
-import { type ReactNode, useRef, useState } from "react";
+import { type ReactNode, useState } from "react";
 import { useBalances, useSession } from "../../../connection/index.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { filterSelected } from "../../../parts/supply.ts";
 import { TokenChoice } from "../../../parts/token-choice.tsx";
 import { Button, Disclosure, Note, Wait } from "../../../ui/index.ts";
+import { goToStep } from "../form-steps.ts";
 import { useNeedsPayingAccount } from "../tasks/paying.ts";
 import { getQuote, type Quote, withPrepayment } from "../terms/quote.ts";
 import { switchToken, type TermsContext } from "../terms/read-terms.ts";
@@ -21,12 +22,35 @@ import { SecondRoundChoice } from "./second-round-choice.tsx";
 export function Checkout({ order, terms }: { readonly order: Order; readonly terms: Terms | undefined }): ReactNode {
   const { stored, paying } = order;
   const { draft, change } = stored;
-  const card = useRef<HTMLDivElement>(null);
   const quote = useQuote(order, terms);
   const details = useDetails(quote);
+
+  const renderAction = (): ReactNode => {
+    const { label, step } = order.obstacle ?? {};
+    if (step !== undefined)
+      return (
+        <Button kind="primary" onPress={() => goToStep(step)}>
+          {label}
+        </Button>
+      );
+
+    if (terms === undefined || quote === undefined) return <NoPrice order={order} terms={terms} />;
+    return (
+      <>
+        <p className={styles.summary}>
+          <span>At most {formatAmount(quote.maxTotal, terms.context)} in all, plus gas</span>
+          <Button kind="quiet" isSmall onPress={() => goToStep("providers")}>
+            See details
+          </Button>
+        </p>
+        <NextStep order={order} terms={terms} quote={quote} />
+      </>
+    );
+  };
+
   return (
     <aside className={styles.checkout} aria-label="Checkout">
-      <div className={styles.card} ref={card} inert={paying.isBusy}>
+      <div className={styles.card} data-step="providers" inert={paying.isBusy}>
         <Item order={order} />
         {terms === undefined || quote === undefined ? undefined : (
           <>
@@ -49,25 +73,7 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
           />
         )}
       </div>
-      <div className={styles.action}>
-        {terms !== undefined && quote !== undefined ? (
-          <>
-            <p className={styles.summary}>
-              <span>
-                {quote.likelyCost === undefined
-                  ? `At most ${formatAmount(quote.maxTotal, terms.context)}, plus gas`
-                  : `Likely ${formatAmount(quote.likelyCost, terms.context)}, plus gas`}
-              </span>
-              <Button kind="quiet" isSmall onPress={() => card.current?.scrollIntoView()}>
-                See details
-              </Button>
-            </p>
-            <NextStep order={order} terms={terms} quote={quote} />
-          </>
-        ) : (
-          <NoPrice order={order} terms={terms} />
-        )}
-      </div>
+      <div className={styles.action}>{renderAction()}</div>
     </aside>
   );
 }

@@ -7,6 +7,7 @@ import { count, formatAmount, type Unit } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
 import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
+import { goToStep } from "../form-steps.ts";
 import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
@@ -43,13 +44,20 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
     );
   }
   if (missing > 0 && !isReviewing && !isPolicyOpen) {
-    return <Button isDisabled>Choose {count(missing, "more provider")}</Button>;
+    return (
+      <Button kind="primary" onPress={() => goToStep("providers")}>
+        Choose {count(missing, "more provider")}
+      </Button>
+    );
   }
-  if (obstacle !== undefined) return <Button isDisabled>{obstacle}</Button>;
+  if (obstacle !== undefined) return <Button isDisabled>{obstacle.label}</Button>;
   const { kind } = live.state;
   const hasEnded = kind === "done" || kind === "failed";
 
   const renderAction = (): ReactNode => {
+    if (tried === undefined && hasEnded)
+      return <Button onPress={() => goToStep("preview")}>{describePreview(live.state)}</Button>;
+
     if (tried === undefined)
       return (
         <Button kind="primary" isDisabled={kind !== "idle"} onPress={live.start}>
@@ -86,14 +94,6 @@ function describePreview(state: LiveRun): string {
 function describePayment({ takenNow, isTakenKnown }: Quote, unit: Unit): string {
   const amount = formatAmount(takenNow, unit);
   return isTakenKnown ? `Pay ${amount} and start` : `Pay up to ${amount} and start`;
-}
-
-function describeSecondRound({ secondPanel, max, takenNow, maxTotal }: Quote, unit: Unit): string | undefined {
-  if (!secondPanel) return undefined;
-
-  const most = formatAmount(max.secondPanel, unit);
-  if (takenNow === maxTotal) return `The amount includes up to ${most} for second rounds.`;
-  return `If there's no result, a second round costs up to ${most} more.`;
 }
 
 function Pay({
@@ -159,10 +159,11 @@ function Pay({
       ) : (
         <p className="soft small">
           {getAssurance()}{" "}
-          {!isReviewing && quote.maxCost > quote.takenNow
-            ? `If their offers are higher than listed, up to ${formatAmount(quote.maxCost, terms.context)} is taken.`
-            : undefined}{" "}
-          <span className={styles.phoneOnly}>{describeSecondRound(quote, terms.context)}</span>
+          <span className={styles.desktopOnly}>
+            {!isReviewing && quote.maxCost > quote.takenNow
+              ? `If their offers are higher than listed, up to ${formatAmount(quote.maxCost, terms.context)} is taken.`
+              : undefined}
+          </span>
         </p>
       )}
     </>

@@ -1,6 +1,7 @@
 import type { Tasks } from "@quorate/sdk/tasks";
 import type { Task } from "../../../lib/use-task.ts";
 import type { Parts } from "../draft.ts";
+import type { Obstacle } from "../form-steps.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import type { useLiveRun } from "../use-live-run.ts";
 import type { Ready } from "../use-ready.ts";
@@ -16,7 +17,7 @@ export type Order = {
     | { readonly tasks: Tasks; readonly perJob: number; readonly jobs: number; readonly seconds: number | undefined }
     | undefined;
   /** Why it can't be sent yet. */
-  readonly obstacle: string | undefined;
+  readonly obstacle: Obstacle | undefined;
   readonly live: ReturnType<typeof useLiveRun>;
   /** Whether exactly this content ran here, or is sent without that. */
   readonly tried: "ran" | "skipped" | undefined;

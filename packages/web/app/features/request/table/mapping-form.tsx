@@ -62,7 +62,7 @@ export function MappingForm({
 
   const isIncomplete = view.open.some(({ isOptional }) => !isOptional);
   return (
-    <section className="stack-tight" aria-label="Columns and rows">
+    <section className="stack-tight" aria-label="Columns and rows" data-step="mapping">
       <h3>Check how your table is read</h3>
       <p className="soft small">
         The cells of ignored columns stay in this browser. Their headings go into the job, so that readers see what was
