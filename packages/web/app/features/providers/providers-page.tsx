@@ -133,7 +133,7 @@ function DataProviders(): ReactNode {
       {domains.length === 0 ? (
         <Empty>
           <p>
-            This app knows no data provider. Add one in the <a href={routes.settings}>settings</a>.
+            No data provider is set up in this app. Add one in the <a href={routes.settings}>settings</a>.
           </p>
         </Empty>
       ) : (

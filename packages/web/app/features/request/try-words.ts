@@ -13,8 +13,8 @@ const causes: Readonly<Record<FailureCause, string>> = {
   [FailureCause.NonZeroExit]: "",
   [FailureCause.Trap]: "It divided by zero, reached beyond its memory, or did something else that isn't allowed.",
   [FailureCause.FuelExhausted]: "It reached its compute limit. Raise the limit, or give it less to do.",
-  [FailureCause.MemoryExceeded]: "It needs more memory than it may have. Raise the limit, or use less.",
-  [FailureCause.OutputExceeded]: "It wrote more than it may. Raise the limit, or write less.",
+  [FailureCause.MemoryExceeded]: "It reached its memory limit. Raise the limit, or use less.",
+  [FailureCause.OutputExceeded]: "It reached its output limit. Raise the limit, or write less.",
   [FailureCause.ProgramInvalid]: "It can't be loaded. It isn't a valid module, or uses something that isn't there.",
 };
 

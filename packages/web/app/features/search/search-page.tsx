@@ -41,7 +41,8 @@ function ById({ id }: { readonly id: Hex }): ReactNode {
 
   const { jobIds, orderIds, isTransaction } = data;
   const [only, other] = [...orderIds.map(routes.order), ...jobIds.map(routes.job)];
-  if (only === undefined && isTransaction) return <Empty>This transaction is about no job or order here.</Empty>;
+  if (only === undefined && isTransaction)
+    return <Empty>This transaction doesn't belong to a job or order here.</Empty>;
   if (only === undefined) return <Empty>No job, order or transaction on this network has this ID.</Empty>;
   if (other === undefined) return <Redirect to={only.slice(1)} replace />;
 
@@ -116,7 +117,11 @@ function Jobs({ title, jobs }: { readonly title: string; readonly jobs: readonly
         {jobs.length > 0 && <JobTable label={title} jobs={jobs.slice(0, MAX_RESULTS)} />}
         {!isCurrent && <Wait>Reading the jobs from the chain</Wait>}
         {jobs.length > MAX_RESULTS && <p className="soft small">Only the newest are listed.</p>}
-        {isPartial && <p className="soft small">Only recent blocks were searched. The footer offers the rest.</p>}
+        {isPartial && (
+          <p className="soft small">
+            Only recent blocks were searched. To search all of them, press “Read all of it” at the bottom of the page.
+          </p>
+        )}
       </div>
     </Card>
   );

@@ -37,14 +37,14 @@ export function Standing({
       {standing.onProbation ? (
         <Note tone="warn">
           <p>
-            <Term of="probation">On probation</Term> since <Moment at={standing.probationSince} />, after a wrong
-            answer. Its bond is on hold, and it only gets jobs that allow this.
+            <Term of="probation">On probation</Term> since <Moment at={standing.probationSince} />, after it was
+            outvoted. Its bond is on hold, and it only gets jobs that allow this.
           </p>
           <p>
-            It gets the bond back after {formatInteger(PROBATION_ALIGNMENTS)} right answers in a row (
+            It gets the bond back after {formatInteger(PROBATION_ALIGNMENTS)} agreeing answers in a row (
             {formatInteger(standing.alignedInRow)} so far), or on{" "}
-            <Moment at={standing.lastFaultAt + PROBATION_SECONDS} />. Being late resets the count, and another wrong
-            answer loses the bond.
+            <Moment at={standing.lastFaultAt + PROBATION_SECONDS} />. Being late resets the count, and being outvoted
+            again loses the bond.
           </p>
         </Note>
       ) : undefined}
@@ -65,7 +65,8 @@ export function Standing({
         </p>
       ))}
       <p className="soft small">
-        A provider can hire itself and be right every time. Check who requested its jobs, and who else ran them.
+        A provider can hire itself and agree with itself every time. Check who requested its jobs, and who else ran
+        them.
       </p>
     </div>
   );

@@ -70,7 +70,7 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
   if (isQuorateError(error, "JOB_UNKNOWN")) {
     return (
       <>
-        <p>Your wallet can't make them again: this job was requested with random keys.</p>
+        <p>Your wallet can't restore this job's keys: they were random.</p>
         <Backup />
       </>
     );

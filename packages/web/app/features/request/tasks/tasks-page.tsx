@@ -101,7 +101,7 @@ function Checks({ run }: { readonly run: TaskRun }): ReactNode {
       </p>
       {dishonest.length === 0 ? undefined : (
         <Note tone="bad">
-          <p>These providers gave a wrong result, and get no more jobs of this run:</p>
+          <p>These providers' results differed from your own run, so they get no more jobs of this run:</p>
           <ul>
             {dishonest.map((provider) => (
               <li key={provider}>
