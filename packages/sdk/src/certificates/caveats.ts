@@ -1,5 +1,6 @@
 import { type Package, Verdict } from "@quorate/core";
-import { findProgram } from "@quorate/programs";
+import { findProgram, parseSeedSource, settingsOf } from "@quorate/programs";
+import { isSurelyAfter } from "../draws/not-before.ts";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { OriginFindings } from "../origins/check-origins.ts";
 import { listOwnVariables } from "../origins/variables.ts";
@@ -75,9 +76,16 @@ function* listProgramCaveats(
 }
 
 function* listDrawCaveats(
-  { accepts, draw }: Findings,
+  { accepts, draw, program }: Findings,
   wording: Required<CertificateWording>,
 ): Generator<CertificateCaveat> {
+  // Other draws of the account can't be other tries at one that was announced before its lock. With drand and a name,
+  // they are the only thing that the draw's own caveat can be about.
+  const source = program.kind === "ready" ? parseSeedSource(settingsOf(program.args).from ?? "") : undefined;
+  const isByDrand = source !== undefined && "beacon" in source && source.beacon === "drand quicknet";
+  const isAnnounced = accepts.draw !== undefined && isSurelyAfter(draw?.committedAt ?? 0, accepts.notBefore);
+  if (draw?.state === "passed" && isByDrand && isAnnounced) return;
+
   if (draw?.caveat !== undefined) {
     const label = draw.seed === "typed" ? wording.draw.typed.label : wording.draw.unprovenLabel;
     yield { id: "draw", label, clause: draw.caveat, words: draw.words };

@@ -248,8 +248,7 @@ export const certificateWording: Required<CertificateWording> = {
     },
     otherDraws: (count) => (count === 0 ? "no other draws" : `${count} other ${count === 1 ? "draw" : "draws"}`),
     lockedOthers: (others) => `The account has locked ${others} on this chain.`,
-    named: (chainId) =>
-      `It can use this name only once on chain ${chainId}. Check that this chain, account and name were announced before the list was locked: with others, the organizer could have tried again.`,
+    named: (chainId) => `It can use this name only once on chain ${chainId}.`,
     unnamed: "Without an announced name, other tries can't be ruled out.",
     clauses: {
       block: "whoever made a block could have chosen the seed",
