@@ -1,5 +1,6 @@
 // For the command line, the agent and the web app. Any release may change these.
 export { mintTestTokens } from "./actions/mint-test-tokens.ts";
+export { readAnnouncement, writeAnnouncement } from "./certificates/announcement.ts";
 export type { CheckHooks } from "./checks/types.ts";
 export {
   type ConnectionSettings,
@@ -57,6 +58,7 @@ export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { MAX_LABEL } from "./requester/storage/record.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
 export { getFormatOptions, isPlainReading, parseTableMapping } from "./tables/record.ts";
+export { areBallotsSorted, sortBallots } from "./tables/sort-ballots.ts";
 export { encodeTableRecord } from "./tables/write-record.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";
 export { findCreditedNewcomer, getKnownAccounts, type KnownAccounts, PROVING_JOBS } from "./trust/track-record.ts";

@@ -74,9 +74,10 @@ const MAX_INLINE_LENGTH = 10_000;
 function show(checked: CheckedCertificate): readonly Node[] {
   const { verdict, sentence, caveats, explanation, facts, title, settlement, certificate } = checked;
   const acceptedTone = caveats.length === 0 ? "yes" : "untrusted";
-  const tone = verdict === "accepted" ? acceptedTone : verdict;
+  const otherTone = checked.isIncomparable ? "unknown" : verdict;
+  const tone = verdict === "accepted" ? acceptedTone : otherTone;
   const box = element("div", { className: `verdict ${tone}` });
-  box.setAttribute("role", verdict === "refused" ? "alert" : "status");
+  box.setAttribute("role", tone === "refused" ? "alert" : "status");
   box.append(element("h2", { textContent: sentence }));
 
   // The result isn't confirmed, so don't repeat any of the certificate's claims.

@@ -54,10 +54,16 @@ export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw
 
 /** The SHA-256 of a job's rules as canonical JSON, without those for its table. */
 export function getRulesHash(job: IdentifiedJob, draw?: AnnouncedDraw): Hex {
+  const parts = Object.fromEntries(listRules(job).map(({ part, value }) => [part, value]));
+  return hashRuleParts(job.program.sha256, parts, draw);
+}
+
+/** The same from a program's SHA-256 and its rules by part. */
+export function hashRuleParts(source: string, parts: object, draw: AnnouncedDraw | undefined): Hex {
   const rules = {
     format: "quorate/rules/v1",
-    source: job.program.sha256,
-    parts: Object.fromEntries(listRules(job).map(({ part, value }) => [part, value])),
+    source,
+    parts,
     draw: draw === undefined ? [] : [draw.chainId, draw.requester.toLowerCase(), draw.name],
   };
   return sha256(utf8(canonicalJson(rules)));

@@ -1,4 +1,5 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
+
 import { equalBytes, isQuorateError } from "@quorate/core";
 import type { Program } from "@quorate/programs";
 import {
@@ -13,6 +14,7 @@ import {
   type TableMapping,
 } from "@quorate/tables";
 import type { RecordedTable, TableChoices } from "./record.ts";
+import { sortBallots } from "./sort-ballots.ts";
 import type { PreparedFile } from "./write-record.ts";
 
 /** A data file of a job that ran a ready program. */
@@ -47,7 +49,10 @@ export async function rereadOriginal(
     const mapping = choices && toMapping(choices, cells);
     return prepareTable(cells, table.program, { ...options, mapping, alwaysCopy }).input;
   });
-  if (input === undefined || !equalBytes(input.bytes, table.bytes)) return undefined;
+  if (input === undefined) return undefined;
+
+  const sorted = table.program.name === "stv" ? sortBallots(input.bytes) : undefined;
+  if (![input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return undefined;
 
   return { file: table.file, original, options, input };
 }

@@ -83,7 +83,7 @@ export function encodeTableRecord(given: PrepareOptions, files: readonly Prepare
 }
 
 /** @param privateColumns Their filters are left out, as if they had been added after the mapping was announced. */
-function toChoices(options: PrepareOptions, privateColumns: readonly string[]): TableChoices {
+export function toChoices(options: PrepareOptions, privateColumns: readonly string[]): TableChoices {
   const { mapping, keepLines, skipLines } = options;
   const { columns = options.columns ?? {}, ranking, unique } = mapping ?? {};
   const typed = Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }] as const);

@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { findProgram, type Program, programs } from "@quorate/programs";
+import type { TableMapping } from "@quorate/tables";
+import { loadProgram } from "../load/load-program.ts";
+import { hashRules } from "../rules/hash-rules.ts";
+import { readAnnouncement, writeAnnouncement } from "./announcement.ts";
+
+const stv = findProgram("stv@1.1") as Program;
+const settings = { seats: "2" };
+const mapping: TableMapping = {
+  version: 1,
+  columns: {},
+  ranking: { layout: "ranks", columns: ["Ada", "Ben", "Cleo"] },
+  where: { Type: { keep: ["Normal"], skip: ["Preview"] } },
+  unique: "Email",
+  ignore: ["Time"],
+  header: 2,
+};
+const draw = { chainId: 10, requester: `0x${"1".repeat(40)}`, name: "May raffle" } as const;
+
+/** Organizers have published such texts, so they have to stay readable. */
+const COUNT = `Quorate announcement
+Program: “Single transferable vote 1.1”
+Winners: 2
+Method: “meek”
+Candidates, with 1 as the best rank: “Ada”, “Ben”, “Cleo”
+Rows that count, by “Type”: “Normal”
+Rows left out, by “Type”: “Preview”
+No value twice in: “Email”
+Ignored columns: “Time”
+Line of the headings: 2
+Rules hash: 0x1684ca9b9ebc40edbc22910e2b5c6873f5586d7f77b4493457ccbd2a3707367a`;
+const DRAW = `Quorate announcement
+Program: “Fair draw 1.2”
+Name of the draw: “May raffle”
+Winners: 1
+Organizer account: 0x1111111111111111111111111111111111111111
+Chain ID: 10
+Rules hash: 0xb7a2e087205d89e6859d9b430d6c59122ce17fdc0d827427d781cc737d29e1ea`;
+
+test("an announcement states its rules in words, and has the hash of hashRules", async () => {
+  assert.equal(writeAnnouncement({ program: stv, settings, mapping }), COUNT);
+  const count = await loadProgram({ program: "stv@1.1", settings, table: { mapping } });
+  assert.deepEqual(readAnnouncement(COUNT), { rules: hashRules(count).hash, isDraw: false });
+
+  assert.equal(writeAnnouncement({ program: findProgram("draw@1.2") as Program, settings: {}, draw }), DRAW);
+  const raffle = await loadProgram({ program: "draw@1.2" }, { rehearse: true });
+  assert.deepEqual(readAnnouncement(DRAW), { rules: hashRules(raffle, { draw }).hash, isDraw: true });
+});
+
+test("every ready program's announcement can be read back", () => {
+  for (const program of programs) {
+    const text = writeAnnouncement({ program, settings: program.example.options });
+    assert.equal(typeof readAnnouncement(text), "object", text);
+  }
+});
+
+test("changing any character, or adding or dropping any line, makes an announcement invalid", () => {
+  const claims = [
+    "Only members may vote.",
+    "Winners: 5",
+    "Seed: 1",
+    "Rows left out, by “Time”: “late”",
+    "Withdrawn: “”",
+  ];
+
+  for (const text of [COUNT, DRAW]) {
+    const lines = text.split("\n");
+    const changed = [
+      ...Array.from(text, (old, at) => text.slice(0, at) + (old === "7" ? "8" : "7") + text.slice(at + 1)),
+      ...lines.map((_, at) => lines.toSpliced(at, 1).join("\n")),
+      ...claims.flatMap((claim) => [...lines, ""].map((_, at) => lines.toSpliced(at, 0, claim).join("\n"))),
+    ];
+    for (const each of changed) assert.equal(typeof readAnnouncement(each), "string", each);
+  }
+});
+
+test("a heading can't pass for a line, and survives rewrapping", () => {
+  const ignore = ["a”\nWinners: “9", 'b", "c', "d\u202e  e\u00a0", "\\u0041", "", " 😀: x, y ", "1.5"];
+  const text = writeAnnouncement({ program: stv, settings, mapping: { ...mapping, ignore } });
+  assert.equal(text.split("\n").length, COUNT.split("\n").length);
+  assert.doesNotMatch(text, /\u202e|“9|"/);
+
+  const mailed = text.replaceAll(" ", "\r\n ").replace(/[“”]/g, '"');
+  assert.deepEqual(readAnnouncement(mailed), { rules: text.slice(-66), isDraw: false });
+});
