@@ -99,8 +99,7 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
 
 async function readApp(page: Page, again: boolean): Promise<ShownVerdict> {
   const verdict = page.getByRole("region", { name: "Verdict" });
-  // Found by its position: whatever follows the heading is what a reader takes for the verdict. A refusal has no heading.
-  const lead = page.locator("article > header + *").or(verdict.locator("strong")).first();
+  const lead = verdict.locator("h2 + p");
   const readSentence = async (): Promise<string> => `${await lead.textContent()}`.replace(FOUNDERS, "");
 
   // Only an accepted certificate has the button.

@@ -180,17 +180,19 @@ function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): P
   const trim = (votes: unknown): string => text(votes).replace(/\.0*$|(\.\d*[1-9])0+$/, "$1");
   const tallies = rounds.map(({ votes }) => new Map(Object.entries(votes as Fields)));
   const ranked = tallies.toReversed().flatMap((tally) => [...tally].sort(([, a], [, b]) => Number(b) - Number(a)));
+  const toField = (n: number): string => `round_${n + 1}`;
   const byRound = (getCell: (n: number) => string): Fields =>
-    Object.fromEntries(rounds.map((_, n) => [`round${n + 1}`, getCell(n)]));
+    Object.fromEntries(rounds.map((_, n) => [toField(n), getCell(n)]));
 
   const rows = [...new Set([...elected, ...ranked.map(([name]) => name)])].map((name) => ({
     name,
-    event: elected.includes(name) ? "Elected" : "",
+    // The headline only counts that many.
+    ...(elected.length > MAX_NAMES && { event: elected.includes(name) ? "Elected" : "" }),
     ...byRound((n) => trim(tallies[n]?.get(name) ?? "")),
   }));
   return {
-    table: table(rows, { name: "Candidate", ...byRound((n) => `Round ${n + 1}`), event: "Outcome" }),
-    rounds: rounds.map(({ event, quota }, n) => ({ field: `round${n + 1}`, event: text(event), quota: trim(quota) })),
+    table: table(rows, { name: "Candidate", event: "Outcome", ...byRound((n) => `Round ${n + 1}`) }),
+    rounds: rounds.map(({ event, quota }, n) => ({ field: toField(n), event: text(event), quota: trim(quota) })),
   };
 }
 

@@ -25,7 +25,7 @@ export async function startBeaconRelay(t: TestContext): Promise<string> {
 }
 
 /** Moves the chain's only commitment back in time, and keeps its delay. */
-export async function backdateDraw(anvil: Anvil): Promise<void> {
+export async function backdateDraw(anvil: Pick<Anvil, "public" | "rpc">): Promise<void> {
   const registry = { address: DRAW_REGISTRY, abi: drawRegistryAbi } as const;
   const [event] = await anvil.public.getContractEvents({ ...registry, fromBlock: 0n, strict: true });
   const { account, nameKey } = event?.args ?? assert.fail("no draw was committed");

@@ -92,13 +92,6 @@ for (const size of ["desktop", "phone"] as const) {
     await stranger.open(link ?? "");
     const certificate = stranger.page.getByRole("article");
     await expect(certificate.getByText("Verified", { exact: true })).toBeVisible();
-    await expect(certificate.locator("[data-tone=good] > dt")).toHaveText([
-      "Chain",
-      "Providers",
-      "Program",
-      "Data",
-      "Randomness",
-    ]);
     await expect(certificate.getByText(/, a founding provider$/)).toHaveCount(4);
     await savePicture(stranger.page, `certificate-example-${size}`);
 

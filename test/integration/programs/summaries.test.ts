@@ -13,7 +13,7 @@ async function summarize(...given: Parameters<typeof runProgram>): Promise<Resul
 /** The headline, and the table's first row, of each program's example. */
 const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = {
   draw: ["Daria and Chidi won, out of 5 names. Stated source of the seed: an example", "1|Daria"],
-  stv: ["Ada and Bela are elected, from 10 ballots.", "Ada|4|3.333333336|Elected"],
+  stv: ["Ada and Bela are elected, from 10 ballots.", "Ada|4|3.333333336"],
   "quadratic-funding": ["A pool of 1000.00 for 2 projects.", "Playground|3|20|575.11"],
   "retro-funding": ["A total of 10000.00 for 3 projects.", "Library|3|700|6666.67"],
   "reward-root": [/^The Merkle root is 0x[0-9a-f]{64}, for a total of 42500000000000000000 base units\.$/],
@@ -46,9 +46,9 @@ test("lists each candidate's votes in each round, by either method", async () =>
   for (const method of ["meek", "scottish"]) {
     const summary = await summarize("stv", ballots, "seats=1", `method=${method}`);
     assert.deepEqual(summary?.table?.rows, [
-      ["Bela", "35", "55", "Elected"],
-      ["Ada", "40", "40", ""],
-      ["constructor", "20", "", ""],
+      ["Bela", "35", "55"],
+      ["Ada", "40", "40"],
+      ["constructor", "20", ""],
     ]);
     assert.equal(summary?.rounds?.[0]?.quota, method === "meek" ? "47.500000001" : "48");
   }

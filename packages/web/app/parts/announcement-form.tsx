@@ -1,93 +1,146 @@
 import { settingsOf } from "@quorate/programs";
 import type { CertificateAccepts } from "@quorate/sdk";
-import { type ReactNode, useState } from "react";
-import { Button, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
-import styles from "./certificate-view.module.css";
+import { readAnnouncement } from "@quorate/sdk/internal";
+import { type ReactNode, useMemo, useState } from "react";
+import { useTask } from "../lib/use-task.ts";
+import { Button, Dialog, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
 
-/** What a reader requires of a job, from its announcement. */
-export type Announcement = Pick<CertificateAccepts, "rules" | "settings" | "engine" | "notBefore" | "table">;
+/** What a reader requires of a job. */
+export type Requirements = Pick<CertificateAccepts, "rules" | "settings" | "engine" | "notBefore" | "table">;
 
-const EMPTY = { rules: "", settings: "", engine: "", notBefore: "" };
+const EMPTY = { announcement: "", rules: "", settings: "", engine: "", notBefore: "" };
+
+const PROBLEMS = {
+  incomplete: "Paste the whole announcement and nothing else, from “Quorate announcement” to the end of its hash.",
+  altered: "Its words don't match its hash, so it was changed or damaged. Copy it again from where it was published.",
+  unknownProgram: "It names a program that this version of the app doesn't have.",
+} as const;
 
 /** Lets a reader require what the organizer announced. It's never filled in from the certificate or its link. */
 export default function AnnouncementForm({
-  onCheck,
+  isOpen,
+  hasData,
+  onCompare,
+  onClose,
 }: {
-  readonly onCheck: (announcement: Announcement) => void;
+  readonly isOpen: boolean;
+  /** Whether the certificate shows data that a table can be compared with. */
+  readonly hasData: boolean;
+  readonly onCompare: (required: Requirements) => void;
+  readonly onClose: () => void;
 }): ReactNode {
   const [typed, setTyped] = useState(EMPTY);
   const [table, setTable] = useState<File>();
-  const [failure, setFailure] = useState<unknown>();
+  const { run, error } = useTask();
+  const { required, errors, isDraw } = useMemo(() => parseForm(typed), [typed]);
+
   const bind = (name: keyof typeof EMPTY) => ({
     value: typed[name],
+    error: errors[name],
     onChange: (value: string) => setTyped({ ...typed, [name]: value }),
   });
+  const compare = async (): Promise<void> => {
+    onCompare({ ...required, table: table && new Uint8Array(await table.arrayBuffer()) });
+    onClose();
+  };
+
+  const hasText = typed.announcement.trim() !== "";
+  const timeField = (
+    <TextField
+      label="When did you first see the draw announced?"
+      hint="In your local time. The list must have been locked after that."
+      type="datetime-local"
+      {...bind("notBefore")}
+    />
+  );
+
+  return (
+    <Dialog title="Compare" isOpen={isOpen} onClose={onClose}>
+      <TextField
+        label="The organizer's announcement"
+        hint="Paste what was published before the vote or the draw. One that only came with the result proves nothing."
+        rows={5}
+        {...bind("announcement")}
+      />
+      {isDraw && timeField}
+      {hasData && (
+        <FileDrop
+          isCompact
+          label="Have the original table? It stays in this browser."
+          button="Choose it"
+          onFiles={([file]) => setTable(file)}
+        />
+      )}
+      {table !== undefined && (
+        <p className="row-apart">
+          <code>{table.name}</code>
+          <Button isSmall kind="quiet" onPress={() => setTable(undefined)}>
+            Remove
+          </Button>
+        </p>
+      )}
+      {!hasText && (
+        <Disclosure title="I only have a hash or settings" isOpenAtFirst={Object.values(typed).some(Boolean)}>
+          <div className="stack">
+            <TextField
+              label="Rules hash"
+              hint="A hash doesn't say what it stands for, so also read the certificate's details."
+              {...bind("rules")}
+            />
+            <TextField
+              label="Announced settings"
+              hint="Write one on each line."
+              placeholder="winners=3"
+              rows={2}
+              {...bind("settings")}
+            />
+            <TextField label="Engine" {...bind("engine")} />
+            {timeField}
+          </div>
+        </Disclosure>
+      )}
+      {error === undefined ? undefined : <ErrorNote error={error} />}
+      <Button kind="primary" isDisabled={Object.values(errors).some(Boolean)} onPress={() => void run(compare)}>
+        Compare
+      </Button>
+    </Dialog>
+  );
+}
+
+function parseForm(typed: typeof EMPTY): {
+  readonly required?: Requirements;
+  readonly errors: Partial<Record<keyof typeof EMPTY, string | undefined>>;
+  readonly isDraw?: boolean;
+} {
+  const isTime = /^(2\d{3}-|$)/.test(typed.notBefore);
+  const timeError = isTime ? undefined : "Check the year.";
+  const notBefore = typed.notBefore === "" ? undefined : Date.parse(typed.notBefore) / 1_000;
+
+  if (typed.announcement.trim() !== "") {
+    const read = readAnnouncement(typed.announcement);
+    if (typeof read === "string") return { errors: { announcement: PROBLEMS[read] } };
+
+    const { rules, isDraw } = read;
+    return isDraw
+      ? { required: { rules, notBefore }, errors: { notBefore: timeError }, isDraw }
+      : { required: { rules }, errors: {} };
+  }
 
   const rules = typed.rules.trim() || undefined;
   const engine = typed.engine.trim() || undefined;
   const lines = typed.settings.split("\n").flatMap((line) => line.trim().replace(/\s*=/, "=") || []);
   const settings = lines.length === 0 ? undefined : settingsOf(lines);
-  const notBefore = typed.notBefore === "" ? undefined : Date.parse(typed.notBefore) / 1_000;
 
   const isHash = rules === undefined || /^(0x)?[0-9a-f]{64}$/i.test(rules);
   const isEngine = engine === undefined || /^[\w-]+@\S+$/.test(engine);
   const areSettings = Object.keys(settings ?? {}).length === lines.length;
-
-  const compare = async (): Promise<void> => {
-    setFailure(undefined);
-    onCheck({ rules, settings, engine, notBefore, table: table && new Uint8Array(await table.arrayBuffer()) });
+  return {
+    required: { rules, settings, engine, notBefore },
+    errors: {
+      rules: isHash ? undefined : "Paste the whole hash: 0x and 64 more characters.",
+      settings: areSettings ? undefined : "Write each setting once, with an equals sign between its name and value.",
+      engine: isEngine ? undefined : "Write its name and version, such as wasi-p1@1.3.0.",
+      notBefore: timeError,
+    },
   };
-
-  return (
-    <div className={styles.screenOnly}>
-      <Disclosure title="Compare with the announcement">
-        <div className="stack">
-          <p>Enter what the organizer announced before the job ran. Don't copy it from this certificate.</p>
-          <TextField
-            label="Rules hash"
-            hint="It covers the program, the settings and the engine, but not the data."
-            error={isHash ? undefined : "Paste the whole hash: 0x and 64 more characters."}
-            {...bind("rules")}
-          />
-          <FileDrop
-            label={
-              table?.name ??
-              "Drop the published table, to check that it yields the job's data. It stays in this browser."
-            }
-            button="Choose the table"
-            onFiles={([file]) => setTable(file)}
-          />
-          {failure === undefined ? undefined : <ErrorNote error={failure} />}
-          <TextField
-            label="Announced settings"
-            hint="Write one on each line."
-            placeholder="winners=3"
-            rows={2}
-            error={areSettings ? undefined : "Write each setting once, with an equals sign between its name and value."}
-            {...bind("settings")}
-          />
-          <TextField
-            label="Engine"
-            error={isEngine ? undefined : "Write its name and version, such as wasi-p1@1.3.0."}
-            {...bind("engine")}
-          />
-          <TextField
-            label="For a draw: when you saw the announcement"
-            hint="In your local time. A list that was locked earlier isn't accepted."
-            type="datetime-local"
-            {...bind("notBefore")}
-          />
-          <div className="row">
-            <Button
-              isSmall
-              isDisabled={!(isHash && isEngine && areSettings)}
-              onPress={() => void compare().catch(setFailure)}
-            >
-              Compare
-            </Button>
-          </div>
-        </div>
-      </Disclosure>
-    </div>
-  );
 }

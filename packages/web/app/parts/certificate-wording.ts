@@ -5,7 +5,7 @@ import { locale } from "../lib/locale.ts";
 const { caveats } = certificateWording;
 
 /** A ready program's title in the reader's language, with its version. */
-export function nameProgram({ sha256, title, version }: Record<"sha256" | "title" | "version", string>): string {
+function nameProgram({ sha256, title, version }: Record<"sha256" | "title" | "version", string>): string {
   return `${programOfHash(sha256)?.title ?? title} ${version}`;
 }
 

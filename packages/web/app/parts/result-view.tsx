@@ -234,7 +234,8 @@ function Tabular({
   );
 }
 
-function TextView({ text }: { readonly text: string }): ReactNode {
+/** Text as it is, cut off where it would slow the page. */
+export function TextView({ text }: { readonly text: string }): ReactNode {
   const isCut = text.length > MAX_CHARACTERS;
   const isOneLine = !text.trimEnd().includes("\n");
   return (

@@ -51,7 +51,7 @@ export default function VoteChart({
         {shown.map((row) => {
           const votes = getCell(row, field);
           return (
-            <li key={row.name} data-elected={row.event !== ""}>
+            <li key={row.name} data-elected={Number(votes) >= Number(quota)}>
               <span>{visibleText(getCell(row, "name"))}</span>
               <span className={styles.track}>
                 <span className={styles.bar} style={{ width: toShare(votes) }} />

@@ -60,7 +60,14 @@ function useBrowserWallets(): readonly Connector[] {
 }
 
 /** One button for each wallet in this browser and for a test wallet, and the ways to other wallets. */
-export function WalletButtons({ onDone }: { readonly onDone?: () => void }): ReactNode {
+export function WalletButtons({
+  onDone,
+  isCompact = false,
+}: {
+  readonly onDone?: () => void;
+  /** Leaves out the links to wallet apps if there is a test wallet. */
+  readonly isCompact?: boolean;
+}): ReactNode {
   const { network, networks, isLocal, publicClient } = useSession();
   const connectors = useConnectors();
   const { mutateAsync: connect } = useConnect();
@@ -71,7 +78,7 @@ export function WalletButtons({ onDone }: { readonly onDone?: () => void }): Rea
   const burner = connectors.find(isBurner);
   const isPhone = matchMedia("(pointer: coarse)").matches;
   // A local market's test wallet is all that its desktop visitors need.
-  const hasWallet = wallets.length > 0 || (burner !== undefined && !isPhone);
+  const hasWallet = wallets.length > 0 || (burner !== undefined && (isCompact || !isPhone));
 
   const choose = (connector: Connector): void =>
     void run(async () => {

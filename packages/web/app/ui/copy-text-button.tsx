@@ -8,19 +8,24 @@ export function CopyTextButton({
   label,
   done,
   kind = "primary",
+  onCopied,
 }: {
   readonly text: string;
   readonly label: string;
   /** Label after copying. */
   readonly done: string;
   readonly kind?: ButtonKind;
+  readonly onCopied?: () => void;
 }): ReactNode {
   const [isCopied, setCopied] = useState(false);
   return (
     <Button
       kind={kind}
       onPress={() => {
-        void copyText(text).then(setCopied);
+        void copyText(text).then((isDone) => {
+          setCopied(isDone);
+          if (isDone) onCopied?.();
+        });
       }}
     >
       <span aria-live="polite">{isCopied ? done : label}</span>

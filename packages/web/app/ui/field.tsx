@@ -195,6 +195,7 @@ export function FileDrop({
   onFiles,
   accept,
   isMultiple = false,
+  isCompact = false,
 }: {
   /** What may be dropped here. */
   readonly label: string;
@@ -203,10 +204,12 @@ export function FileDrop({
   /** MIME types or extensions that the file picker offers. */
   readonly accept?: readonly string[];
   readonly isMultiple?: boolean;
+  /** Takes one line. */
+  readonly isCompact?: boolean;
 }): ReactNode {
   return (
     <DropZone
-      className={styles.drop ?? ""}
+      className={`${styles.drop} ${isCompact ? styles.compact : ""}`}
       aria-label={label}
       onDrop={({ items }) => {
         const dropped = items.filter((item) => item.kind === "file");

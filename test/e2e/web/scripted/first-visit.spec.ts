@@ -46,7 +46,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await expect(page.getByRole("region", { name: "Your table" }).getByText("1204.25")).toBeVisible();
     await press("button", "Totals by group");
     await expect(total).toBeVisible();
-    await expect(page.getByText("Used: 4 lines, 2 columns.")).toBeVisible();
+    await expect(page.getByText("All 4 rows count.")).toBeVisible();
     await sees("table");
     await press("button", "Read it like this");
 
@@ -81,7 +81,7 @@ test("a program says what's wrong with a table, and a stranger's program runs to
   await drop(page, "Zähler im Mai.xlsx", Buffer.from(writeWorkbook(ROWS)));
   await expect(page.getByText("Choose a column for “meter”.")).toBeVisible();
   await page.getByLabel("Role of Zähler").selectOption("meter");
-  await expect(page.getByText("Not used: Straße.")).toBeVisible();
+  await expect(page.getByLabel("Role of Straße")).toHaveValue("ignore");
   await expect(page.getByRole("region", { name: "Result: meters" }).getByText("7.00").first()).toBeVisible();
 
   const name = await publish(market);

@@ -8,11 +8,10 @@ import { readCode } from "../support/read-code.ts";
 import { seedRequester } from "../support/seed.ts";
 import { expect, test } from "./fixtures.ts";
 
-const ACCEPTED = /^Accepted by 3 of 3 providers\./;
+const ACCEPTED = /^Accepted by 3 of 3 providers/;
 
-/** A status line of a certificate. */
-function getLine(page: Page, title: string): Locator {
-  return page.getByRole("region", { name: "Verdict" }).locator(`[data-tone]:has(> dt:text-is("${title}"))`);
+function getVerdict(page: Page): Locator {
+  return page.getByRole("region", { name: "Verdict" });
 }
 
 test("a stranger checks a certificate from a link or a file, and gets the same result in their browser", async ({
@@ -34,13 +33,12 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
 
   const stranger = await visit();
   await stranger.open(link);
-  await expect(getLine(stranger.page, "Program")).toContainText(
-    "The program is hidden and could have printed anything.",
-  );
-  await expect(getLine(stranger.page, "Program")).toHaveAttribute("data-tone", "warn");
-  await expect(stranger.page.getByText("Read the notes before you rely on it")).toBeVisible();
+  await expect(getVerdict(stranger.page)).toContainText("the program is hidden and could have printed anything.");
+  await expect(getVerdict(stranger.page)).toHaveAttribute("data-tone", "warn");
   // A hidden program could print a verdict, so the flaw is named above its result.
-  await expect(stranger.page.locator("article > header + *")).toHaveText(/^Accepted by .*, but the program is hidden/);
+  await expect(stranger.page.locator("article > header + * > h2 + p")).toHaveText(
+    /^Accepted by .*, but the program is hidden/,
+  );
   await expect(
     stranger.page.getByRole("region", { name: "Result: stocks" }).getByRole("row").filter({ hasText: "AAPL" }),
   ).toBeVisible();
@@ -73,7 +71,7 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
 const WINNERS = /^\w+, \w+ and \w+ win\.$/;
 const DRAW_ARGS = ["seats=3", `seed=${"7".repeat(64)}`, "from=a die"];
 
-test("a draw leads with who agreed and who won, is shared in two clicks, and prints as a document", async ({
+test("a draw leads with who agreed and who won, can hide its list, and prints as a document", async ({
   visit,
   market,
 }) => {
@@ -96,14 +94,13 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   await checkPage(page, "job-draw");
 
   await agreement.getByRole("button", { name: "Share" }).click();
-  await expect(page.getByRole("radio", { name: /^Result and program/ })).toBeChecked();
+  await page.getByText("Result and program").click();
   await expect(page.getByLabel("Title (optional)")).toHaveValue("Who wins the three tickets?");
   await page.getByRole("button", { name: "Copy the link" }).click();
   await expect(page.getByRole("button", { name: /^Copied/ })).toBeVisible();
   const stranger = await visit();
   await stranger.open(new URL(await page.evaluate(() => navigator.clipboard.readText())).hash);
-  await expect(getLine(stranger.page, "Data")).toContainText("The data is hidden.");
-  await expect(getLine(stranger.page, "Data")).toHaveAttribute("data-tone", "info");
+  await expect(getVerdict(stranger.page)).toContainText("the data is hidden");
   await expect(stranger.page.getByText(winners)).toBeVisible();
   await assertAccessible(page, "the share dialog");
 
@@ -116,15 +113,19 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   const link = await readCode(page.getByRole("img", { name: "QR code of the link" }));
   await stranger.open(new URL(link).hash);
   const verdict = stranger.page.getByRole("region", { name: "Verdict" });
-  await expect(getLine(stranger.page, "Program")).toContainText(/Fair draw 1\.\d/);
-  await expect(getLine(stranger.page, "Randomness")).toContainText("The organizer typed the seed");
-  await expect(getLine(stranger.page, "Randomness")).toHaveAttribute("data-tone", "warn");
+  await expect(getVerdict(stranger.page)).toContainText(/Fair draw 1\.\d/);
+  await expect(getVerdict(stranger.page)).toContainText("the organizer typed the seed");
+  await expect(getVerdict(stranger.page)).toHaveAttribute("data-tone", "warn");
   await expect(stranger.page.getByText("Title from the sender, not checked: <b>Spring</b> raffle")).toBeVisible();
   await expect(verdict).not.toContainText("raffle");
+  const details = stranger.page.getByRole("button", { name: "Details" });
+  await details.click();
   const signers = stranger.page.getByRole("list", { name: "Signed by" });
   await expect(signers.getByText("a founding provider")).toHaveCount(3);
   await expect(signers.getByRole("img")).toHaveCount(0);
   await checkPage(stranger.page, "certificate-draw");
+
+  await details.click();
 
   // The dark theme is still on, and paper is white.
   await stranger.page.emulateMedia({ media: "print" });
@@ -133,6 +134,7 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   await expect(stranger.page.getByRole("button")).toHaveCount(0);
   await expect(verdict).toBeVisible();
   await expect(paper).toContainText("that the data is true");
+  await expect(paper.getByText("Signed by")).toBeVisible();
   expect(await readCode(paper.getByRole("img", { name: "QR code of the link" }))).toBe(link);
   await savePicture(stranger.page, "certificate-print");
   const pdf = await stranger.page.pdf({
@@ -146,8 +148,8 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   const networks = [{ ...market.network, foundingProviders: undefined }];
   await elsewhere.context.route("**/config.json", (route) => route.fulfill({ json: { version: 1, networks } }));
   await elsewhere.open(new URL(link).hash);
-  await expect(getLine(elsewhere.page, "Providers")).toContainText(
-    "None of the providers that agreed is on your trust list or a founding provider",
+  await expect(getVerdict(elsewhere.page)).toContainText(
+    "none of the providers that agreed is on your trust list or a founding provider",
   );
   await expect(elsewhere.page.getByText("Not on your list")).toHaveCount(3);
 });
@@ -179,7 +181,7 @@ test("a script that imitates a draw is shown as printed, and not as a draw", asy
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByText("Result and program").click();
   await page.getByRole("link", { name: "Open the certificate" }).click();
-  await expect(getLine(page, "Program")).toContainText("The program is custom code");
+  await expect(getVerdict(page)).toContainText("the program is custom code");
   await expectPlainTable();
   await savePicture(page, "certificate-as-printed");
 });

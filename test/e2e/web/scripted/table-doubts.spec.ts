@@ -10,9 +10,8 @@ test("a sum appears only once the doubts about its table are answered", async ({
   await expect(page.getByText("Answer the question about your table")).toBeVisible();
   await page.getByRole("button", { name: "Leave it out" }).click();
   await page.getByRole("button", { name: "A comma: 1,5 is one and a half" }).click();
-  await expect(
-    page.getByText(/Used: 2 lines, 2 columns\. Not used: note\. .*title: line 1\. .*line 6\./),
-  ).toBeVisible();
+  await expect(page.getByText("4 rows: 2 counted, 2 left out.")).toBeVisible();
+  await expect(page.getByRole("list", { name: "Rows left out" })).toHaveText(/title: line 1\..*line 6\./);
   await expect(
     page
       .getByRole("region", { name: /^Result: / })

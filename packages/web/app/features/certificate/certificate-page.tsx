@@ -8,11 +8,7 @@ import { ButtonLink, Page } from "../../ui/index.ts";
 export default function CertificatePage(): ReactNode {
   const { certificate: part = "" } = useParams<{ certificate?: string }>();
   return (
-    <Page
-      width="narrow"
-      title="Check a certificate"
-      lead="Your browser checks it against the chain. You don't need a wallet."
-    >
+    <Page width="narrow" title="Check a certificate">
       <CertificateView key={part} text={routes.certificate(part)} />
       <div className="row">
         <ButtonLink href={routes.check}>Check something else</ButtonLink>

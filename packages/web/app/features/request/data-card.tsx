@@ -1,25 +1,29 @@
 import { FileText } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { count } from "../../lib/format.ts";
 import { Card, ErrorNote, FileDrop, Note } from "../../ui/index.ts";
 import { type DraftFile, once } from "./draft.ts";
 import { FileRow, readFile } from "./file-row.tsx";
 import { addFiles, getEngineName } from "./files.ts";
 import { getDefaultLimits } from "./limits.ts";
-import { describeReport } from "./table/how-read.ts";
-import { OwnTables } from "./table/own-tables.tsx";
 import { getCustomProgramFiles, type Prepared } from "./table/prepare.ts";
 import type { Sheet } from "./table/sheet.ts";
-import { SheetView } from "./table/sheet-view.tsx";
 import type { StoredDraft } from "./use-draft.ts";
+
+const SheetView = lazy(async () => ({ default: (await import("./table/sheet-view.tsx")).SheetView }));
+const OwnTables = lazy(() => import("./table/own-tables.tsx"));
+const TypedNames = lazy(() => import("./typed-names.tsx"));
 
 /** Accepts dropped files, and shows how each table was read. */
 export function DataCard({
   stored,
   prepared,
+  isLocked,
 }: {
   readonly stored: StoredDraft;
   readonly prepared: Prepared;
+  /** A draw's list is locked. */
+  readonly isLocked: boolean;
 }): ReactNode {
   const { draft, files, latest, change, changeFiles } = stored;
   const [notices, setNotices] = useState<readonly string[]>([]);
@@ -31,6 +35,7 @@ export function DataCard({
   }>();
   const join = async (lists: readonly DraftFile[]): Promise<void> => {
     const joined = await (await import("./table/sheet.ts")).sideBySide(lists);
+    const { describeReport } = await import("./table/how-read.ts");
     setPair("sheet" in joined ? { lists, ...joined } : undefined);
     if ("sheet" in joined) return;
     changeFiles({ ...latest().files, data: [joined.file] });
@@ -56,7 +61,7 @@ export function DataCard({
     if (program === undefined && (isReady || files.program === undefined)) {
       // One table, by any name: what will read it is chosen next.
       changeFiles({ ...files, data: given.slice(0, 1) });
-      change({ columns: isReady ? {} : undefined, reading: undefined });
+      change({ columns: isReady ? {} : undefined, reading: undefined, typedNames: undefined });
       setNotices(
         given.length > 1
           ? [
@@ -94,6 +99,16 @@ export function DataCard({
     }
   };
 
+  const isDraw =
+    draft.source === "ready" && draft.published === undefined && draft.example?.startsWith("draw@") === true;
+  const isTyped = isDraw && (files.data.length === 0 || Boolean(draft.typedNames));
+
+  const getDropLabel = (): string => {
+    if (isTyped) return "Or drop a spreadsheet";
+    if (files.data.length > 0) return "Drop another spreadsheet or a script";
+    return "Drop a spreadsheet (Excel, OpenDocument, CSV) or a script (Python, JavaScript and more)";
+  };
+
   const renderSheet = (): ReactNode => {
     if (pair !== undefined)
       return (
@@ -108,10 +123,12 @@ export function DataCard({
       );
 
     if (prepared.sheet === undefined) return undefined;
+    if (isTyped && prepared.sheet.doubts.length + prepared.sheet.leftOut.length === 0) return undefined;
     return (
       <SheetView
         label="Your table"
         sheet={prepared.sheet}
+        isFolded={prepared.shown !== undefined}
         answers={{ ...draft.reading, columns: draft.columns }}
         onRead={({ columns, ...reading }) =>
           change({ reading, ...(draft.source === "ready" && { columns: columns ?? {} }) })
@@ -121,14 +138,12 @@ export function DataCard({
   };
 
   return (
-    <Card isPlain title="Your files">
+    <Card isPlain title={isDraw ? "Who takes part?" : "Your files"}>
       <div className="stack" data-step="data">
+        <Suspense>{isTyped && <TypedNames stored={stored} isLocked={isLocked} />}</Suspense>
         <FileDrop
-          label={
-            files.data.length === 0
-              ? "Drop a spreadsheet (Excel, OpenDocument, CSV) or a script (Python, JavaScript and more)"
-              : "Drop another spreadsheet or a script"
-          }
+          label={getDropLabel()}
+          isCompact={isTyped || files.data.length > 0}
           button="Choose a file"
           isMultiple
           onFiles={(dropped) => void take(dropped).catch(setFailure)}
@@ -139,7 +154,7 @@ export function DataCard({
             <p>{words}</p>
           </Note>
         ))}
-        {files.data.length === 0 ? undefined : (
+        {files.data.length === 0 || isTyped ? undefined : (
           <ul className="stack-tight" aria-label="Data files">
             {files.data.map((file, index) => (
               <li key={file.name}>
@@ -147,7 +162,7 @@ export function DataCard({
                   file={file}
                   note={
                     index === 0 && prepared.sheet?.doubts.length === 0
-                      ? count(prepared.sheet.rows.length, "line")
+                      ? count(prepared.sheet.rows.length, "row")
                       : undefined
                   }
                   icon={<FileText size={18} aria-hidden />}
@@ -165,8 +180,10 @@ export function DataCard({
             <p>{prepared.problem}</p>
           </Note>
         )}
-        {renderSheet()}
-        {files.program === undefined || draft.source === "ready" ? undefined : <OwnTables stored={stored} />}
+        <Suspense>
+          {renderSheet()}
+          {files.program === undefined || draft.source === "ready" ? undefined : <OwnTables stored={stored} />}
+        </Suspense>
       </div>
     </Card>
   );

@@ -86,6 +86,10 @@ export type RequestDraft = {
   readonly later?: LaterSettings | undefined;
   /** The name that a draw was announced under. */
   readonly drawName?: string | undefined;
+  /** A draw's list as it was typed. The form's table is made from it. */
+  readonly typedNames?: string | undefined;
+  /** The announcement that was last copied. */
+  readonly announced?: string | undefined;
   /** Name of a data file; empty for none. */
   readonly stdin: string;
   readonly label: string;
@@ -148,6 +152,8 @@ export const emptyDraft: RequestDraft = {
 /** The job's name as typed, or else its program and first file. */
 export function getJobName({ draft, files }: { readonly draft: RequestDraft; readonly files: DraftFiles }): string {
   if (draft.label !== "") return draft.label;
+  if (draft.later?.fixed !== undefined && draft.drawName) return draft.drawName;
+
   const [ready] = (draft.example ?? "").split("@");
   const title = programWords.find(({ name }) => name === ready)?.title ?? files.program?.name;
   return [title, files.data[0]?.name].filter((part) => part !== undefined).join(": ");
@@ -162,7 +168,14 @@ export function getHeadings({ example, columns: given, mapped, published }: Requ
 }
 
 /** What every new program begins with: it runs once, with all of its data, and no list is fixed for it. */
-export const once = { each: undefined, column: undefined, again: undefined, later: undefined } as const;
+export const once = {
+  each: undefined,
+  column: undefined,
+  again: undefined,
+  later: undefined,
+  typedNames: undefined,
+  announced: undefined,
+} as const;
 
 /** No file yet. */
 export const noFiles: DraftFiles = { program: undefined, data: [] };

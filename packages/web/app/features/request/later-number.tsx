@@ -7,8 +7,9 @@ import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useJobClient, useSession } from "../../connection/index.ts";
 import { settingTitle } from "../../parts/program-words.ts";
-import { Connect } from "../../shell/connect.tsx";
+import { WalletButtons } from "../../shell/connect.tsx";
 import { Button, Disclosure, ErrorNote, Note, TextField, Wait } from "../../ui/index.ts";
+import { AnnouncementCard, StepCard } from "./announcement-card.tsx";
 import { buildParts } from "./build-parts.ts";
 import type { DraftFiles } from "./draft.ts";
 import { settingsOfDraw, settingsOfList } from "./fixed-list.ts";
@@ -20,15 +21,16 @@ import type { Ready } from "./use-ready.ts";
 /** The seed of a draw: from a beacon once the list is locked, or typed. */
 export function LaterNumber({
   stored,
-  ready: { program, later, isTrial, isFixed },
+  ready,
   terms,
-  prepared: { files },
+  prepared: { files, shown },
 }: {
   readonly stored: StoredDraft;
   readonly ready: Ready;
   readonly terms: Terms | undefined;
   readonly prepared: Prepared;
 }): ReactNode {
+  const { program, author, later, isTrial, isFixed } = ready;
   const { jobs, account, network } = useSession();
   const client = useJobClient();
   const { drawName = "" } = stored.draft;
@@ -71,7 +73,9 @@ export function LaterNumber({
       stored.change({ later: settingsOfDraw(fixed.bytes, settings, parts.manifest.args) });
     },
   });
-  if (files === undefined || list === undefined) return undefined;
+  const lock = (options: { readonly nothingIsPending?: boolean } = {}): void => {
+    if (files !== undefined) drawing.mutate({ given: files, ...options });
+  };
 
   const renderSource = (): ReactNode => {
     if (isFixed)
@@ -80,12 +84,7 @@ export function LaterNumber({
           <Decided from={later[nameOf("source")] ?? ""} />
           <p>The list and the settings can't change any more.</p>
           {jobs.wallet === undefined ? undefined : (
-            <Button
-              isSmall
-              kind="quiet"
-              isDisabled={drawing.isPending}
-              onPress={() => drawing.mutate({ given: files })}
-            >
+            <Button isSmall kind="quiet" isDisabled={drawing.isPending} onPress={() => lock()}>
               Read the number again
             </Button>
           )}
@@ -95,42 +94,52 @@ export function LaterNumber({
     const renderAction = (): ReactNode => {
       if (drawing.isPending) return <Waiting progress={progress} />;
 
-      if (account === undefined) return <Connect />;
-
       return (
         <Button
-          isSmall
-          isDisabled={jobs.wallet === undefined || terms === undefined}
-          onPress={() => drawing.mutate({ given: files })}
+          kind="primary"
+          isDisabled={jobs.wallet === undefined || terms === undefined || list === undefined}
+          onPress={() => lock()}
         >
           Lock the list and draw
         </Button>
       );
     };
+
+    const draw = account && { chainId: network.chainId, requester: account.address, name: drawName };
+    const isNamed = drawName.trim() !== "";
     if (isTrial)
       return (
-        <Note>
-          {isLocal ? (
-            <p>
-              <strong>First lock the list, then a test beacon decides.</strong> On a real chain it's drand, a public
-              source of random numbers. Anybody can predict the test beacon, so this draw is only for trying things out.
+        <>
+          <StepCard title="1. Announce the draw">
+            <p className="soft small">
+              Publish the announcement before you lock the list. It names your account, and shows that you had only one
+              try.
             </p>
-          ) : (
-            <p>
-              <strong>First lock the list, then drand decides.</strong> That's a public source of random numbers, run
-              jointly by many organizations. Its number comes ten minutes after your list and settings are locked on the
-              chain, so you can't choose it.
+            <TextField
+              label="Name of the draw"
+              hint={
+                isNamed
+                  ? "It becomes public, and your account can use it only once."
+                  : "Without a name, readers can't fully verify the draw."
+              }
+              value={drawName}
+              isDisabled={drawing.isPending}
+              onChange={(value) => stored.change({ drawName: value })}
+            />
+            {draw === undefined && <WalletButtons isCompact />}
+            {draw !== undefined && isNamed && author === undefined && (
+              <AnnouncementCard stored={stored} ready={ready} shown={shown} draw={draw} />
+            )}
+          </StepCard>
+          <StepCard title="2. Lock the list" step="lock">
+            <p className="soft small">
+              {isLocal && network.beaconRelays === undefined
+                ? "A test beacon then picks the winners. Anybody can predict it, and the certificate says so. On a real chain, the number comes from drand, a public source."
+                : "Ten minutes later, a number from drand picks the winners. Many organizations run drand together, so you can't choose it."}
             </p>
-          )}
-          <TextField
-            label="Name of the draw"
-            hint="Tell participants this name and your account beforehand. The name becomes public, and your account can use it only once. Without a name, the certificate warns that you could have tried again."
-            value={drawName}
-            isDisabled={drawing.isPending}
-            onChange={(value) => stored.change({ drawName: value })}
-          />
-          {renderAction()}
-        </Note>
+            {renderAction()}
+          </StepCard>
+        </>
       );
 
     return (
@@ -152,13 +161,13 @@ export function LaterNumber({
       {drawing.error === null ? undefined : (
         <ErrorNote error={drawing.error}>
           {isQuorateError(drawing.error, "TRANSACTION_UNKNOWN") ? (
-            <Button isSmall onPress={() => drawing.mutate({ given: files, nothingIsPending: true })}>
+            <Button isSmall onPress={() => lock({ nothingIsPending: true })}>
               My wallet shows nothing pending: send again
             </Button>
           ) : undefined}
         </ErrorNote>
       )}
-      {isFixed || drawing.isPending ? undefined : (
+      {isFixed || drawing.isPending || list === undefined ? undefined : (
         <Disclosure title="Type the number yourself">
           <div className="stack">
             <p className="soft">
@@ -197,7 +206,7 @@ function withSettings({ manifest, files }: Package, settings: Readonly<Record<st
 
 function Waiting({ progress }: { readonly progress: DrawProgress | undefined }): ReactNode {
   if (progress === undefined || progress.step === "deployed") return <Wait>Locking the list</Wait>;
-  const minutes = progress.step === "waiting" ? Math.ceil(progress.secondsLeft / 60) : 0;
+  const minutes = progress.step === "waiting" ? Math.round(progress.secondsLeft / 60) : 0;
   return (
     <>
       {minutes > 1 ? (

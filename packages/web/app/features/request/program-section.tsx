@@ -89,7 +89,7 @@ export function ProgramSection({
 
   // The editor comes first, so that it fits on the screen with its preview. The key keeps the card's state as it moves.
   const isEditing = draft.source === "editor";
-  const data = <DataCard key="data" stored={stored} prepared={prepared} />;
+  const data = <DataCard key="data" stored={stored} prepared={prepared} isLocked={ready?.isFixed === true} />;
 
   return (
     <>

@@ -3,6 +3,8 @@ import { argumentsOf, markTypedSeed } from "@quorate/programs";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
 import { Button, Disclosure, Note } from "../../ui/index.ts";
+import { AnnouncementCard, StepCard } from "./announcement-card.tsx";
+import { isExample } from "./draft.ts";
 import { getExampleSettings } from "./fixed-list.ts";
 import { LaterNumber } from "./later-number.tsx";
 import { SettingField } from "./setting-field.tsx";
@@ -45,7 +47,14 @@ export default function ReadyProgram({
     </div>
   );
 
+  const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
+  const isComplete = Boolean(prepared.files?.data.length) && shown?.isSettled !== false && ready.problem === undefined;
+  const isIntroduced = stored.files.data.length === 0 || author !== undefined;
+  const canAnnounce = !isDraw && author === undefined && !isExample(stored);
+
   const renderColumns = (): ReactNode => {
+    const countsAll = shown === undefined || (shown.isSettled && shown.view.leftOut.length === 0);
+    if (stored.draft.typedNames && countsAll) return undefined;
     if (shown !== undefined) return <MappingForm stored={stored} shown={shown} isLocked={isFixed} />;
     if (sheet !== undefined || prepared.files?.data.length) return undefined;
     return <Example stored={stored} program={program} />;
@@ -53,7 +62,7 @@ export default function ReadyProgram({
 
   return (
     <div className="stack">
-      <p>{program.about}</p>
+      {isIntroduced ? <p className="soft">{program.about}</p> : undefined}
       {author === undefined ? undefined : (
         <Note>
           <p>
@@ -64,10 +73,20 @@ export default function ReadyProgram({
       )}
       {renderColumns()}
       {first.length === 0 ? undefined : fields(first)}
-      {program.options.some(({ comesLater }) => comesLater !== undefined) && shown?.isSettled !== false ? (
-        <LaterNumber stored={stored} ready={ready} terms={terms} prepared={prepared} />
-      ) : undefined}
       {rest.length === 0 ? undefined : <Disclosure title="More settings">{fields(rest)}</Disclosure>}
+      {isIntroduced ? undefined : <Disclosure title="How it works">{program.about}</Disclosure>}
+      {isDraw && shown?.isSettled !== false && (
+        <LaterNumber stored={stored} ready={ready} terms={terms} prepared={prepared} />
+      )}
+      {canAnnounce && (
+        <StepCard title="Announce the rules">
+          <p className="soft small">
+            Publish them before you collect the data, so that readers can verify the result. A sample export with a few
+            test rows is enough for that, and it's free.
+          </p>
+          {isComplete && <AnnouncementCard stored={stored} ready={ready} shown={shown} />}
+        </StepCard>
+      )}
     </div>
   );
 }
@@ -79,7 +98,7 @@ function Example({ stored, program }: { readonly stored: StoredDraft; readonly p
   if (columns.length === 0) return undefined;
   return (
     <div className="stack-tight">
-      <h3>Your table needs</h3>
+      <h3>Columns of a spreadsheet</h3>
       <ul>
         {columns.map(({ name, about, isOptional }) => (
           <li key={name}>
@@ -97,6 +116,7 @@ function Example({ stored, program }: { readonly stored: StoredDraft; readonly p
             change({
               ...getExampleSettings(program, markTypedSeed(program, example.options), bytes),
               columns: {},
+              typedNames: undefined,
               reading: stored.draft.published === undefined ? undefined : { header: 1 },
             });
           }}

@@ -94,7 +94,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
 
     const hasProblem = waitsFor !== undefined || built?.problems !== undefined || known.kind === "refused";
     if (hasProblem) return { label: "Complete the form", step: "program" };
-    if (ready?.isTrial) return { label: "Continue to the draw", step: "draw" };
+    if (ready?.isTrial) return { label: "Continue to the draw", step: draft.announced === undefined ? "draw" : "lock" };
     return key === undefined ? { label: "Reading your files" } : undefined;
   };
   const order: Order = {
@@ -120,6 +120,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
       isEditing={isEditing}
       waitsFor={waitsFor}
       live={live}
+      locate={prepared.locate}
       onLimits={(raised) => change({ limits: raised })}
     />
   );

@@ -13,6 +13,7 @@ import type { DraftLimits, Parts } from "./draft.ts";
 import { formatLimits } from "./limits.ts";
 import { Logs } from "./logs.tsx";
 import styles from "./request.module.css";
+import type { Prepared } from "./table/prepare.ts";
 import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
 
@@ -30,6 +31,7 @@ export function ResultPane({
   waitsFor,
   live,
   headings,
+  locate = String,
   onLimits,
 }: {
   readonly headings: Headings;
@@ -44,6 +46,7 @@ export function ResultPane({
   /** What is missing before it can run, in words. */
   readonly waitsFor: string | undefined;
   readonly live: ReturnType<typeof useLiveRun>;
+  readonly locate: Prepared["locate"];
   readonly onLimits: (limits: DraftLimits) => void;
 }): ReactNode {
   const { state, isAutomatic, start, stop } = live;
@@ -63,6 +66,7 @@ export function ResultPane({
         headings={headings}
         parts={parts}
         run={state.run}
+        logs={"diagnostics" in state.run ? locate(state.run.diagnostics.trim()) : ""}
         isTrial={isTrial}
         isEditing={isEditing}
         outputLimit={parts.manifest.limits.outputBytes}
@@ -134,6 +138,7 @@ function needsMore(run: TriedRun): boolean {
 
 function Tried({
   run: ended,
+  logs,
   isTrial,
   isEditing,
   outputLimit,
@@ -143,6 +148,7 @@ function Tried({
   readonly headings: Headings;
   readonly parts: Parts;
   readonly run: TriedRun;
+  readonly logs: string;
   readonly isTrial: boolean;
   readonly isEditing: boolean;
   readonly outputLimit: number;
@@ -150,14 +156,13 @@ function Tried({
   const { tone, title, text } = describePreview(ended);
   const program = useMemo(() => (ended.kind === "ok" ? identifyProgram(parts) : undefined), [ended, parts]);
   const summary = useMemo(() => (ended.kind === "ok" ? summarize(program, ended.output) : undefined), [ended, program]);
-  const logs = "diagnostics" in ended ? ended.diagnostics.trim() : "";
   return (
     <>
       <div className={isEditing ? styles.workbench : "stack"}>
         {ended.kind === "ok" ? (
           <div className="stack">
             {isTrial ? (
-              <Note tone="warn">
+              <Note>
                 <p>
                   <strong>This is a trial.</strong> The real winners are drawn after you lock the list.
                 </p>

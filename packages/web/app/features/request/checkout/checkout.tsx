@@ -27,9 +27,10 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
 
   const renderAction = (): ReactNode => {
     const { label, step } = order.obstacle ?? {};
+    const hasOwnButton = step === "mapping" || step === "lock";
     if (step !== undefined)
       return (
-        <Button kind="primary" onPress={() => goToStep(step)}>
+        <Button kind={hasOwnButton ? "secondary" : "primary"} onPress={() => goToStep(step)}>
           {label}
         </Button>
       );

@@ -65,7 +65,7 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
         </Button>
       );
 
-    if (account === undefined) return <WalletButtons />;
+    if (account === undefined) return <WalletButtons isCompact />;
 
     return <Pay order={order} terms={terms} quote={quote} isReviewing={isReviewing} isPolicyOpen={isPolicyOpen} />;
   };

@@ -1,5 +1,4 @@
 import { safeFileNames } from "@quorate/core";
-import type { CertificateShows } from "@quorate/sdk";
 import type { IdentifiedProgram } from "@quorate/sdk/certificates";
 import type { JobRecord, JobView } from "@quorate/sdk/steps";
 import { Share2 } from "lucide-react";
@@ -88,7 +87,8 @@ export function ResultCard({
           <ShareDialog
             jobId={output.jobId}
             jobName={record.label ?? ""}
-            shownAtFirst={chooseShown(program, page)}
+            program={program}
+            isExample={page.isExample}
             onClose={() => setSharing(false)}
           />
         </Suspense>
@@ -105,12 +105,6 @@ export function ResultCard({
       <Dissenters providers={getEnd(page)?.dishonest ?? []} trust={page.trust} />
     </>
   );
-}
-
-/** A ready program is no secret, and without it a check can't tell its result from a made-up one. */
-function chooseShown({ kind }: IdentifiedProgram, { isExample }: PageRun): CertificateShows {
-  if (kind !== "ready") return "result";
-  return isExample ? "everything" : "program";
 }
 
 function ResultWait({ page }: { readonly page: PageRun }): ReactNode {

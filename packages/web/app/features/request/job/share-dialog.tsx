@@ -1,5 +1,10 @@
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
-import { certificateLinkPart, MAX_CERTIFICATE_TITLE, parseCertificateTitle } from "@quorate/sdk/certificates";
+import {
+  certificateLinkPart,
+  type IdentifiedProgram,
+  MAX_CERTIFICATE_TITLE,
+  parseCertificateTitle,
+} from "@quorate/sdk/certificates";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
@@ -9,6 +14,7 @@ import { saveText } from "../../../lib/save.ts";
 import { MAX_QR_LENGTH, SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Choices, Dialog, ErrorNote, Note, TextField, Wait } from "../../../ui/index.ts";
+import { adviseSharing, type SharingAdvice } from "./choose-shown.ts";
 import { listCodeFiles, revealsRecipes } from "./words.ts";
 
 const choices = [
@@ -22,7 +28,7 @@ const choices = [
     title: "Result and program",
     note: "Includes the settings and all code files. Other files stay private.",
   },
-  { id: "everything", title: "Everything", note: "Includes your data files, so readers can run it again." },
+  { id: "everything", title: "Everything", note: "Includes your data files, so readers can fully verify it." },
 ] as const;
 
 /** Mail programs and messengers cut off links above 8,000 characters. This leaves room for a title. */
@@ -32,24 +38,46 @@ const MAX_LINK_LENGTH = 7_400;
 export default function ShareDialog({
   jobId,
   jobName,
-  shownAtFirst,
+  program,
+  isExample,
   onClose,
 }: {
   readonly jobId: Hex;
   readonly jobName: string;
-  readonly shownAtFirst: CertificateShows;
+  readonly program?: IdentifiedProgram;
+  readonly isExample?: boolean;
   readonly onClose: () => void;
 }): ReactNode {
   const requester = useRequester();
-  const [shows, setShows] = useState(shownAtFirst);
+  const { data: advice } = useQuery({
+    queryKey: ["sharing advice", jobId],
+    networkMode: "always",
+    gcTime: 0,
+    staleTime: Number.POSITIVE_INFINITY,
+    async queryFn({ signal }): Promise<SharingAdvice> {
+      if (program?.kind !== "ready") return { shows: "result" };
+      if (isExample) return { shows: "everything" };
+
+      // If the package is gone, making the certificate says so.
+      const pkg = await requester.fetchPackage(jobId, { signal }).catch(() => undefined);
+      return pkg === undefined ? { shows: "program" } : adviseSharing(program.name, pkg);
+    },
+  });
+  const [chosen, setShows] = useState<CertificateShows>();
+  const shows = chosen ?? advice?.shows;
+  const options = choices.map((choice) =>
+    choice.id === "everything" ? { ...choice, note: advice?.note ?? choice.note } : choice,
+  );
+
   const [title, setTitle] = useState(jobName.length <= MAX_CERTIFICATE_TITLE ? jobName : "");
   const { data, error, refetch } = useQuery({
     queryKey: ["certify", jobId, shows],
+    enabled: shows !== undefined,
     retry: false,
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
     async queryFn({ signal }) {
-      const untitled = await requester.certify(jobId, { shows, signal });
+      const untitled = await requester.certify(jobId, { shows: shows ?? "result", signal });
       // Measured once, since compressing large data on each keystroke would freeze the page.
       return { untitled, fitsLink: certificateLinkPart(untitled).length <= MAX_LINK_LENGTH };
     },
@@ -70,7 +98,7 @@ export default function ShareDialog({
         Anyone with the link can read the result, see your account's address and check who agreed. You can't take it
         back.
       </p>
-      <Choices label="What the link shows" value={shows} onChange={setShows} options={choices} />
+      <Choices label="What the link shows" value={shows} onChange={setShows} options={options} />
       {codeFiles.length < 2 ? undefined : (
         <Note tone="warn">
           <p>These files count as code, so readers get all that's in them: {codeFiles.join(", ")}.</p>

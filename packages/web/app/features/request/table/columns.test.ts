@@ -38,7 +38,7 @@ it("a tender gets the columns that its weights name, also after they change", as
 it("the page accounts for lines and columns", async () => {
   const { sheet } = await prepare("totals", "Hours in May\n\ngroup,amount,note\nAda,10,\nBela,20,\nTotal,30,\n");
   assert.deepEqual(describeReport(sheet?.report ?? assert.fail()), [
-    "Used: 2 lines, 2 columns.",
+    "4 rows: 2 counted, 2 left out.",
     "Not used: note.",
     "Left out as a title: line 1.",
     "Left out as a total: line 6.",

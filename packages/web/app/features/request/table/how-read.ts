@@ -1,5 +1,5 @@
 import { LEFT_OUT_REASONS, type TableReport } from "@quorate/tables";
-import { count } from "../../../lib/format.ts";
+import { count, formatInteger } from "../../../lib/format.ts";
 import type { Sheet } from "./sheet.ts";
 
 const delimiterWords: Readonly<Record<string, string>> = { ";": "semicolons", "\t": "tabs", "|": "bars" };
@@ -45,21 +45,29 @@ export function listLines(lines: readonly number[]): string {
  * @returns Sentences.
  */
 export function describeReport(report: TableReport): readonly string[] {
-  const { rows, used, unused, leftOut, hiddenLines, hiddenColumns, hiddenSheets = [], sheet } = report;
+  const { rows, unused, leftOut, hiddenLines, hiddenColumns, hiddenSheets = [], sheet } = report;
   const unread = hiddenSheets.filter((name) => name !== sheet);
   const reasons = new Map<string, number[]>();
   for (const { line, why } of leftOut) reasons.get(why)?.push(line) ?? reasons.set(why, [line]);
   return [
-    `Used: ${count(rows, "line")}, ${count(used.length, "column")}.`,
+    describeRows(rows + leftOut.length, rows),
     ...(unused.length === 0 ? [] : [`Not used: ${unused.join(", ")}.`]),
-    ...[...reasons].map(([why, lines]) => leftOutWords(why, listLines(lines))),
+    ...[...reasons].map(([why, lines]) => describeLeftOut(why, lines)),
     ...(hiddenLines.length === 0 ? [] : [`Hidden in the workbook, but counted: ${listLines(hiddenLines)}.`]),
     ...(hiddenColumns.length === 0 ? [] : [`Hidden columns: ${hiddenColumns.join(", ")}.`]),
     ...(unread.length === 0 ? [] : [`Hidden sheets, not read: ${unread.join(", ")}.`]),
   ];
 }
 
-function leftOutWords(why: string, lines: string): string {
+/** A file's rows as a sum. */
+export function describeRows(rows: number, counted: number): string {
+  if (rows === counted && rows > 1) return `All ${formatInteger(rows)} rows count.`;
+  return `${count(rows, "row")}: ${formatInteger(counted)} counted, ${formatInteger(rows - counted)} left out.`;
+}
+
+/** Says why some lines don't count. */
+export function describeLeftOut(why: string, numbers: readonly number[]): string {
+  const lines = numbers.length > MAX_NAMED ? count(numbers.length, "row") : listLines(numbers);
   if (why === LEFT_OUT_REASONS.title) return `Left out as a title: ${lines}.`;
   if (why === LEFT_OUT_REASONS.total) return `Left out as a total: ${lines}.`;
   if (why === LEFT_OUT_REASONS.remark) return `Left out as a remark: ${lines}.`;

@@ -1,20 +1,20 @@
-import { createRowFilter, type ReviewedColumn, type TableMapping } from "@quorate/tables";
+import type { ReviewedColumn, TableMapping } from "@quorate/tables";
 import { type ReactNode, useEffect, useState } from "react";
 import { useSetting } from "../../../data/settings.ts";
+import { count } from "../../../lib/format.ts";
 import { DownloadButton } from "../../../parts/result-view.tsx";
-import { Button, Checkbox, ErrorNote, Note } from "../../../ui/index.ts";
+import { Button, ErrorNote, Note } from "../../../ui/index.ts";
 import type { StoredDraft } from "../use-draft.ts";
+import { ColumnRow } from "./column-row.tsx";
+import { describeLeftOut, describeRows } from "./how-read.ts";
 import styles from "./mapping-form.module.css";
+import { nameRole, nameValue } from "./mapping-words.ts";
 import type { ShownMapping } from "./sheet.ts";
 
-const SHOWN_VALUES = 4;
-/** A column with more values isn't offered as a filter. */
-const MAX_FILTER_VALUES = 60;
-
-/** Every column of a table with its role and commonest values. It's confirmed once for each set of headings. */
+/** How a table's columns and rows are read. It's confirmed once for each set of headings. */
 export function MappingForm({
   stored: { draft, change },
-  shown: { key, mapping, review, view, isSettled, file },
+  shown,
   isLocked,
 }: {
   readonly stored: StoredDraft;
@@ -22,14 +22,17 @@ export function MappingForm({
   /** A draw's list can't change once it's locked. */
   readonly isLocked: boolean;
 }): ReactNode {
+  const { key, formerKey, mapping, view, isSettled, file } = shown;
+  const former = useSetting<TableMapping>(`mappings/${formerKey}`);
   const saved = useSetting<TableMapping>(`mappings/${key}`);
   const [isEditing, setEditing] = useState(false);
   const [failure, setFailure] = useState<unknown>();
 
-  const isNew = saved.isLoaded && draft.mapped?.key !== key;
+  const isNew = saved.isLoaded && former.isLoaded && ![key, formerKey].includes(draft.mapped?.key ?? "");
+  const confirmed = saved.value ?? former.value;
   useEffect(() => {
-    if (isNew) change({ mapped: { key, mapping: saved.value ?? mapping, isAccepted: saved.value !== undefined } });
-  }, [isNew, key, saved.value, mapping, change]);
+    if (isNew) change({ mapped: { key, mapping: confirmed ?? mapping, isAccepted: confirmed !== undefined } });
+  }, [isNew, key, confirmed, mapping, change]);
 
   const edit = (next: TableMapping): void => {
     setEditing(true);
@@ -41,14 +44,11 @@ export function MappingForm({
     saved.write(mapping).catch(setFailure);
   };
 
-  const counted = `${view.counted} of ${view.rows} rows count.`;
   if (isSettled && !isEditing) {
-    const used = view.columns.filter(({ role, keep }) => role !== "ignore" || keep !== undefined);
     return (
       <div className="stack-tight">
-        <p className={styles.summary}>
-          {counted} {used.map(describeColumn).join(" · ")}
-        </p>
+        <RowAccount view={view} />
+        <p className={`soft small ${styles.summary}`}>{describeRoles(view.columns)}</p>
         {failure === undefined ? undefined : <ErrorNote error={failure} />}
         <div className="row">
           <Button isSmall isDisabled={isLocked} onPress={() => setEditing(true)}>
@@ -60,114 +60,102 @@ export function MappingForm({
     );
   }
 
-  const isIncomplete = view.open.some(({ isOptional }) => !isOptional);
+  return <Editor key={key} shown={shown} onEdit={edit} onAccept={accept} />;
+}
+
+function Editor({
+  shown,
+  onEdit,
+  onAccept,
+}: {
+  readonly shown: ShownMapping;
+  readonly onEdit: (mapping: TableMapping) => void;
+  readonly onAccept: () => void;
+}): ReactNode {
+  const { view } = shown;
+  const missing = view.open.filter(({ isOptional }) => !isOptional);
+  const [isUnfolded, setUnfolded] = useState(missing.length > 0);
+
+  // A column keeps its place while it's edited.
+  const [first] = useState(() => new Set(view.columns.filter(isUsed).map(({ name }) => name)));
+  const getRank = ({ name, values, isPrivate }: ReviewedColumn): number => {
+    if (first.has(name)) return 0;
+    return values.length > 1 && !isPrivate ? 1 : 2;
+  };
+  const sorted = view.columns.toSorted((a, b) => getRank(a) - getRank(b));
+  const main = sorted.filter((column) => first.has(column.name) || isUsed(column));
+  const others = sorted.length - main.length;
+
   return (
-    <section className="stack-tight" aria-label="Columns and rows" data-step="mapping">
+    <section className={styles.editor} aria-label="Columns and rows" data-step="mapping">
       <h3>Check how your table is read</h3>
-      <p className="soft small">
-        The cells of ignored columns stay in this browser. Their headings go into the job, so that readers see what was
-        left out.
-      </p>
-      <ul className={styles.columns}>
-        {view.columns.map((column) => (
+      {missing.map(({ name, about }) => (
+        <p key={name}>
+          <strong>Choose a column for “{nameRole(name)}”.</strong> {about}
+        </p>
+      ))}
+      <ul className={styles.columns} aria-label="Columns">
+        {(isUnfolded ? sorted : main).map((column) => (
           <ColumnRow
             key={column.name}
             column={column}
-            roles={view.roles}
-            onRole={(role) => edit(review.setRole(mapping, column.name, role))}
-            onFilter={(keep) => edit(review.setFilter(mapping, column.name, keep))}
+            shown={shown}
+            onEdit={onEdit}
+            onFilter={() => setUnfolded(missing.length > 0)}
           />
         ))}
       </ul>
-      <div className={`stack-tight ${styles.footer}`}>
-        {view.open.map(({ name, about, isOptional }) => (
-          <p key={name} className={isOptional ? "soft small" : undefined}>
-            {isOptional
-              ? `No column is “${nameRole(name)}”, which is optional.`
-              : `Choose a column for “${nameRole(name)}”.`}{" "}
-            {about}
-          </p>
-        ))}
-        {view.problem === undefined || isIncomplete ? undefined : <Note tone="bad">{view.problem}</Note>}
-        <div className="row">
-          <Button kind="primary" isDisabled={view.problem !== undefined} onPress={accept}>
-            Read it like this
+      {others > 0 && (
+        <>
+          <Button isSmall aria-expanded={isUnfolded} onPress={() => setUnfolded(!isUnfolded)}>
+            {isUnfolded ? "Hide the ignored columns" : `Show ${count(others, "ignored column")}`}
           </Button>
-          <strong role="status">{counted}</strong>
-        </div>
-      </div>
+          <p className="soft small">
+            Only their headings leave this browser. Filter by one to leave out rows, such as tests or cancellations.
+          </p>
+        </>
+      )}
+      {view.problem === undefined || missing.length > 0 ? undefined : <Note tone="bad">{view.problem}</Note>}
+      <RowAccount view={view} />
+      <Button kind="primary" isDisabled={view.problem !== undefined} onPress={onAccept}>
+        Read it like this
+      </Button>
     </section>
   );
 }
 
-function ColumnRow({
-  column: { name, role, keep, values, isPartial },
-  roles,
-  onRole,
-  onFilter,
-}: {
-  readonly column: ReviewedColumn;
-  readonly roles: readonly string[];
-  readonly onRole: (role: string) => void;
-  readonly onFilter: (keep: readonly string[] | undefined) => void;
-}): ReactNode {
-  const all = values.map(({ value }) => value);
-  const labels = values.map(({ value, count }) => `${nameValue(value)} (${count})`);
-  const rest = `${values.length - SHOWN_VALUES}${isPartial ? "+" : ""}`;
-  const isAmong = (list: readonly string[], value: string): boolean =>
-    createRowFilter({ keep: list })(value) === "keep";
+/** The file's rows: those that count, and why the others don't. */
+function RowAccount({ view: { rows, counted, leftOut } }: Pick<ShownMapping, "view">): ReactNode {
+  const reasons = leftOut.map(({ why, lines, column, value = "" }) => {
+    if (column === undefined) return describeLeftOut(why, lines);
+    return value === ""
+      ? `${count(lines.length, "row")} with nothing under “${column}”. Check that they don't continue the row above.`
+      : `${count(lines.length, "row")} with “${nameValue(value)}” under “${column}”.`;
+  });
 
   return (
-    <li aria-label={name} data-used={role !== "ignore" || keep !== undefined}>
-      <span className={styles.name}>{name}</span>
-      <select aria-label={`Role of ${name}`} value={role} onChange={({ target }) => onRole(target.value)}>
-        {roles.map((one) => (
-          <option key={one} value={one}>
-            {one === "ignore" && keep !== undefined ? "Filter only" : nameRole(one)}
-          </option>
-        ))}
-      </select>
-      <div className={styles.values}>
-        {keep === undefined
-          ? [...labels.slice(0, SHOWN_VALUES), ...(values.length > SHOWN_VALUES ? [`and ${rest} more`] : [])].join(", ")
-          : all.map((value, n) => (
-              <Checkbox
-                key={value}
-                isSelected={isAmong(keep, value)}
-                onChange={(isOn) => onFilter(isOn ? [...keep, value] : keep.filter((one) => !isAmong([value], one)))}
-              >
-                {labels[n]}
-              </Checkbox>
-            ))}
-      </div>
-      {keep === undefined && values.length > MAX_FILTER_VALUES ? undefined : (
-        <Button isSmall kind="quiet" onPress={() => onFilter(keep === undefined ? all : undefined)}>
-          {keep === undefined ? "Filter" : "All rows"}
-        </Button>
+    <div className={styles.summary} role="status">
+      <strong>{describeRows(rows, counted)}</strong>
+      {reasons.length > 0 && (
+        <ul className="small" aria-label="Rows left out">
+          {reasons.map((reason, n) => (
+            <li key={leftOut[n]?.lines[0]}>{reason}</li>
+          ))}
+        </ul>
       )}
-    </li>
+    </div>
   );
 }
 
-function describeColumn({ name, role, keep }: ReviewedColumn): string {
-  const use = role === "ignore" || role === name ? name : `${name} → ${nameRole(role)}`;
-  return keep === undefined ? use : `${use} = ${keep.map(nameValue).join(", ")}`;
+function isUsed({ role, keep }: ReviewedColumn): boolean {
+  return role !== "ignore" || keep !== undefined;
 }
 
-function nameValue(value: string): string {
-  return value.length > 40 ? `${value.slice(0, 39)}…` : value || "Empty cell";
-}
-
-function nameRole(role: string): string {
-  if (/^\d+$/.test(role)) return `Choice ${role}`;
-  if (role.startsWith("+")) return `Joined to ${role.slice(1)}`;
-
-  const names = new Map([
-    ["ignore", "Ignored"],
-    ["unique", "No value twice"],
-    ["ranks", "Candidate, 1 is best"],
-    ["reversed", "Candidate, 1 is worst"],
-    ["list", "Whole ballot"],
-  ]);
-  return names.get(role) ?? role;
+function describeRoles(columns: readonly ReviewedColumn[]): string {
+  const roles = new Set(columns.map(({ role }) => role).filter((role) => role !== "ignore"));
+  const describe = (role: string): string => {
+    const names = columns.flatMap((column) => (column.role === role ? column.name : [])).join(", ");
+    return names === role ? names : `${names} → ${nameRole(role)}`;
+  };
+  return [...roles].map(describe).join(" · ");
 }

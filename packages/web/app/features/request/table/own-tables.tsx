@@ -12,7 +12,7 @@ import { SheetView } from "./sheet-view.tsx";
 const MOST_SHOWN = 3;
 
 /** The tables as a custom program receives them. */
-export function OwnTables({ stored }: { readonly stored: StoredDraft }): ReactNode {
+export default function OwnTables({ stored }: { readonly stored: StoredDraft }): ReactNode {
   const { data, each = [] } = stored.files;
   return [
     ...data.filter(isTable).filter(({ from }, place) => from !== undefined || place < MOST_SHOWN),

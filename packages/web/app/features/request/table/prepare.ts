@@ -17,6 +17,8 @@ export type Prepared = {
   readonly shown?: ShownMapping | undefined;
   /** Why the table can't be read. */
   readonly problem: string | undefined;
+  /** Changes the line numbers in the program's message to those of the user's file. */
+  readonly locate?: (message: string) => string;
 };
 
 /**

@@ -16,12 +16,15 @@ export function SheetView({
   label,
   sheet,
   answers = {},
+  isFolded = false,
   onRead,
 }: {
   readonly label: string;
   readonly sheet: Sheet;
   /** What was said about it so far. */
   readonly answers?: Answers | undefined;
+  /** A mapping below shows the columns and accounts for the rows. */
+  readonly isFolded?: boolean;
   readonly onRead: (answers: Answers) => void;
 }): ReactNode {
   const { columns, rows, understood, doubts, leftOut, report } = sheet;
@@ -31,6 +34,35 @@ export function SheetView({
     .filter(({ why }) => why === LEFT_OUT_REASONS.total || why === LEFT_OUT_REASONS.remark)
     .map(({ line }) => line);
   const hasAnswers = Object.keys(answers).some((option) => option !== "columns");
+
+  const firstRows = (
+    <>
+      <div className={styles.sheet}>
+        <Table
+          isWide
+          label={label}
+          rows={rows.slice(0, SHOWN_ROWS).map((cells, index) => ({ cells, key: String(index) }))}
+          keyOf={({ key }) => key}
+          columns={columns.map((title, place) => ({
+            title,
+            isNumber: kinds[place]?.kind === "number",
+            cell: ({ cells }: SheetRow) => cells[place],
+          }))}
+        />
+      </div>
+      {rows.length <= SHOWN_ROWS ? undefined : (
+        <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
+      )}
+      {report === undefined ? undefined : (
+        <p>
+          {describeReport(report)
+            .slice(isFolded ? 1 : 0)
+            .join(" ")}
+        </p>
+      )}
+    </>
+  );
+
   return (
     <>
       {sheets.length < 2 ? undefined : (
@@ -55,44 +87,31 @@ export function SheetView({
           </div>
         </Note>
       ))}
-      <div className={styles.sheet}>
-        <Table
-          isWide
-          label={label}
-          rows={rows.slice(0, SHOWN_ROWS).map((cells, index) => ({ cells, key: String(index) }))}
-          keyOf={({ key }) => key}
-          columns={columns.map((title, place) => ({
-            title,
-            isNumber: kinds[place]?.kind === "number",
-            cell: ({ cells }: SheetRow) => cells[place],
-          }))}
-        />
-      </div>
-      {rows.length <= SHOWN_ROWS ? undefined : (
-        <p className="soft small">And {count(rows.length - SHOWN_ROWS, "more row")}.</p>
-      )}
-      {report === undefined ? undefined : <p>{describeReport(report).join(" ")}</p>}
-      {read.length + totals.length === 0 && !hasAnswers ? undefined : (
-        <Disclosure title="How it was read">
-          <ul className="stack-tight">
-            {read.map((words) => (
-              <li key={words}>{words}</li>
-            ))}
-          </ul>
-          <div className="row">
-            {totals.length === 0 ? undefined : (
-              <Button
-                isSmall
-                onPress={() => onRead({ ...answers, keepLines: [...(answers.keepLines ?? []), ...totals] })}
-              >
-                Count {listLines(totals)} as data
-              </Button>
-            )}
-            {hasAnswers ? (
-              <Button isSmall onPress={() => onRead({})}>
-                Answer the questions again
-              </Button>
-            ) : undefined}
+      {isFolded ? undefined : firstRows}
+      {read.length + totals.length === 0 && !hasAnswers && !isFolded ? undefined : (
+        <Disclosure title={isFolded ? "See the table" : "How it was read"}>
+          <div className="stack-tight">
+            {isFolded ? firstRows : undefined}
+            <ul className="stack-tight">
+              {read.map((words) => (
+                <li key={words}>{words}</li>
+              ))}
+            </ul>
+            <div className="row">
+              {totals.length === 0 ? undefined : (
+                <Button
+                  isSmall
+                  onPress={() => onRead({ ...answers, keepLines: [...(answers.keepLines ?? []), ...totals] })}
+                >
+                  Count {listLines(totals)} as data
+                </Button>
+              )}
+              {hasAnswers ? (
+                <Button isSmall onPress={() => onRead({})}>
+                  Answer the questions again
+                </Button>
+              ) : undefined}
+            </div>
           </div>
         </Disclosure>
       )}

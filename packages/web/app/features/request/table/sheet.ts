@@ -1,7 +1,7 @@
 import { safeFileNames, utf8 } from "@quorate/core";
 import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
-import { encodeTableRecord, getFormatOptions, isPlainReading } from "@quorate/sdk/internal";
+import { encodeTableRecord, getFormatOptions, isPlainReading, sortBallots } from "@quorate/sdk/internal";
 import {
   type Answers,
   type Cells,
@@ -20,9 +20,13 @@ import {
   selectColumns,
   type TableMapping,
   type TableReport,
+  toFileLines,
   writeTable,
 } from "@quorate/tables";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
+
+/** A row that could be data or a total becomes a question. */
+const ASKING = { columns: [], canAsk: true } as const;
 
 /** A table as it was understood, with its report once nothing is in doubt. */
 export type Sheet = InterpretedTable & { readonly report?: TableReport | undefined };
@@ -38,7 +42,7 @@ export type Reading = Omit<Answers, "columns">;
  */
 export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {}, isSent = false): Promise<Sheet> {
   const known = { name, ...reading };
-  const cells = await readCells(bytes, known);
+  const cells = await readCells(bytes, { ...known, expected: ASKING });
   if (!isSent) return interpretCells(cells, known);
   const { table, report } = selectColumns(cells, known);
   return table.doubts.length === 0 ? { ...table, report } : table;
@@ -47,6 +51,8 @@ export async function readSheet({ name, bytes }: DraftFile, reading: Reading = {
 /** A mapping for the user to check. The preview follows it at once, but nothing is paid until it's settled. */
 export type ShownMapping = {
   readonly key: string;
+  /** The key of earlier releases, which kept the headings' letter case. */
+  readonly formerKey: string;
   readonly mapping: TableMapping;
   readonly review: MappingReview;
   readonly view: MappingView;
@@ -54,6 +60,8 @@ export type ShownMapping = {
   readonly isSettled: boolean;
   /** The mapping with the file's format, for scripts. */
   readonly file: Uint8Array;
+  /** What an announcement says of it. That leaves out the filters whose values could identify people. */
+  readonly announced: Pick<Reading, "keepLines" | "skipLines"> & { readonly mapping: TableMapping };
 };
 
 /** The table of a ready program, for one choice of columns and settings. */
@@ -63,6 +71,7 @@ export type ReadyTable = {
   readonly sheet: Sheet | undefined;
   readonly shown?: ShownMapping | undefined;
   readonly problem: string | undefined;
+  readonly locate?: (message: string) => string;
 };
 
 /** The table of a ready program, read once. */
@@ -95,7 +104,8 @@ export async function openSheet(
     return { keyOf: () => "", prepare: () => ({ sent, sheet: undefined, problem: undefined }) };
   }
   const known = { ...reading, name: file.name };
-  const cells = await readCells(file.bytes, { ...known, expected: expectTable(program, { "total-line": totalLine }) });
+  const expected = { ...expectTable(program, { "total-line": totalLine }), canAsk: true };
+  const cells = await readCells(file.bytes, { ...known, expected });
   const sheet = interpretCells(cells, known);
   const isDescribed = program.columns.some(({ holds }) => holds !== undefined);
   return {
@@ -120,41 +130,66 @@ export async function openSheet(
       );
 
       const review = reviewMapping(cells, program, { ...known, columns, settings });
-      const key = JSON.stringify([program.name, needed.map(({ name }) => name), [...cells.columns].sort()]);
-      const shown = showMapping(review, key, mapped?.key === key ? mapped : undefined, known);
+      const toKey = (headings: readonly string[]): string =>
+        JSON.stringify([program.name, needed.map(({ name }) => name), headings.toSorted()]);
+      const key = toKey(cells.columns.map((heading) => heading.toLowerCase()));
+      const formerKey = toKey(cells.columns);
+      const own = mapped?.key === key || mapped?.key === formerKey ? mapped : undefined;
+      const shown = { key, formerKey, ...showMapping(review, own, known) };
       if (shown.view.problem !== undefined)
         return { sent: undefined, sheet: { ...sheet, doubts: [] }, shown, problem: undefined };
 
       const options = { ...known, mapping: shown.mapping, settings, alwaysCopy: true };
       const { doubts, input } = prepareTable(cells, program, options);
+      if (input === undefined) return { sent: undefined, sheet: { ...sheet, doubts }, shown, problem: undefined };
+
+      const sorted = published === undefined && program.name === "stv" ? sortBallots(input.bytes) : undefined;
+      const movedLines = sorted?.order.map((from, to) => [to + 2, from + 2] as const) ?? [];
+      const locate = (message: string): string => toFileLines(toFileLines(message, { movedLines }), input.report);
+
       const name = rename(`${file.name.replace(/\.\w+$/, "")}.csv`);
       const extras = others.filter((other) => extraFiles(program, settings).some((extra) => extra.file === other.name));
-      const sent = input && {
-        data: [{ name, bytes: input.bytes }, ...extras],
+      const sent = {
+        data: [{ name, bytes: (sorted ?? input).bytes }, ...extras],
         args: argumentsOf(input.settings),
         note:
           published === undefined
             ? encodeTableRecord({ ...known, settings }, [{ file: name, original: file.bytes, options, input }])
             : undefined,
       };
-      return { sent, sheet: { ...sheet, doubts, report: input?.report }, shown, problem: undefined };
+      return {
+        sent,
+        sheet: { ...sheet, doubts, report: input.report },
+        shown: { ...shown, file: writeMapping(input.mapping, known) },
+        locate,
+        problem: undefined,
+      };
     },
   };
 }
 
 function showMapping(
   review: MappingReview,
-  key: string,
   mapped: RequestDraft["mapped"],
   reading: Reading,
-): ShownMapping {
+): Omit<ShownMapping, "key" | "formerKey"> {
   const { mapping = review.proposal, isAccepted = false } = mapped ?? {};
   const { version: _, ...choices } = mapping;
   const view = review.view(mapping);
 
   const isSettled = view.problem === undefined && (isAccepted || isPlainReading(choices));
-  const file = utf8(`${JSON.stringify({ ...mapping, ...getFormatOptions(reading) }, null, 2)}\n`);
-  return { key, mapping, review, view, isSettled, file };
+
+  const publicPart = view.columns
+    .filter(({ isPrivate, keep }) => isPrivate && keep !== undefined)
+    .reduce((rest, { name }) => review.setFilter(rest, name, undefined), mapping);
+  const { keepLines, skipLines } = reading;
+  const announced = { mapping: { ...publicPart, ...getFormatOptions(reading) }, keepLines, skipLines };
+
+  return { mapping, review, view, isSettled, announced, file: writeMapping(mapping, reading) };
+}
+
+function writeMapping(mapping: TableMapping, reading: Reading): Uint8Array {
+  return utf8(`${JSON.stringify({ ...mapping, ...getFormatOptions(reading) }, null, 2)}\n`);
 }
 
 /** Two tables side by side, or the one that somebody has to say more about. */
@@ -171,7 +206,7 @@ export type SideBySide =
 export async function sideBySide(files: readonly DraftFile[]): Promise<SideBySide> {
   const tables: Cells[] = [];
   for (const [place, { name, bytes, reading }] of files.entries()) {
-    const cells = await readCells(bytes, { ...reading, name });
+    const cells = await readCells(bytes, { ...reading, name, expected: ASKING });
     // Numbers and dates are copied as they're written.
     const { table } = selectColumns(cells, { name }, []);
     if (table.doubts.length > 0) return { place, sheet: table };

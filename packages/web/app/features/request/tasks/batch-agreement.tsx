@@ -53,7 +53,7 @@ export function BatchAgreement({ run }: { readonly run: TaskRun }): ReactNode {
       )}
       {shared !== undefined && (
         <Suspense>
-          <ShareDialog jobId={shared} jobName={run.label} shownAtFirst="result" onClose={() => setShared(undefined)} />
+          <ShareDialog jobId={shared} jobName={run.label} onClose={() => setShared(undefined)} />
         </Suspense>
       )}
     </AgreementCard>

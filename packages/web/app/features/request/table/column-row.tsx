@@ -1,0 +1,106 @@
+import { createRowFilter, type ReviewedColumn, type TableMapping } from "@quorate/tables";
+import { type ReactNode, useRef, useState } from "react";
+import { count } from "../../../lib/format.ts";
+import { Button, Checkbox, TextField } from "../../../ui/index.ts";
+import styles from "./mapping-form.module.css";
+import { nameRole, nameValue } from "./mapping-words.ts";
+import type { ShownMapping } from "./sheet.ts";
+
+type Props = {
+  readonly column: ReviewedColumn;
+  readonly shown: ShownMapping;
+  readonly onEdit: (mapping: TableMapping) => void;
+};
+
+const SHOWN_VALUES = 4;
+/** A filter with more values has a search field. */
+const MAX_LISTED = 12;
+
+/** A column with its role, its commonest values and its filter. */
+export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: () => void }): ReactNode {
+  const { column, shown, onEdit } = props;
+  const { name, role, keep, values } = column;
+  const { mapping, review, view } = shown;
+  const row = useRef<HTMLLIElement>(null);
+
+  const addFilter = (): void => {
+    onEdit(review.exclude(mapping, name, []));
+    onFilter();
+    requestAnimationFrame(() => row.current?.scrollIntoView());
+  };
+  const removeFilter = (): void => onEdit(review.setFilter(mapping, name, undefined));
+
+  return (
+    <li ref={row} aria-label={name} data-used={role !== "ignore" || keep !== undefined}>
+      <span className={styles.name}>{name}</span>
+      <span className={styles.values}>
+        {values.slice(0, SHOWN_VALUES).map(labelValue).join(", ")}
+        {values.length > SHOWN_VALUES && ", …"}
+      </span>
+      <select
+        aria-label={`Role of ${name}`}
+        value={role}
+        onChange={({ target }) => onEdit(review.setRole(mapping, name, target.value))}
+      >
+        {view.roles.map((one) => (
+          <option key={one} value={one}>
+            {one === "ignore" && keep !== undefined ? "Filter only" : nameRole(one)}
+          </option>
+        ))}
+      </select>
+      <Button isSmall kind="quiet" onPress={keep === undefined ? addFilter : removeFilter}>
+        {keep === undefined ? "Filter" : "All rows"}
+      </Button>
+      {keep !== undefined && <Filter {...props} />}
+    </li>
+  );
+}
+
+function Filter({
+  column: { name, keep = [], values, isPrivate, isPartial },
+  shown: { mapping, review },
+  onEdit,
+}: Props): ReactNode {
+  const [search, setSearch] = useState("");
+  const judge = createRowFilter({ keep });
+  const setKept = (value: string, isKept: boolean): void => {
+    const isValue = createRowFilter({ keep: [value] });
+    onEdit(review.setFilter(mapping, name, isKept ? [...keep, value] : keep.filter((one) => isValue(one) !== "keep")));
+  };
+
+  // Only some of a long column's values are counted, but its filter has them all.
+  const all: readonly Value[] = isPartial
+    ? [...keep, ...(mapping.where?.[name]?.skip ?? [])].sort().map((value) => ({ value }))
+    : values;
+  const found = all.filter(({ value }) => value.toLowerCase().includes(search.trim().toLowerCase()));
+  const listed = found.slice(0, MAX_LISTED);
+
+  return (
+    <div className={styles.filter}>
+      {all.length > MAX_LISTED && <TextField label="Find a value" value={search} onChange={setSearch} />}
+      <div className="row">
+        {listed.map((each) => (
+          <Checkbox
+            key={each.value}
+            isSelected={judge(each.value) === "keep"}
+            onChange={(isOn) => setKept(each.value, isOn)}
+          >
+            {labelValue(each)}
+          </Checkbox>
+        ))}
+      </div>
+      {found.length > listed.length && <p>And {count(found.length - listed.length, "more value")}.</p>}
+      <p className="soft">
+        {isPrivate
+          ? "Checked rows count. These values stay in this browser, and the certificate warns that you picked rows by hand."
+          : "Checked rows count. The announcement names all of these values, and the job includes the checked ones."}
+      </p>
+    </div>
+  );
+}
+
+type Value = { readonly value: string; readonly count?: number };
+
+function labelValue({ value, count: times }: Value): string {
+  return times === undefined ? nameValue(value) : `${nameValue(value)} (${times})`;
+}

@@ -1,0 +1,20 @@
+/** A cell's value, short enough for a label. */
+export function nameValue(value: string): string {
+  return value.length > 40 ? `${value.slice(0, 39)}…` : value || "Empty cell";
+}
+
+/** What a column's role is called. */
+export function nameRole(role: string): string {
+  if (/^\d+$/.test(role)) return `Choice ${role}`;
+  if (role.startsWith("+")) return `Joined to ${role.slice(1)}`;
+
+  const names = new Map([
+    ["ignore", "Ignored"],
+    ["unique", "No value twice"],
+    ["ranks", "Candidate, 1 is best"],
+    ["reversed", "Candidate, 1 is worst"],
+    ["ballots", "Number of ballots"],
+    ["list", "Whole ballot"],
+  ]);
+  return names.get(role) ?? role;
+}
