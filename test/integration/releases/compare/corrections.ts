@@ -47,6 +47,16 @@ function usesStreams({ source }: Call): boolean {
 /** The first one that covers a call counts. */
 export const CORRECTIONS: readonly Correction[] = [
   {
+    row: "could be dropped as a total",
+    wrongIn: ["0.3.0", "0.4.0"],
+    covers: ({ origin }) => origin === "variation: masked name",
+  },
+  {
+    row: "was sent with its unused columns",
+    wrongIn: ["0.3.0", "0.4.0"],
+    covers: ({ origin }) => origin === "variation: unused column of a draw to be locked",
+  },
+  {
     row: "mentioned `Sales 2026.csv`",
     wrongIn: ["0.4.0"],
     covers: (call, released) => hasSpacedName(call) && isOk(released["0.3.0"]),

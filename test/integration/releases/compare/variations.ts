@@ -68,6 +68,17 @@ const COLUMNS: Readonly<Record<string, readonly (readonly [headings: string[], c
   ],
 };
 
+const GUESTS = "name,email\nAda,a@example.org\nBen,b@example.org\nChloe,c@example.org\n";
+
+/** Rows and columns that may or may not reach the program. */
+const ROWS: Readonly<Record<string, ProgramSource>> = {
+  "masked name": withTable("totals", "group,Email,amount\nAda,a@example.org,130\n***,,7000\nBen,b@example.org,40\n"),
+  "starred total": withTable("totals", "group,Site,amount\nAda,N,130\nBen,S,40\n*,,170\n"),
+  "lone subtotal": withTable("totals", "group,amount\nMint,4\nMint Total,4\nSoap,9\n"),
+  "unused column of a draw with a seed": withTable("draw", GUESTS),
+  "unused column of a draw to be locked": { program: "draw", files: { "guests.csv": GUESTS } },
+};
+
 const toUnderscores = (name: string): string => name.replaceAll(/[ ()]/g, "_");
 
 /** Generates variations. Every seed covers each language, way of mentioning and heading. */
@@ -79,6 +90,7 @@ export function listVariations(seed: number): readonly Call[] {
     ...LANGUAGES.flatMap((language) => varyScripts(language, random)),
     ...pandas.map((source) => ({ origin: "variation: mentions a feature", source })),
     ...varyTables(random),
+    ...Object.entries(ROWS).map(([kind, source]) => ({ origin: `variation: ${kind}`, source })),
   ];
 }
 
