@@ -959,3 +959,14 @@ describe("every history with sets", () => {
     );
   });
 });
+
+it("a seat that declined doesn't reveal, even if a set brings its commitment on chain", () => {
+  for (const place of [0, 1]) {
+    const subject = complete(createWorld({ own: 0 }));
+    const { world } = subject;
+    subject.mine([{ eventName: "SeatDeclined", args: { provider: world.places[place]?.provider, place } }]);
+    subject.mine([world.setPlaced()]);
+    subject.bury(FINALITY);
+    assert.equal(subject.find("publish-opening") === undefined, place === world.own);
+  }
+});
