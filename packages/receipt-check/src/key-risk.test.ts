@@ -8,6 +8,7 @@ import { mockProof, mockVerificationKey } from "./mock/proofs.ts";
 import { mockQueryMarket } from "./mock/query-market.ts";
 import { cipherOf } from "./query.ts";
 import { parseReceipt, queryOfReceipt, receiptToJson } from "./receipt.ts";
+import { describeKeyRisk } from "./verdict.ts";
 import { developmentVerifiers, parseVerificationKey } from "./verifiers.ts";
 import { verificationKeyOf } from "./verify.ts";
 
@@ -43,6 +44,7 @@ test("omitting the contributors or the key never makes keys look safe", () => {
 
 test("a local chain reports an unsafe ceremony, but not its usual test keys", () => {
   assert.equal(getRisk(testKey, 31_337), undefined);
+  assert.equal(getRisk({ contributors: undefined }, 31_337), undefined);
   assert.equal(getRisk({ contributors: ["Fennel"] }, 31_337), "one-contributor");
 });
 
@@ -60,4 +62,11 @@ test("a checker refuses a testnet's receipt with test keys unless told to, and t
   assert.deepEqual((await checkReceipt(receipt, { accepts })).facts, { refusal: "RECEIPT_TEST_KEYS" });
   const { sentence } = await checkReceipt(receipt, { accepts: { ...accepts, testKeys: true } });
   assert.match(sentence, /^Test keys: answers can be forged by anyone\. The proof is valid/);
+});
+
+test("each risk has its own warning", () => {
+  assert.match(describeKeyRisk("development-phase-1"), /development phase 1/);
+  assert.match(describeKeyRisk("one-contributor"), /only one contributor/);
+  assert.match(describeKeyRisk("unknown-phase-1"), /unknown phase 1/);
+  assert.match(describeKeyRisk("unknown-origin"), /who made them/);
 });

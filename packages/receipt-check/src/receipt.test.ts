@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { bn254 } from "@noble/curves/bn254.js";
 import { QuestionStatus } from "@quorate/core";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
@@ -8,6 +9,7 @@ import type { SignedChallenge, VerifyReceiptParameters } from "./internal/accept
 import { challengeMessage, describeReceipt, parseReceipt, type Receipt, verifyReceipt } from "./receipt.ts";
 import type { Statement } from "./statement.ts";
 import { ACCEPTS, AGE, createEndpoint, prove, RECEIPT } from "./testing/valid-receipt.ts";
+import { judgeReceipt } from "./verdict.ts";
 
 const DAY_S = 86_400;
 const STRANGER = testAddress(9);
@@ -50,6 +52,8 @@ test("takes a receipt about tomorrow, and claims nothing that wasn't checked", a
   const verified = await verify({ now: now - DAY_S, person: undefined, statement: "anything" });
   assert.partialDeepStrictEqual(verified, { ok: false, isYes: false, anchored: false, askerPresent: false });
   assert.partialDeepStrictEqual(verified.facts, { question: "any", person: "open" });
+  assert.equal(judgeReceipt(verified.facts).answerSentence, undefined);
+  assert.partialDeepStrictEqual(await verify({ statement: undefined }), { ok: false, facts: { question: "open" } });
 });
 
 for (const [what, changes, code] of [
@@ -154,4 +158,19 @@ test("a refused receipt's description names no provider", () => {
     describeReceipt(RECEIPT, { refusal: "RECEIPT_PROOF" }, true),
     /^Don't rely on this receipt: [^.]*proof[^.]*\.$/,
   );
+});
+
+test("beyond a local chain, a receipt's risk is that of the key that verified it", async () => {
+  // With the mock's beta of 3 as its delta, the key is no test key, and C has to be a third.
+  const [key = assert.fail()] = Object.values(ACCEPTS.verificationKeys ?? {});
+  const receipt = prove({ chainId: 10 });
+  const c = bn254.G1.Point.fromAffine({ x: receipt.proof[6], y: receipt.proof[7] });
+  const { x, y } = c.multiply(bn254.fields.Fr.inv(3n));
+
+  const verificationKeys = { "sealed-answer": { ...key, delta: key.beta } };
+  const { facts } = await verify(
+    { chainId: 10, verificationKeys },
+    parseReceipt({ ...receipt, proof: receipt.proof.toSpliced(6, 2, x, y) }),
+  );
+  assert.equal(facts.keyRisk, "unknown-origin");
 });

@@ -43,7 +43,9 @@ test("each point of a proof must be on its curve, reduced, and not at infinity",
   }
 });
 
-test("a published key with a point off its curve is refused", async () => {
+test("a published key keeps its contributors, and is refused with a point off its curve", async () => {
+  assert.deepEqual(parseVerificationKey({ ...mockVerificationKey(), contributors: ["Ada"] }).contributors, ["Ada"]);
+
   const published = { ...mockVerificationKey(), vk_alpha_1: ["1", "1", "1"] };
   await assertCode(() => parseVerificationKey(published), "VERIFICATION_KEY_INVALID");
 });

@@ -87,3 +87,27 @@ test("a unit is needed only if the attribute has one, and its name doesn't suppl
   assert.equal(resolve("work", "hours a week", "5 hours a week"), "attribute");
   assert.throws(() => resolve("pay in JPY", "JPY", "5"), /doesn't say the unit/);
 });
+
+test("a question of the other kind is refused, and an error in the caller's own code is passed on", () => {
+  const clauses = [{ coefficients: { income: "1" }, atLeast: "1", weight: 1 }];
+  const scored = { kind: "scorecard", scorecard: "file", clauses, cutoff: 1, asOf: 1_800_000_000 } as const;
+  const compared = {
+    kind: "attribute",
+    attribute: "income",
+    relation: "at-least",
+    value: "1",
+    asOf: 1_800_000_000,
+  } as const;
+  const scorecard = { name: "file", description: "", fields: [attribute] };
+  assert.throws(() => resolveExpected(scored, { ...compared, attribute }, []), { code: "RECEIPT_STATEMENT" });
+  assert.throws(() => resolveExpected(compared, { ...scored, scorecard }, []), { code: "RECEIPT_STATEMENT" });
+
+  const broken = Object.defineProperty({ ...compared }, "value", { get: () => assert.fail("own") });
+  assert.throws(() => resolveExpected(broken, { ...compared, attribute }, []), { message: "own" });
+});
+
+test("a question without a date fits a receipt whose day is another in the reader's time zone", (t) => {
+  t.mock.method(Date.prototype, "getDate", () => 14);
+  const shown = { kind: "attribute", attribute, relation: "at-least", value: "5", asOf: 1_800_000_000 } as const;
+  assert.ok(resolveExpected({ attribute: "income", atLeast: "5 JPY" }, shown, []).asOf < shown.asOf);
+});

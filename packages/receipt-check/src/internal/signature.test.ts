@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createClient, custom, type Hex, padHex, serializeErc6492Signature } from "viem";
-import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { secp256k1 } from "@noble/curves/secp256k1.js";
+import { createClient, custom, type Hex, hashMessage, padHex, serializeErc6492Signature } from "viem";
+import { generatePrivateKey, privateKeyToAccount, publicKeyToAddress } from "viem/accounts";
 import { isSignedBy } from "./signature.ts";
 
 const account = privateKeyToAccount(generatePrivateKey());
@@ -54,4 +55,10 @@ test("a key's signature of either parity counts, but not with a byte more", asyn
     assert.equal(await isSignedBy(signer.address, `${number}`, signature, undefined), true);
     assert.equal(await isSignedBy(signer.address, `${number}`, `${signature}00`, undefined), false);
   }
+});
+
+test("a recovery ID that Ethereum doesn't have names no signer", async () => {
+  const signature = new secp256k1.Signature(2n, 1n, 2);
+  const signer = publicKeyToAddress(`0x${signature.recoverPublicKey(hashMessage(message, "bytes")).toHex(false)}`);
+  assert.equal(await isSignedBy(signer, message, `0x${signature.toHex()}02`, undefined), false);
 });

@@ -1,7 +1,7 @@
 // How the steps after the settlement decide a verdict. Their own rules are tested beside them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jobIdOf, type Package, utf8 } from "@quorate/core";
+import { jobIdOf, type Package, readDataNote, utf8, withDataNote } from "@quorate/core";
 import { findProgram, type Program, type SeedSource } from "@quorate/programs";
 import { buildPackage, startRpcNode, testHash } from "@quorate/testkit";
 import { mockJobMarket } from "../mock/index.ts";
@@ -111,12 +111,15 @@ const [derived, altered] = ["1\n", "2\n"].map((text) =>
   certifyWithOrigin(text, { ...recipe, resultKey: earlier.resultKey }),
 ) as [Certificate, Certificate];
 const fromElsewhere = certifyWithOrigin("", { ...events, block: 1, blockHash: testHash(1) });
+const env = encodeOrigins([{ ...recipe, resultKey: earlier.resultKey }]);
+const hidden = certify(buildPackage({ ...script.manifest, env }, { "a.csv": utf8("1\n") }), "program");
 const rewards = certify(await examplePackage(findProgram("holder-rewards") as Program), "program");
 
 for (const [what, certificate, origins, expected] of [
   ["is the required one", derived, [recipe], "accepted: chain passed"],
   ["is untrue", altered, undefined, "refused: chain refused"],
   ["is required, but missing", certify(script), [recipe], "refused: chain refused"],
+  ["is hidden with the data", hidden, undefined, "accepted: chain unknown"],
   ["can't be checked", fromElsewhere, undefined, "accepted: chain unknown"],
   ["is required, but can't be checked", fromElsewhere, [events], "unknown: chain unknown"],
   ["the program needs, but doesn't have", rewards, undefined, "accepted: chain unknown"],
@@ -136,21 +139,35 @@ test("an origin is read from its own endpoints, and from `rpc` unless a client t
   const originRpc = t.mock.fn(() => []);
   await check(fromElsewhere, {}, { rpc: [node.url], originRpc });
   assert.deepEqual([node.asked, originRpc.mock.calls[0]?.arguments], [[], [7]]);
+  await check(fromElsewhere, {}, { originRpc: [node.url] });
+  assert.equal(node.asked.at(0), "eth_chainId");
 
   const local = certifyWithOrigin("", { ...events, chainId: market.accepts.chainId, block: 1, blockHash: testHash(1) });
   const viaClient = await check(local);
   assert.deepEqual((await check(local, {}, { client: undefined, rpc: [node.url] })).steps, viaClient.steps);
 });
 
-test("a script's table is compared, and unmet rules are incomparable only if files are hidden", async () => {
+test("a script's table is compared, and an unmet requirement is incomparable only if files are hidden", async () => {
   const table = utf8("1\n");
   const unidentified = certify({ ...example, manifest: { ...example.manifest, env: { A: "1" } } });
   for (const [certificate, accepts, expected] of [
     [derived, { table }, /^Accepted/],
     [altered, { table }, /^Not accepted.*doesn't yield/],
+    [certify(script, "result"), announced, /^Can't compare/],
+    [certify(script, "result"), { notBefore: 1 }, /^Can't compare/],
+    [typed, announced, /^Not accepted/],
+    [typed, { notBefore: 1 }, /^Not accepted/],
     [unidentified, { table }, /^Can't compare/],
     [certify(script, "program"), { rules: hashRules(script).hash }, /^Can't compare/],
     [certify(script), { rules: testHash(1) }, /^Not accepted/],
   ] as const)
     assert.match((await check(certificate, accepts)).sentence, expected);
+});
+
+test("a note about the data doesn't alter a required ready program, and stays as a script saw it", async () => {
+  const note = JSON.stringify({ version: 1, options: {}, tables: [] });
+  assert.equal((await check(certify(withDataNote(example, note)), { program: "draw" })).verdict, "accepted");
+
+  const checked = await check(certify(withDataNote(script, note)));
+  assert.match(`${readDataNote(checked.package as Package)}`, /^sealed:/);
 });

@@ -94,3 +94,8 @@ test("a tight limit makes a ready program fail, and never changes its result", a
     assert.equal(run.kind, "failed", JSON.stringify(limit));
   }
 });
+
+test("a ready program may have one more file for a setting that names it", async () => {
+  const pkg = await examplePackage(findProgram("reward-root") as Program, { options: { previous: "old.csv" } });
+  assert.equal(identifyProgram(withFile(pkg, "old.csv")).kind, "ready");
+});

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { derivePackageKeys, encodePackage, showParts, utf8 } from "@quorate/core";
+import { derivePackageKeys, encodePackage, type ShownParts, shareFile, showParts, utf8 } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
-import { buildManifest, testHash } from "@quorate/testkit";
+import { buildManifest, buildRequest, testHash } from "@quorate/testkit";
+import { concat, keccak256, sha256, stringToHex } from "viem";
 import { mockJobMarket } from "../mock/index.ts";
 import { makePackage, type PreparedPackage } from "../requester/request/make-package.ts";
 import { examplePackage } from "../testing/example-package.ts";
-import { type CertificateShows, parseCertificate, type ShownPackage } from "./certificate.ts";
+import { type Certificate, type CertificateShows, parseCertificate, type ShownPackage } from "./certificate.ts";
 import { openShown } from "./open-shown.ts";
 import { certificateWording } from "./wording.ts";
 
@@ -74,3 +75,20 @@ for (const [what, prepared, shows, changes, message] of [
     await assert.rejects(open(prepared, shows, changes), { message });
   });
 }
+
+test("the parts may come in any order", async () => {
+  const shown = parseCertificate(market.certificate("", { prepared: ready, shows: "program" })).package as ShownParts;
+  assert.deepEqual(await open(ready, "program", { parts: shown.parts.toReversed() }), await open(ready, "program"));
+});
+
+test("refuses an empty shared file even if the manifest has its CID, since no provider would take it", async () => {
+  const empty = new Uint8Array();
+  const bytes = utf8(JSON.stringify({ ...manifest, shared: { "main.js": { ...shareFile(empty).shared, bytes: 1 } } }));
+  const salt = testHash(1);
+  const hashes = [keccak256(concat([salt, sha256(bytes)]))];
+  const contentHash = keccak256(concat([stringToHex("quorate/package-parts/v1", { size: 32 }), ...hashes]));
+
+  const shown: ShownPackage = { hashes, parts: [{ index: 0, salt, name: "", bytes }], shared: { "main.js": empty } };
+  const certificate = { request: buildRequest({ contentHash }), package: shown } as Certificate;
+  await assert.rejects(openShown(certificate, certificateWording), { message: foreignFiles });
+});

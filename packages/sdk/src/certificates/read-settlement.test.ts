@@ -122,3 +122,14 @@ test("required providers count only if they had a vote, and gave this result", a
   for (const place of [1, 4]) assert.equal((await requireFirstAnd(place)).verdict, "refused");
   assert.equal((await requireFirstAnd(3, withEvents({ JobSettled: null }))).verdict, "unknown");
 });
+
+test("that an event is missing isn't confirmed by one endpoint of two", async () => {
+  const request = (call: Call) => (call.method === "eth_getLogs" ? hangUp() : market.client.request(call as never));
+  for (const name of ["JobOpened", "JobSettled"]) {
+    const endpoints = [withEvents({ [name]: null }), { request }].map((each) =>
+      custom(each as never, { retryCount: 0 }),
+    );
+    const { settlement } = await check(createPublicClient({ transport: fallback(endpoints) }));
+    assert.deepEqual([settlement?.providers, settlement?.confirmed], [undefined, false]);
+  }
+});

@@ -142,8 +142,8 @@ test("holders are in doubt only if an earlier round is after the table's end, or
   assert.equal(await find(["earlier=10:1"]), undefined);
   assert.deepEqual(await find(["earlier=11:1"]), { words: wording.earlyEnd });
 
-  // The zero address holds what was burned, and is left out of the supply only once.
-  const keepsBurned = connect(createArchive(mints, (data) => toWords(data.length === 10 ? 100 : 50)));
+  // This token reports a balance for the zero address that isn't part of its supply.
+  const keepsBurned = connect(createArchive(mints, () => toWords(50)));
   assert.equal(await find([`exclude=${zeroAddress},nobody`], { client: keepsBurned }), undefined);
   await assert.rejects(find([], { signal: AbortSignal.abort(new Error("stop")) }), /stop/);
 });

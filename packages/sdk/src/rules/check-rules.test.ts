@@ -142,3 +142,15 @@ test("caveats name what is open about a trusted program, and a required draw's t
     ["", "drawDate"],
   );
 });
+
+test("a value that reads like a default's description isn't the default", () => {
+  // A candidate may be called "nobody".
+  const withdrawing = buildJob("stv@1.1", {}, { args: ["withdrawn=nobody"] });
+  assert.equal(check(withdrawing, { settings: { withdrawn: "" } }), unmet.settings("withdrawn"));
+  assert.equal(check(buildJob("stv@1.1"), { settings: { withdrawn: "nobody" } }), unmet.settings("withdrawn"));
+});
+
+test("a ready program's open choice is called a setting only if it is one", () => {
+  const [caveat] = accept(buildJob("stv@1.1", { "votes.blt": "1,2\nAda,Bela\n" })).listCaveats(undefined);
+  assert.equal(caveat?.clause, wording.unconfirmed(wording.topics.files).clause);
+});

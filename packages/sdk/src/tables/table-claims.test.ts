@@ -15,6 +15,7 @@ import { tableWording as wording } from "./wording.ts";
 
 const DATA = "group,amount\nA,1\n";
 const ORIGINAL = "group,amount,Status\nA,1,Paid\nB,2,Void\n";
+const SPARE = "group,amount,Net\nA,120,100\n";
 const UNSAFE = "group,amount,token\nA,2,ETH\nA,500,USDC\n";
 const { differs, untrue, unrecorded } = wording.unmet;
 
@@ -80,6 +81,11 @@ const cases: readonly (readonly [string, Case, string])[] = [
   ["unsafe data that is sent as it is", { job: totals(UNSAFE), published: UNSAFE }, "tableUnsafe"],
   ["a note that is untrue of the data itself", { claim: { ...filtered, original: hash(DATA) } }, untrue],
   ["that note, with the same file", { claim: { ...filtered, original: hash(DATA) }, published: DATA }, differs],
+  [
+    "an original that was sent with its spare column",
+    { job: totals(SPARE), claim: { original: hash(SPARE), choices: { columns, ignore: ["Net"] } }, coverage: "all" },
+    "",
+  ],
   ["a note about another file", { claim: { ...filtered, file: "other.csv" } }, ""],
   ["a filter that wasn't announced", { claim: filtered, published: ORIGINAL }, "tableChosen"],
   ["a filter that nobody confirmed", { claim: { ...filtered, isConfirmed: false } }, "tableGuessed"],
@@ -89,7 +95,7 @@ const cases: readonly (readonly [string, Case, string])[] = [
     "tableRows",
   ],
   ["an announced reading that can't be checked", { claim: {}, coverage: "unknown" }, "tableChosen"],
-  ["a spare column without a note", { job: totals("group,amount,Net\nA,120,100\n"), coverage: "all" }, "tableGuessed"],
+  ["a spare column without a note", { job: totals(SPARE), coverage: "all" }, "tableGuessed"],
   ["announced totals", { job: countingTotals, claim: { choices: { hasNoTotals: true } }, coverage: "all" }, ""],
   ["totals that weren't announced", { job: countingTotals, claim: { choices: { hasNoTotals: true } } }, "tableTotals"],
   ["totals that the note doesn't explain", { job: countingTotals, claim: {}, coverage: "all" }, "tableTotals"],

@@ -56,8 +56,9 @@ test("a record that an import ends during the comparison isn't shown", async (t)
 });
 
 test("a consent asks for a root while none can be queried", async (t) => {
-  const { visit, link, subject } = await openVisit(t);
+  const { site, visit, link, subject } = await openVisit(t);
   await agree(visit, link, (await reviewLink(visit, link, subject)) as Review, { method: "code", reference: "E1" });
+  site.world.publish();
   t.mock.method(visit.publications, "findQueryable", () => undefined);
 
   const requestRoot = t.mock.fn();

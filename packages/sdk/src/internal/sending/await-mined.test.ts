@@ -131,3 +131,8 @@ test("the wait for an account's transactions ends with the timeout, or once none
   await untilMined(client, { timeoutMs: 2_000 });
   assert.equal(performance.now(), 2_000);
 });
+
+test("a transaction that the journal has lost isn't said to wait behind itself", async (t) => {
+  const { client } = setUp(t);
+  await assert.rejects(awaitMined(client, payerKey, toPending(signPayment()), { timeoutMs: 0 }), /may still be mined/);
+});
