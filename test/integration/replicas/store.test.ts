@@ -26,6 +26,25 @@ describe("postgresStore", () => {
     assert.equal((await race(stores)).length, 1);
   });
 
+  for (const state of ["free", "expired"]) {
+    it(`gives a lock to only one of two replicas that both saw it ${state}`, async (t) => {
+      const url = await newDatabase();
+      const racers = [1, 2].map(() => openStore(t, url, { timeoutMs: 60_000 }));
+      await Promise.all(racers.map((store) => store.get("a")));
+      const insertExpired = "INSERT INTO quorate_store.locks VALUES ('run', gen_random_uuid(), now())";
+      if (state === "expired") await sql(url, insertExpired);
+
+      // Both pass the check for a holder, and then wait for this transaction, which is rolled back.
+      const blocker = await connectPostgres(url);
+      await blocker.query(`BEGIN; ${state === "free" ? insertExpired : "SELECT FROM quorate_store.locks FOR UPDATE"}`);
+      const locking = Promise.all(racers.map((store) => store.lock("run")));
+      await untilRows(url, WAITING, 2);
+      await blocker.end();
+
+      assert.equal((await locking).filter(Boolean).length, 1);
+    });
+  }
+
   it("shares values, and lists keys by their literal prefix", async (t) => {
     const url = await newPooledDatabase(t);
     const [first, second] = [openStore(t, url), openStore(t, url)];
