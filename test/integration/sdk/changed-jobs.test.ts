@@ -250,23 +250,25 @@ const NET = { version: 1, columns: { group: "group", amount: "Net" }, ignore: ["
 const PAID = {
   version: 1,
   columns: { group: "group", amount: "amount" },
-  where: { Status: { keep: ["Paid"] } },
+  where: { Status: { keep: ["Paid"], skip: ["Failed"] } },
   ignore: [],
 } as const;
+const ETHER = { ...PAID, where: { token: { keep: ["ETH"], skip: ["USDC"] } } } as const;
 
-/** Published files, each with the options that were announced for it. */
+/** Published files, each with the options that were announced for it. A filter is only public if its values repeat. */
 const ORIGINALS: readonly (readonly [(a: number, b: number) => string, TableOptions])[] = [
-  [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, {}],
+  [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, { skipLines: [4] }],
   [(a, b) => `group,amount\nNorth,${a}\nSouth,${b}\nTotal,${a + b}\n`, { keepLines: [4] }],
-  [(a, b) => `group,amount,token\nGrants,${a},ETH\nGrants,${b},USDC\n`, { where: { token: "ETH" } }],
+  [(a, b) => `group,amount,token\nGrants,${a},ETH\nGrants,${b},USDC\nFees,3,ETH\n`, { mapping: ETHER }],
   [(a, b) => `group,amount,Net\nNorth,${a},${a - 7}\nSouth,${b},${b - 9}\n`, { mapping: NET }],
-  [(a, b) => `group,amount,Status\nNorth,${a},Paid\nSouth,${b},Failed\n`, { mapping: PAID }],
+  [(a, b) => `group,amount,Status\nNorth,${a},Paid\nSouth,${b},Failed\nWest,3,Paid\n`, { mapping: PAID }],
   [(a, b) => `group;amount\nNorth;1.${a}\nSouth;${b}\n`, { decimal: "." }],
   [(a, b) => `group,amount\n13.05.2026,${a}\n2026-05-13,${b}\n`, {}],
 ];
 const READINGS: readonly TableOptions[] = [
   ...ORIGINALS.map(([, options]) => options),
   { columns: { amount: "" } },
+  { where: { token: "ETH" } },
   { where: { group: "North" } },
   { where: { Status: ["Paid", "Failed"] } },
   { decimal: "," },
