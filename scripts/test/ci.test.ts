@@ -37,6 +37,6 @@ test("fails on a failed test, a bad exit code or a missing total, and still runs
 });
 
 test("passes a shard on, and rejects other arguments before it runs anything", () => {
-  assert.match(runCi("true", "--shard", "2/4").stderr, /^test:full -- --ci --shard 2\/4$/m);
-  assert.partialDeepStrictEqual(runCi("true", "--shard", "5/4"), { status: 64, total: "" });
+  assert.match(runCi("true", "--shard", "2/5").stderr, /^test:full -- --ci --shard 2\/5$/m);
+  assert.partialDeepStrictEqual(runCi("true", "--shard", "6/5"), { status: 64, total: "" });
 });

@@ -8,7 +8,7 @@ import type { Step } from "./step.ts";
 export type Shard = { readonly index: number; readonly count: number };
 
 /** `.ci/run` and the matrix in .github/workflows/test.yml have the same number. */
-const CI_SHARD_COUNT = 4;
+const CI_SHARD_COUNT = 5;
 
 export const formatShard = ({ index, count }: Shard): string => `${index}/${count}`;
 

@@ -22,6 +22,18 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration sdk/run-job": { tier: "quick" },
   "integration sdk/run-batch": { tier: "quick" },
 
+  // Verdicts, locks and TLS.
+  "integration sdk/certificate": { tier: "core" },
+  "integration sdk/changed-jobs": { tier: "core" },
+  "integration sdk/draws": { tier: "core" },
+  "integration sdk/draw-registry": { tier: "core" },
+  "integration circuits/receipts": { tier: "core", after: ["compile"] },
+  "integration cli/verify-receipt": { tier: "core" },
+  "integration replicas": { tier: "core" },
+  "integration cluster/state": { tier: "core" },
+  "integration cluster/connect": { tier: "core" },
+  "integration cluster/revocation": { tier: "core" },
+
   "integration sdk/saved-runs": { tier: "core" },
   "e2e tutorials": { tier: "core", after: ["packed"] },
   // Every file with "released" in its name, from any folder.

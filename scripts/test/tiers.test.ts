@@ -59,7 +59,7 @@ describe("shards", () => {
   });
 
   it("are picked by the commit's hash", () => {
-    const picked = ["c", "d", "e", "f"].map((last) => getCommitShard(last.padStart(40, "f")));
+    const picked = ["a", "b", "c", "d", "e"].map((last) => getCommitShard(last.padStart(40, "f")));
     assert.deepEqual(picked, listShards());
   });
 
@@ -154,7 +154,7 @@ describe("the check of the tiers", () => {
     assert.deepEqual(checkBudgets(steps, toCosts(seconds)), []);
     assert.deepEqual(getCauses(checkBudgets(steps, toCosts({ ...seconds, quick: 721 }))), [
       "npm test costs 721 CPU seconds, over its budget of 720",
-      ".ci/run with shard 1/4 costs 6001 CPU seconds, over its budget of 6000",
+      ".ci/run with shard 1/5 costs 6001 CPU seconds, over its budget of 6000",
     ]);
   });
 });
