@@ -55,6 +55,7 @@ const commands = {
     entry: "scripts/verify-contracts.ts",
     about: "everything that is held against the contracts: hours",
   },
+  "verify:guards": { entry: "scripts/verify-guards.ts", about: "mutation tests of the guards in TypeScript" },
   hardhat: { entry: "node_modules/hardhat/dist/src/cli.js", about: "run Hardhat, as `npx hardhat` does" },
   chaos: { entry: "bench/chaos/main.ts", about: "inject faults into a running market; --full for the long version" },
 };
