@@ -15,9 +15,12 @@ import { addTableRules, differsOnlyInSkips, differsOnlyInTable } from "./hash-ru
  */
 export type TableCoverage = "all" | "allButSkips" | "some" | "unknown";
 
+/** Bounds the work that a hostile record can cause. */
+const MAX_FILTERS = 10;
+
 /**
  * Lists the rules hashes that a job with a ready program meets. The first covers every choice about its table. The
- * others leave some open: the answers about one file, those given after the job began, or all, as in earlier releases.
+ * others leave some open: the answers about one file, a filter, those given after the job began, or all.
  *
  * @param base The hash of its other rules.
  */
@@ -26,7 +29,16 @@ export function listTableHashes(job: IdentifiedJob, base: Hex): readonly Hex[] {
   const { keepLines, skipLines, ...anyLines } = choices;
   const { encoding, delimiter, sheet, header, decimal, dates, hiddenRows, ...anyFile } = anyLines;
 
-  const met = [choices, anyLines, anyFile, ...(followsOptions(choices, options) ? [options] : [])];
+  // In a small sample, a filter can be private, and so be missing from the announcement.
+  const { where = {}, ignore = [] } = anyFile;
+  const filters = Object.keys(where).slice(0, MAX_FILTERS);
+  const unfiltered = [filters, ...filters.map((column) => [column])].map((columns) => ({
+    ...anyFile,
+    where: Object.fromEntries(Object.entries(where).filter(([column]) => !columns.includes(column))),
+    ignore: [...ignore, ...columns],
+  }));
+
+  const met = [choices, anyLines, anyFile, ...unfiltered, ...(followsOptions(choices, options) ? [options] : [])];
   return [...met.map((each) => addTableRules(base, each)), base];
 }
 

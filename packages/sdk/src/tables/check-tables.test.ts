@@ -6,6 +6,7 @@ import type { CertificateShows } from "../certificates/certificate.ts";
 import { checkCertificate } from "../certificates/check-certificate.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { identifyBatch, identifyJob } from "../jobs/engine/identity.ts";
+import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { TableOptions } from "../load/types.ts";
 import { mockJobMarket } from "../mock/index.ts";
@@ -226,4 +227,59 @@ test("what can't be compared is told apart from what differs", async () => {
     assert.match(sentence, expected);
     assert.deepEqual([verdict, isIncomparable], ["refused", sentence.startsWith("Can't")]);
   }
+});
+
+/** An honest job's data, under a record that claims other choices. */
+function forge(pkg: Package, choices: object, claims: object = {}): Package {
+  const table = { file: "t.csv", original: "0".repeat(64), choices, isConfirmed: true, rows: 2, leftOut: 0, ...claims };
+  return withDataNote(pkg, JSON.stringify({ version: 2, options: {}, tables: [table] }));
+}
+
+test("a private filter that skips nothing can't hide a column, or replace the announced filter", async () => {
+  const none = { action: "skip", lines: [] };
+  const text = "group,amount\nA,60\nB,45\n";
+  const counted = await load({ columns: { amount: "" } }, text);
+  const withoutAmounts = forge(counted, { columns: { group: "group" }, privateFilters: { amount: none } });
+  assert.match(await judge(withoutAmounts, { rules: await announce({}), table: utf8(text) }), /doesn't yield/);
+
+  const { version, ...choices } = mapping;
+  const unfiltered = await load({ columns: mapping.columns });
+  const shadowed = forge(unfiltered, { ...choices, privateFilters: { Status: none, status: none } });
+  assert.match(await judge(shadowed, { rules: await announce({ mapping }), table: utf8(GIFTS) }), /doesn't yield/);
+});
+
+test("a job can't call an announced answer stale that fits its file", async () => {
+  const columns = { group: "group", amount: "amount" };
+  const cases = [
+    [{ dates: "mdy" }, utf8("group,amount\n03.04.2026,5\n")],
+    [{ encoding: "macintosh" }, Buffer.from("group,amount\nMüller,5\nKöln,7\n", "latin1")],
+  ] as const;
+
+  for (const [answer, table] of cases) {
+    const detected = await loadProgram({ program: "totals@1.2", files: { "t.csv": table } });
+    const forged = forge(detected, { columns, ...answer }, { stale: Object.keys(answer) });
+    assert.match(await judge(forged, { rules: await announce(answer), table }), /doesn't yield/);
+  }
+});
+
+test("rows above the heading aren't taken for a harmless title", async () => {
+  const judgeUnder = async (title: string) => {
+    const text = `${title},\ngroup,amount\nNorth,60\nSouth,45\n`;
+    return await judge(await load({}, text), { rules: await announce({}), table: utf8(text) });
+  };
+  assert.deepEqual([await judgeUnder("Spring sales"), await judgeUnder("South")], ["", "tableRows"]);
+});
+
+test("a filter that the announcement lacks gets a caveat, and no refusal", async () => {
+  const rules = await announce({ mapping: { ...mapping, where: undefined, ignore: ["Remark", "Status"] } });
+  assert.equal(await judge(await load({ mapping }), { rules }), "tableChosen");
+});
+
+test("names the masked row that a release dropped", async () => {
+  const text = GIFTS.replace("North,400,Refunded,b", "***,400,Paid,");
+  const [released] = await loadReleasedPackages(
+    { program: "totals@1.2", files: { "t.csv": text }, table: { mapping } },
+    {},
+  );
+  assert.equal(await getLeftOut(released as Package, text), "line 3 as a total");
 });

@@ -140,6 +140,7 @@ async function checkTable(
   const isPicked = [claimed, verified && { ...verified, choices }].some(
     (one) => one !== undefined && hasPickedRows(one),
   );
+  const hasUnannouncedRows = isPicked || hasOtherValues || read?.hasDataInTitle;
 
   const remark = claimed !== undefined && known?.original !== claimed.original ? ` ${wording.otherFile}` : "";
   const texts = {
@@ -153,5 +154,5 @@ async function checkTable(
   const facts = Object.entries(texts)
     .filter(([, text]) => text !== "")
     .map(([id, text]) => ({ id, label: labels[id as keyof typeof texts] + suffix, text: visibleText(text) }));
-  return { reasons: [isPicked || hasOtherValues ? "tableRows" : undefined, getReason()], facts };
+  return { reasons: [hasUnannouncedRows ? "tableRows" : undefined, getReason()], facts };
 }

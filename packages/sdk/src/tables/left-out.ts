@@ -1,5 +1,6 @@
 // What a reader is told of the rows that don't count.
 import { compareNames } from "@quorate/programs";
+import type { LineFilter } from "@quorate/tables";
 import { quote } from "./describe-choices.ts";
 import { hashSkipped, listSkipHashes, REASONS, type RecordedTable, type TableChoices } from "./record.ts";
 import type { RowWording } from "./wording.ts";
@@ -10,9 +11,12 @@ const MAX_LISTED = 200;
 
 /** Whether rows were picked by hand, or dropped for how they look. No announcement covers either. */
 export function hasPickedRows({ choices, reasons = {} }: RecordedTable): boolean {
-  const picked = Object.values(choices.privateFilters ?? {});
-  const isPicked = picked.some(({ action, lines }) => action === "keep" || lines.length > 0);
-  return isPicked || Boolean(reasons.total || reasons.remark);
+  return listPickingFilters(choices).length > 0 || Boolean(reasons.total || reasons.remark);
+}
+
+/** The private filters that can leave out a row. */
+export function listPickingFilters({ privateFilters = {} }: TableChoices): readonly (readonly [string, LineFilter])[] {
+  return Object.entries(privateFilters).filter(([, { action, lines }]) => action === "keep" || lines.length > 0);
 }
 
 /** Whether a filter left out a value of the reader's file that isn't among those that it announced. */

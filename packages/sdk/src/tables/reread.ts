@@ -1,7 +1,7 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
 import { equalBytes, isQuorateError } from "@quorate/core";
-import type { Program } from "@quorate/programs";
+import { nameKey, type Program } from "@quorate/programs";
 import {
   type Cells,
   expectTable,
@@ -12,7 +12,9 @@ import {
   requireTableSize,
   restoreFilter,
   type TableMapping,
+  type TableReport,
 } from "@quorate/tables";
+import { listPickingFilters } from "./left-out.ts";
 import type { RecordedTable, TableChoices } from "./record.ts";
 import { sortBallots } from "./sort-ballots.ts";
 import type { PreparedFile } from "./write-record.ts";
@@ -25,6 +27,12 @@ export type JobTable = {
   readonly settings: Readonly<Record<string, string>>;
 };
 
+/** An original that yields a job's data. */
+export type RereadTable = PreparedFile & {
+  /** A line above the heading has a value of a used column, as a misplaced ballot would. */
+  readonly hasDataInTitle: boolean;
+};
+
 /**
  * Reads an original as the job says, or else as the table reader proposes.
  *
@@ -34,27 +42,45 @@ export async function rereadOriginal(
   table: JobTable,
   original: Uint8Array,
   claimed: RecordedTable | undefined,
-): Promise<PreparedFile | undefined> {
+): Promise<RereadTable | undefined> {
+  // Releases dropped more rows with asterisks. Naming those rows tells the reader more than a refusal would.
+  for (const hasStarredTotals of [undefined, true]) {
+    const read = await unlessRefused(() => readAsClaimed(table, original, claimed, hasStarredTotals));
+    const sorted = read && table.program.name === "stv" ? sortBallots(read.input.bytes) : undefined;
+    if ([read?.input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return read;
+  }
+  return undefined;
+}
+
+async function readAsClaimed(
+  table: JobTable,
+  original: Uint8Array,
+  claimed: RecordedTable | undefined,
+  hasStarredTotals: boolean | undefined,
+): Promise<RereadTable | undefined> {
   const { choices, stale = [] } = claimed ?? {};
 
   // Keeping a line adds this setting after the table was read.
   const totalLine = choices && { "total-line": choices.hasNoTotals ? "data" : "" };
   const settings = { ...table.settings, ...totalLine };
+
+  // An answer that the job calls stale is still in the mapping, so the table reader decides that again.
   const { columns, where, ...format } = choices ?? {};
   const options = { ...format, ...Object.fromEntries(stale.map((name) => [name, undefined])), settings };
+  const cells = await readTable({ ...table, bytes: original, settings }, options, hasStarredTotals);
+  const isUnicode = [choices?.encoding, cells.source.known.encoding].some((name) => /^utf/i.test(name ?? ""));
+  if (stale.includes("encoding") && !isUnicode) return undefined;
 
+  const mapping = choices && toMapping(choices, cells);
   const alwaysCopy = !equalBytes(original, table.bytes);
-  const input = await unlessRefused(async () => {
-    const cells = await readTable({ ...table, bytes: original, settings }, options);
-    const mapping = choices && toMapping(choices, cells);
-    return prepareTable(cells, table.program, { ...options, mapping, alwaysCopy }).input;
-  });
-  if (input === undefined) return undefined;
+  const { input } = prepareTable(cells, table.program, { ...options, mapping, alwaysCopy });
+  return input && { file: table.file, original, options, input, hasDataInTitle: hasDataInTitle(cells, input.report) };
+}
 
-  const sorted = table.program.name === "stv" ? sortBallots(input.bytes) : undefined;
-  if (![input, sorted].some((copy) => copy && equalBytes(copy.bytes, table.bytes))) return undefined;
-
-  return { file: table.file, original, options, input };
+function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport): boolean {
+  const titles = new Set(source.titles.map(nameKey));
+  const places = used.map(({ column }) => columns.indexOf(column));
+  return titles.size > 0 && rows.some(({ cells }) => places.some((place) => titles.has(nameKey(cells[place] ?? ""))));
 }
 
 /**
@@ -98,18 +124,24 @@ function mapByHeadings(names: readonly string[], { program, settings }: JobTable
 }
 
 function toMapping(choices: TableChoices, cells: Cells): TableMapping {
-  const { columns = {}, ranking, unique, privateFilters = {} } = choices;
-  const restored = Object.entries(privateFilters).map(([name, filter]) => [name, restoreFilter(cells, name, filter)]);
+  const { columns = {}, ranking, unique, delimiter, decimal, dates } = choices;
 
-  // A private filter can't replace one that the rules hash covers.
+  // No rules hash covers a private filter. One that gets no caveat must have no effect, not even on the columns.
+  const restored = new Map(
+    listPickingFilters(choices).map(([name, filter]) => [name, restoreFilter(cells, name, filter)]),
+  );
   const where = { ...Object.fromEntries(restored), ...choices.where };
-  const ignore = (choices.ignore ?? []).filter((name) => !Object.hasOwn(privateFilters, name));
-  return { version: 1, columns, ignore, ranking, unique, where };
+  const ignore = (choices.ignore ?? []).filter((name) => !restored.has(name));
+  return { version: 1, columns, ignore, ranking, unique, where, delimiter, decimal, dates };
 }
 
-async function readTable({ bytes, program, settings }: JobTable, options: PrepareOptions): Promise<Cells> {
+async function readTable(
+  { bytes, program, settings }: JobTable,
+  options: PrepareOptions,
+  hasStarredTotals?: boolean,
+): Promise<Cells> {
   requireTableSize(bytes, program);
-  return await readCells(bytes, { ...options, expected: expectTable(program, settings) });
+  return await readCells(bytes, { ...options, expected: { ...expectTable(program, settings), hasStarredTotals } });
 }
 
 async function unlessRefused<T>(read: () => Promise<T>): Promise<T | undefined> {
