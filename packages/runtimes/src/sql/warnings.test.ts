@@ -20,6 +20,7 @@ test("names a column of numbers that one cell turns into text", () => {
     assert.match(warn(SORT, ["950", odd, "10400"]), /t\.csv: SQL reads "cost" as text, because row 3 .*CAST/, odd);
 
   assert.match(warn(SORT, ["n/a", "n/a", "9", "n/a", "10"]), /as text/);
+  assert.match(warn("SELECT CAST(min(cost) AS REAL) FROM t", ["9", "?"]), /as text/);
   assert.match(warn("SELECT * FROM t ORDER BY 2", ["9", "?"]), /as text/);
   assert.match(warn(SORT, ["9", `${10n ** 19n}`]), /as text.*Python/);
   assert.match(warn(SORT, ["1.000000000000000001"]), /rounds "cost"/);
@@ -28,6 +29,8 @@ test("names a column of numbers that one cell turns into text", () => {
 test("names a column whose whole numbers are divided as integers", () => {
   for (const item of ["cost / n", "sum(cost) / count(*)", "round(cost / n * 100.0, 1)", "x / 4 FROM (SELECT cost AS x"])
     assert.match(warn(`SELECT ${item} FROM t`, ["10.00", "10.50"]), /^[^\n]*"cost" for integers[^\n]*$/, item);
+  for (const item of ["t1.cost / t1.n", "cost / n AS total", "CAST(cost / n AS REAL)"])
+    assert.match(warn(`SELECT ${item} FROM t t1`, ["10.00"]), /"cost" for integers/, item);
   assert.match(warn("SELECT cost / n FROM t", ["10", "11"]), /"cost" for integers/);
 });
 
@@ -40,6 +43,7 @@ test("says nothing where the type does no harm", () => {
     [SORT, ["low", "high", "free", "7"]],
     ["SELECT 1.0 * cost / n, cost / 4.0, avg(cost) / 2, 'a/b' FROM t", ["10.00"]],
     ["SELECT cost / n FROM t", ["10.5"]],
+    ["SELECT CAST(sum(cost) AS REAL) / n, cost / CAST(n AS REAL) FROM t", ["10.00"]],
     [`.import t.csv t\n${SORT}`, ["9", "N/A"]],
   ];
   for (const [query, cells] of cases) assert.equal(warn(query, cells), "", query);

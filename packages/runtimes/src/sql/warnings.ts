@@ -3,9 +3,10 @@ import { readSqlColumns, type SqlColumn } from "./columns.ts";
 
 /** Quoted names, and then what holds no code: strings, comments and dot commands. */
 const LITERALS = /("[^"]*"|`[^`]*`|\[[^\]]*\])|'[^']*'|--.*|\/\*[\s\S]*?\*\/|^[.#].*/gm;
-const CAST = /\bcast\s*\([^;]*?\sas\s+(\w+)\s*\)/gi;
+/** A cast of one column. Around a quotient or a minimum, it comes too late. */
+const CAST = /\bcast\s*\(\s*(?:\w+\.)?(?:\w+|"[^"]*")\s+as\s+(\w+)\s*\)/gi;
 /** Each of these makes a product or quotient a float. */
-const FLOAT = /\d\.|\b(?:avg|total|real|float|double)\b/i;
+const FLOAT = /\b\d+\.|\b(?:avg|total)\s*\(|\bas_(?:real|float|double)\b|\sas\s+(?:real|float|double)\s*\)\s*[*/]/i;
 
 /** Names each column of a script whose guessed type can give a wrong result, with the remedy. */
 export function findSqlWarnings(pkg: Package): readonly string[] {
@@ -38,7 +39,7 @@ function findGrouping(name: string, text: string): readonly string[] {
 }
 
 function findTypeProblems(columns: readonly SqlColumn[], code: string): readonly string[] {
-  const uncast = code.replace(CAST, " $1 ");
+  const uncast = code.replace(CAST, " as_$1 ");
   const untyped = uncast.replace(/(?:"[^"]*"|\w+)\s*(?:=|<>|!=|(?:not )?like)\s*''/g, "");
   const sortsByPlace = /select\s+\*[^;]*order\s+by\s+\d/.test(code);
 
