@@ -143,6 +143,7 @@ test("an answer about one file isn't applied to one that was saved differently",
   const released = { mapping: { ...mapping, decimalExample: undefined } };
   assert.match(await runWith(german.replaceAll("\t", ";"), released), /"1250"/);
   assert.match(await runWith(american.replaceAll("\t", ","), released), /Does a point or a comma/);
+  assert.match(await runWith(american, released), /Does a point or a comma/);
 
   const mac = Buffer.from(german.replace("Köln", "M\x9fnchen"), "latin1");
   assert.match(

@@ -108,9 +108,7 @@ test(`nothing from a column that identifies people is in a job or its certificat
     const shape = pick(shapes);
     const people = Array.from({ length: integer(3, 8) }, (_, n) => shape(n));
     const heading = pick(["Voter", "Email", "Wer", "Q7"]);
-    // Repeated single words under an unknown heading can't be told from categories.
-    const mayRepeat = shape !== shapes[3] || /Voter|Email/.test(heading);
-    const cells = mayRepeat && pick([true, false]) ? [...people, ...people, ...people] : people;
+    const cells = pick([true, false]) ? [...people, ...people, ...people] : people;
     const write = (column: readonly string[]): string =>
       writeTable([["group", "amount", heading], ...column.map((cell, n) => [`G${n % 2}`, `${700 + n}`, cell])]);
 

@@ -41,7 +41,11 @@ function fitsDecimal(
   if (delimiter !== undefined) return delimiter === found.delimiter;
 
   const usual = USUAL_MARKS[found.delimiter ?? ""];
-  return usual === undefined ? !isContradicted : usual === decimal;
+  if (usual !== undefined) return usual === decimal;
+
+  // Tabs go with either mark. Then only the commoner reading is safe, in which the mark groups thousands.
+  const makesThreeDecimals = found.delimiter !== undefined && example?.includes(decimal) === true;
+  return !isContradicted && !makesThreeDecimals;
 }
 
 function fitsDates({ dates }: Saved, found: Found): boolean {

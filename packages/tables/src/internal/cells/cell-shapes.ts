@@ -72,8 +72,9 @@ export function isMadeOfHeadingWords(text: string): boolean {
 
 /** Whether a heading says that its cells stand for people: `Voter` and `Member ID` do, but `Member status` doesn't. */
 export function isPersonHeading(text: string): boolean {
-  const last = splitWords(text).at(-1) ?? "";
-  return HEADING.test(last) || PERSON_PART.test(last);
+  const last = splitWords(text.replace(/\([^()]*\)\s*$/, "")).at(-1) ?? "";
+  // "Are you a member?" has a yes or no.
+  return HEADING.test(last) || (PERSON_PART.test(last) && !text.includes("?"));
 }
 
 const ORDINALS = [
