@@ -88,12 +88,8 @@ async function readRows(
   const { table, report } = await resolveAmbiguities(
     { file: path, answers: parseTableOptions(options), ask, spelling: FLAG_SPELLING, refuse },
     async (answers) => {
-      const known = { ...answers, name: path, expected: { columns: named } };
-      const read = selectColumns(
-        await readCells(bytes, { ...known, expected: { columns: [], canAsk: ask !== undefined } }),
-        known,
-        named.length === 0 ? undefined : named,
-      );
+      const known = { ...answers, name: path, expected: { columns: named, canAsk: ask !== undefined } };
+      const read = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
       return { ...read, doubts: read.table.doubts };
     },
   );
