@@ -181,18 +181,23 @@ test("a hash from before the data existed gives the job a green badge", async (t
 test("a reader checks the published table against an announced filter", async (t) => {
   const { home, check, quorate } = await newReader(t);
   const file = join(home, "gifts.csv");
-  writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Failed\n");
-  const { rules } = JSON.parse((await quorate("--json", "job", "rules", "totals", "--where", "Status=Paid")).text);
-  const pkg = await loadPackage("totals", { data: [file], where: ["Status=Paid"] }, home);
+  writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Failed\nB,2,Paid\n");
+
+  const mapping = join(home, "gifts.json");
+  const where = { Status: { keep: ["Paid"], skip: ["Failed"] } };
+  writeFileSync(mapping, JSON.stringify({ version: 1, columns: { group: "group", amount: "amount" }, where }));
+
+  const { rules } = JSON.parse((await quorate("--json", "job", "rules", "totals", "--mapping", mapping)).text);
+  const pkg = await loadPackage("totals", { data: [file], mapping }, home);
   const certificate = market.certificate("5", { prepared: makePackage(pkg) });
   const compare = async () =>
     (await check(certificate, "--rules", rules, "--table", file, "--provider", ...market.providers)).text;
 
   assert.match(
     await compare(),
-    /Totals by group [\d.]+\n.*Your table yields .*Rows: 2 in the file: 1 counted \+ 1 left out/s,
+    /Totals by group [\d.]+\n.*Your table yields .*Rows: 3 in the file: 2 counted \+ 1 left out.*"Failed" \(1\)/s,
   );
-  writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Paid\n");
+  writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Paid\nB,2,Paid\n");
   assert.match(await compare(), /CERTIFICATE_REFUSED.*doesn't yield the job's data/);
 });
 

@@ -72,6 +72,11 @@ function describeTables(ready: Program | undefined, options: RulesOptions): read
     options.mapping === undefined
       ? "It covers your table options. If the table has other columns than these and the program's, add --mapping."
       : "It covers the mapping and your table options.",
+    ...(options.where === undefined
+      ? []
+      : [
+          "--where doesn't announce the values that are left out, so a check with --table gets a caveat. A mapping's skip does.",
+        ]),
   ];
 }
 
