@@ -11,7 +11,7 @@ import type { Chain } from "../presets/chain.ts";
 import { walletScripts } from "../web/support/wallet.ts";
 import type { Party } from "./guide.ts";
 
-async function withPage<T>(name: string, story: (page: Page) => Promise<T>): Promise<T> {
+export async function withPage<T>(name: string, story: (page: Page) => Promise<T>): Promise<T> {
   // The first server's certificate is from Caddy's own authority.
   const browser = await launchChromium("--ignore-certificate-errors");
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, locale: "en-US" });
@@ -27,7 +27,8 @@ async function withPage<T>(name: string, story: (page: Page) => Promise<T>): Pro
   }
 }
 
-const press = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true }).first().click();
+export const press = (page: Page, name: string | RegExp): Promise<void> =>
+  page.getByRole("button", { name, exact: true }).first().click();
 
 /** Ada enters her code on the data provider's page, and agrees. Her page stays open until the asker has the answer. */
 export function consentInBrowser(link: string, code: string, getAnswer: () => Promise<string>): Promise<string> {

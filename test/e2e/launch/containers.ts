@@ -69,7 +69,9 @@ async function startService(user: User, party: Party, service: Service): Promise
     "/tmp",
   ];
   const inside = (words: readonly string[]): string =>
-    [...sandbox, ...scratch, ...image.options, ...mounts, ...switchUser(service), ...words].map(shellWord).join(" ");
+    [...sandbox, ...scratch, ...image.options, ...mounts, ...switchUser(user, service), ...words]
+      .map(shellWord)
+      .join(" ");
 
   const running = user.open(inside([...image.entrypoint, ...command]));
   await running.waitFor(/certificate obtained|Press Ctrl-C/);
@@ -83,11 +85,11 @@ async function startService(user: User, party: Party, service: Service): Promise
 }
 
 /** Anyone but root already is the service's user. */
-function switchUser({ build, user = "" }: Service): readonly string[] {
+function switchUser({ isRoot }: User, { build, user = "" }: Service): readonly string[] {
   if (build === undefined) return [];
 
   const [, uid = "", gid = ""] = /^([1-9]\d*):(\d+)$/.exec(user) ?? assert.fail(`it runs as "${user}"`);
-  return process.getuid?.() === 0 ? ["setpriv", "--reuid", uid, "--regid", gid, "--clear-groups"] : [];
+  return isRoot ? ["setpriv", "--reuid", uid, "--regid", gid, "--clear-groups"] : [];
 }
 
 function getCaddyImage() {

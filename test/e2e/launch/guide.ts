@@ -39,7 +39,7 @@ function readSteps(section: string): readonly Step[] {
 /** @param standIns - What replaces the guide's placeholders and example URLs. */
 export async function createParty(
   user: User,
-  chain: Chain,
+  chain: Pick<Chain, "addEndpoints">,
   name: string,
   standIns: ReadonlyMap<string, string>,
   authority: string,

@@ -38,7 +38,7 @@ export type Figures = {
   readonly tokensLeftBehind: number;
 };
 
-const LINK = /https?:\/\/\S+\/join\/[0-9a-f]{40}/;
+export const LINK: RegExp = /https?:\/\/\S+\/join\/[0-9a-f]{40}/;
 
 /** @param beforeLeaving - Does more on the market, outside the guide. */
 export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched) => Promise<void>): Promise<Figures> {

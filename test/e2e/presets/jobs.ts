@@ -7,7 +7,9 @@ import { runCleanly, runJson } from "./member.ts";
 /** Numbers that formatting would change. */
 const PRINTED = "rate,-5%\n3.1,-5%\n2.25,+7%";
 
-export async function runAnnouncedJob(market: Market<"job">): Promise<void> {
+export async function runAnnouncedJob(
+  market: Pick<Market<"job">, "requesters" | "providers" | "addStranger">,
+): Promise<void> {
   const requester = market.requesters.job;
   requester.write("rates.js", 'print(quorate.files.text("rates.csv"));');
   const { rules } = await runJson(requester, "job rules rates.js --data rates.csv");
@@ -34,11 +36,17 @@ export async function runAnnouncedJob(market: Market<"job">): Promise<void> {
   assert.deepEqual([verdict, caveats], ["accepted", []]);
 }
 
-export async function runBatch({ requesters: { batch: requester } }: Market<"batch">): Promise<void> {
+export async function runBatch({
+  requesters: { batch: requester },
+}: Pick<Market<"batch">, "requesters">): Promise<void> {
   requester.write("pick.js", 'print(["3.1", "3.10", "-5%", "16"][process.argv.at(-1)]);');
   requester.write("numbers.csv", "n\n0\n1\n2\n3\n");
 
-  await runCleanly(requester, "job map pick.js --each numbers.csv --arg {n} --per-job 2 --out picks --yes");
+  // With real money, this costs more than `--yes` spends by itself.
+  await runCleanly(
+    requester,
+    "job map pick.js --each numbers.csv --arg {n} --per-job 2 --out picks --max-total 25 --yes",
+  );
 
   const rows = requester.read("picks/results.csv").trim().split("\r\n");
   assert.deepEqual(rows, ["n,result", "0,3.1", "1,3.10", "2,-5%", "3,16"]);

@@ -84,7 +84,7 @@ export async function launchMarket<Name extends string>(
   };
 }
 
-function enableKeeper(home: string): void {
+export function enableKeeper(home: string): void {
   const file = join(home, "provider", "policy.json");
   const policy = JSON.parse(readFileSync(file, "utf8"));
   writeFileSync(file, JSON.stringify({ ...policy, keeper: { enabled: true } }));

@@ -28,7 +28,17 @@ export type Member = {
 };
 
 export async function createMember(user: User, name: string): Promise<Member> {
-  const env = { QUORATE_HOME: join(user.folder, name), QUORATE_PASSPHRASE: PASSPHRASE };
+  const home = join(user.folder, name);
+  return toMember(user, { name, home, address: await createWeakKey(home, "me", { passphrase: PASSPHRASE }) });
+}
+
+/** A member whose state folder already has its key. */
+export function toMember(
+  user: User,
+  { name, home, address }: Pick<Member, "name" | "home" | "address">,
+  variables: Readonly<Record<string, string>> = {},
+): Member {
+  const env = { ...variables, QUORATE_HOME: home, QUORATE_PASSPHRASE: PASSPHRASE };
   const options = { env, timeoutMs: TIMEOUT_MS };
 
   function execute(line: string, stdin: string | undefined): Promise<Finished> {
@@ -42,11 +52,10 @@ export async function createMember(user: User, name: string): Promise<Member> {
     return finished;
   }
 
-  const address = await createWeakKey(env.QUORATE_HOME, "me", { passphrase: PASSPHRASE });
   return {
     name,
     address,
-    home: env.QUORATE_HOME,
+    home,
     run,
     async fail(line, reason, stdin) {
       const { code, stderr, log } = await execute(line, stdin);

@@ -1,9 +1,10 @@
 // Two contracts' orders, and where their money ends up.
 import assert from "node:assert/strict";
 import { jobOrdersAbi } from "@quorate/abi";
+import type { KnownToken } from "@quorate/chain";
 import { until } from "@quorate/testkit";
 import { type Address, erc20Abi, type Hex, numberToHex, parseUnits, zeroHash } from "viem";
-import { devKeys } from "../../integration/chain/anvil.ts";
+import { type Anvil, devKeys } from "../../integration/chain/anvil.ts";
 import { type Consumer, deployConsumer } from "../support/consumer.ts";
 import { newAddress } from "../support/holders.ts";
 import type { Market } from "./market.ts";
@@ -13,23 +14,35 @@ const PROGRAM = `import { readInput, writeResult } from "./quorate-abi.js";
 writeResult("uint256", [2n * readInput("uint256")[0]]);`;
 /** Of each consumer and keeper, in whole tokens. */
 const DEPOSIT = 20n;
+/** The most that a provider gets, and the keeper's fee. With real money, their default is one token plus gas. */
+const PRICE = 2n;
 
 const encode = (value: number): Hex => numberToHex(value, { size: 32 });
 
-export async function deliverOrders({ chain, contracts, keepers, requesters }: Market<"order">): Promise<void> {
+type OrderMarket = Pick<Market<"order">, "contracts" | "keepers" | "requesters"> & {
+  readonly node: Pick<Anvil, "url" | "public">;
+  readonly token: Pick<KnownToken, "address" | "decimals">;
+};
+
+/** The keys that deploy the consumers. They need gas. */
+export const FUNDER_KEYS = devKeys.slice(1, 3) as [Hex, Hex];
+
+export async function deliverOrders(market: OrderMarket): Promise<void> {
+  const { node, contracts, keepers, requesters } = market;
   const owner = requesters.order;
-  const reader = chain.anvil.public;
-  const token = chain.token.address;
-  const unit = parseUnits("1", chain.token.decimals);
+  const reader = node.public;
+  const token = market.token.address;
+  const unit = parseUnits("1", market.token.decimals);
+  const fee = PRICE * unit;
   const orders = { address: contracts.jobOrders, abi: jobOrdersAbi } as const;
   const getBalance = (account: Address) =>
     reader.readContract({ ...orders, functionName: "balanceOf", args: [token, account] });
 
   const present = keepers.map(({ address }) => address);
-  const terms = { rpc: chain.anvil.url, jobOrders: contracts.jobOrders, token, maxPrice: unit };
+  const terms = { rpc: node.url, jobOrders: contracts.jobOrders, token, maxPrice: fee };
   const [plain, salted] = await Promise.all([
-    deployConsumer({ ...terms, privateKey: devKeys[1] as Hex, providers: present }),
-    deployConsumer({ ...terms, privateKey: devKeys[2] as Hex, providers: [newAddress(), ...present], salt: zeroHash }),
+    deployConsumer({ ...terms, privateKey: FUNDER_KEYS[0], providers: present }),
+    deployConsumer({ ...terms, privateKey: FUNDER_KEYS[1], providers: [newAddress(), ...present], salt: zeroHash }),
   ]);
 
   owner.write("double.js", PROGRAM);
@@ -45,7 +58,7 @@ export async function deliverOrders({ chain, contracts, keepers, requesters }: M
   const { stdout } = await runCleanly(owner, "order list");
   for (const orderId of [plainId, saltedId]) assert.match(stdout, new RegExp(orderId.slice(0, 10)));
 
-  // The keepers have their stakes back, and a fee of one token per order.
+  // The keepers have their stakes back, and one fee per order.
   const gains = await Promise.all(agents.map(async (agent) => (await getBalance(agent)) - DEPOSIT * unit));
   assert.ok(
     gains.every((gain) => gain >= 0n),
@@ -53,22 +66,20 @@ export async function deliverOrders({ chain, contracts, keepers, requesters }: M
   );
   assert.equal(
     gains.reduce((sum, gain) => sum + gain),
-    2n * unit,
+    2n * fee,
   );
 
   const filter = { eventName: "OrderJobSettled", args: { orderId: saltedId }, fromBlock: 0n, strict: true } as const;
   const [settled = assert.fail("no job was settled")] = await reader.getContractEvents({ ...orders, ...filter });
-  const unspent = DEPOSIT * unit - settled.args.cost - unit;
-  const recipient = newAddress();
-  await salted.withdraw(recipient, unspent);
+  const unspent = DEPOSIT * unit - settled.args.cost - fee;
+  const rest = await getBalance(plain.address);
+  const getWallet = () =>
+    reader.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args: [owner.address] });
+  const before = await getWallet();
+  await Promise.all([salted.withdraw(owner.address, unspent), plain.withdraw(owner.address, rest)]);
 
-  const received = await reader.readContract({
-    address: token,
-    abi: erc20Abi,
-    functionName: "balanceOf",
-    args: [recipient],
-  });
-  assert.deepEqual([received, await getBalance(salted.address)], [unspent, 0n]);
+  assert.deepEqual([await getBalance(salted.address), await getBalance(plain.address)], [0n, 0n]);
+  assert.equal((await getWallet()) - before, unspent + rest);
 }
 
 /** Returns the address of the keeper's agent. */

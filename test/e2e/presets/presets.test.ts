@@ -39,7 +39,7 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
     t.test("a backend cancels requests, and its simultaneous calls pay once each", () => runBackend(market)),
     t.test("drand decides a draw, no spare is awaited, and only its announcement matches", () => runDraw(market)),
     t.test("orders survive an absent provider, keepers are repaid, and a funder withdraws", () =>
-      deliverOrders(market),
+      deliverOrders({ ...market, node: market.chain.anvil, token: market.chain.token }),
     ),
     t.test("holders are rewarded only by a token's whole history", () => rewardHolders(market)),
     t.test("a person replaces their key, and only the new one recovers their record", () =>

@@ -2,7 +2,7 @@
 // QUORATE_TEST_PACKAGE names another tarball, and QUORATE_TEST_VERBOSE=1 prints all commands and their output.
 
 import assert from "node:assert/strict";
-import { type ChildProcessWithoutNullStreams, type StdioOptions, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,6 +17,7 @@ import { packOnce } from "../../integration/pack/packed.ts";
 
 const TIMEOUT_MS = 600_000;
 const STOP_TIMEOUT_MS = 30_000;
+const NOBODY = 65_534;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -57,6 +58,7 @@ export type User = {
   readonly folder: string;
   /** The installed package's folder. */
   readonly installation: string;
+  readonly isRoot: boolean;
   /** Runs `quorate` to its end. The caller checks the exit code. */
   quorate(args: readonly string[], options?: RunOptions): Promise<Finished>;
   /** Runs a bash script until it ends or a command fails. The caller checks the exit code. */
@@ -72,10 +74,12 @@ export type User = {
 export type UserOptions = {
   /** Starts without the providers' Node in the user's cache, so that a command has to download it. */
   readonly hasEmptyCache?: boolean;
+  /** If this process is root, runs the commands as `nobody`, whose caches are empty. */
+  readonly dropsRoot?: boolean;
 };
 
 /** Creates a user with a copy of the installed package. Commands download what else they need with npm. */
-export async function createUser({ hasEmptyCache = false }: UserOptions = {}): Promise<User> {
+export async function createUser({ hasEmptyCache = false, dropsRoot = false }: UserOptions = {}): Promise<User> {
   const tarball = await getTarball();
   const home = realpathSync(mkdtempSync(join(tmpdir(), "quorate-user-")));
   const folder = join(home, "work");
@@ -83,10 +87,12 @@ export async function createUser({ hasEmptyCache = false }: UserOptions = {}): P
   mkdirSync(folder);
   installNode(prefix);
 
-  const env = createEnvironment(home, prefix);
+  const uid = dropsRoot && process.getuid?.() === 0 ? NOBODY : undefined;
+  const env = { ...createEnvironment(home, prefix), ...(uid && { npm_config_cache: undefined }) };
   const commands: Running[] = [];
   function start(program: string, args: readonly string[], options: RunOptions = {}): Running {
-    const command = launch(program, args, { cwd: folder, ...options, env: { ...env, ...options.env } });
+    handOver(folder, uid);
+    const command = launch(program, args, { cwd: folder, ...options, env: { ...env, ...options.env } }, uid);
     commands.push(command);
     return command;
   }
@@ -94,6 +100,7 @@ export async function createUser({ hasEmptyCache = false }: UserOptions = {}): P
   const user: User = {
     folder,
     installation: join(prefix, "lib", "node_modules", "quorate"),
+    isRoot: (uid ?? process.getuid?.()) === 0,
     quorate: (args, options) => finish(start("quorate", args, options), options),
     shell: (script, options) => finish(start("bash", ["-e", "-c", script], options), options),
     start: (args, options) => start("quorate", args, options),
@@ -109,13 +116,22 @@ export async function createUser({ hasEmptyCache = false }: UserOptions = {}): P
 
   try {
     await copyInstallation(tarball, prefix);
-    if (!hasEmptyCache)
+    handOver(home, uid);
+    if (!hasEmptyCache && uid === undefined)
       await copyCached("user-cache", tarball, join(home, ".cache"), (cache) => downloadProvidersNode(user, cache));
     return user;
   } catch (error) {
     await user.stop();
     throw error;
   }
+}
+
+/** Gives the user the files that root wrote for them. Running commands may delete files meanwhile, which is no error. */
+function handOver(folder: string, uid: number | undefined): void {
+  if (uid === undefined) return;
+
+  const skipOwnPackages = ["-name", "node_modules", "-uid", `${uid}`, "-prune", "-o"];
+  spawnSync("find", [folder, ...skipOwnPackages, "-uid", "0", "-exec", "chown", "-h", `${uid}:${uid}`, "{}", "+"]);
 }
 
 /** Every provider's command downloads it, and this one has nothing else to do. */
@@ -156,10 +172,18 @@ function launch(
   program: string,
   args: readonly string[],
   { cwd, env, answer, timeoutMs = TIMEOUT_MS }: RunOptions,
+  uid: number | undefined,
 ): Running {
   // A process group of its own lets a signal reach all of a script's commands, as in a terminal.
   const stdio: StdioOptions = [answer === undefined ? "ignore" : "pipe", "pipe", "pipe"];
-  const child = spawn(program, args, { cwd, env, detached: true, stdio }) as ChildProcessWithoutNullStreams;
+  const child = spawn(program, args, {
+    cwd,
+    env,
+    detached: true,
+    stdio,
+    uid,
+    gid: uid,
+  }) as ChildProcessWithoutNullStreams;
   if (answer !== undefined) answerPrompts(child, answer);
   const title = [program, ...args].join(" ");
   trace(child.pid, `$ ${title}`);
