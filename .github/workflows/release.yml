@@ -43,9 +43,12 @@ jobs:
           name: release
           path: ${{ runner.temp }}/release
 
+  rehearse:
+    uses: ./.github/workflows/production.yml
+
   # A job of its own, so that no build tool runs with permission to write.
   attach:
-    needs: build
+    needs: [build, rehearse]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

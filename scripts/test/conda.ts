@@ -8,7 +8,7 @@ const PACKAGES = {
   seaweedfs: { program: "weed", why: "the S3 server for the tests of buckets" },
   caddy: { program: "caddy", why: "the TLS proxy of a launched market" },
   "docker-compose": { program: "docker-compose", why: "which validates a market's Compose file" },
-  "go-nocgo": { program: "go", why: "which builds the Go template" },
+  "go-nocgo": { program: "go", why: "which builds the Go template, and Geth" },
 } as const;
 
 export type CondaPackage = keyof typeof PACKAGES;

@@ -25,6 +25,12 @@ export const browserPackages: readonly DebianPackage[] = [
   { name: "xvfb", program: "Xvfb", why: "WebKit's display" },
 ];
 
+/** What only `npm run chaos -- production` needs. */
+export const productionPackages: readonly DebianPackage[] = [
+  { name: "glewlwyd", program: "glewlwyd", why: "a strict OpenID provider" },
+  { name: "time", program: "time", why: "the ceremony's time and memory" },
+];
+
 /** The system access that this module needs. Tests substitute their own. */
 export type Machine = {
   readonly path: string;

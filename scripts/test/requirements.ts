@@ -1,13 +1,16 @@
 // Checks the system programs that a benchmark or chaos test needs, before it starts.
 import { findChromium } from "../lib/chromium.ts";
 import { type CondaPackage, condaPackages, ensureCondaPackage } from "./conda.ts";
-import { browserPackages, debianPackages, ensureDebianPackages, isCi } from "./debian.ts";
+import { browserPackages, debianPackages, ensureDebianPackages, isCi, productionPackages } from "./debian.ts";
 
 type Requirement =
   | "bubblewrap"
   | "chromium-headless-shell"
   | "firefox-esr"
+  | "glewlwyd"
+  | "pgbouncer"
   | "postgresql"
+  | "time"
   | "webkit2gtk-driver"
   | "xvfb"
   | CondaPackage;
@@ -17,7 +20,7 @@ export function requirePrograms(...required: readonly Requirement[]): void {
   const names = new Set<string>(required);
   if (hasChromium()) names.delete("chromium-headless-shell");
 
-  const packages = [...debianPackages, ...browserPackages].filter(({ name }) => names.has(name));
+  const packages = [...debianPackages, ...browserPackages, ...productionPackages].filter(({ name }) => names.has(name));
   const others = condaPackages.filter((name) => names.has(name));
   const messages = [ensureDebianPackages(packages, isCi), ...others.map((name) => ensureCondaPackage(name, isCi))];
   const missing = messages.filter((message) => message !== undefined);

@@ -87,8 +87,8 @@ const CORE_SPECS = [
 /** In one piece, the other tests with real agents would unbalance the shards. Each part starts its own market. */
 const BROWSER_PARTS = 2;
 
-/** These only wrap the scenarios of `e2e launch` and `e2e presets`, and have no smaller size. */
-const E2E_WRAPPERS = ["bench launch", "chaos presets"];
+/** These build on the scenarios of `e2e launch` and `e2e presets`, and have no smaller size. */
+const E2E_WRAPPERS = ["bench launch", "chaos presets", "chaos production"];
 
 const findFiles = (pattern: string): readonly string[] =>
   globSync(pattern, { cwd: root, exclude: (path) => path.includes("node_modules") }).sort();

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../scripts/lib/workspace.ts";
 import type { Chain } from "../presets/chain.ts";
-import { PASSPHRASE } from "../presets/member.ts";
+import { PASSPHRASE, TIMEOUT_MS } from "../presets/member.ts";
 import type { Running, User } from "../support/user.ts";
 
 export type Party = {
@@ -70,7 +70,7 @@ export async function createParty(
     type(written) {
       const line = [...standIns].reduce((text, [example, real]) => text.replaceAll(example, real), written);
       assert.doesNotMatch(line, /:\/\/(?!127\.0\.0\.1:|localhost:)/, "a URL has no stand-in on loopback");
-      return user.open(line, { cwd: folder, env, answer });
+      return user.open(line, { cwd: folder, env, answer, timeoutMs: TIMEOUT_MS });
     },
     async run(script) {
       const { code, stdout, log } = await user.shell(script, {

@@ -7,7 +7,8 @@ import { sendCall } from "./send-call.ts";
 
 /** The standard deterministic deployment proxy, https://github.com/Arachnid/deterministic-deployment-proxy. */
 export const CREATE2_PROXY: Address = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
-const PROXY_CODE: Hex =
+/** Its runtime code. */
+export const PROXY_CODE: Hex =
   "0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffe03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3";
 
 /** Deploys a contract that has the same address on every chain. A chain without the proxy is `unsupported`. */
