@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connectPostgres } from "@quorate/cluster";
 import { findFreePort, until } from "@quorate/testkit";
-import { sql } from "./servers.ts";
 
 /** Starts PgBouncer in front of a database. */
 export async function startPooler(
@@ -32,7 +32,11 @@ export async function startPooler(
     rmSync(folder, { recursive: true });
   };
   url.port = String(port);
-  await until(() => sql(url.href, "SELECT 1"), { what: "PgBouncer", timeoutMs: 30_000 }).catch(async (error) => {
+  const ping = async (): Promise<unknown> => {
+    const client = await connectPostgres(url.href);
+    return await client.query("SELECT 1").finally(() => client.end());
+  };
+  await until(ping, { what: "PgBouncer", timeoutMs: 30_000 }).catch(async (error) => {
     await stop();
     throw error;
   });
