@@ -90,11 +90,17 @@ for (const [what, attempt, outcome, requests] of [
   });
 }
 
-test("where stale logins are allowed, only a switch of accounts asks for a new one", async (t) => {
-  const { login } = await signIn(t, { config: { allowStaleLogin: true } });
-  assert.doesNotMatch((await login.start(false)).url, /prompt=|max_age=/);
-  assert.match((await login.start(true)).url, /prompt=login/);
-});
+for (const allowStaleLogin of [true, false]) {
+  test(`an issuer that refuses to ask for a login is ${allowStaleLogin ? "spared" : "still asked"}`, async (t) => {
+    const { login } = await signIn(t, { config: { allowStaleLogin } });
+    const { url, checks } = await login.start(false);
+    assert.deepEqual([url.includes("prompt=login"), url.includes("max_age=")], [true, !allowStaleLogin]);
+
+    await assert.rejects(login.finish(`?error=login_required&state=${checks.expectedState}`, checks));
+    assert.equal((await login.start(false)).url.includes("prompt=login"), !allowStaleLogin);
+    assert.match((await login.start(true)).url, /prompt=login/);
+  });
+}
 
 test("an address or number counts only if its verification is exactly true", () => {
   for (const claim of ["email", "phone_number"]) {

@@ -16,7 +16,7 @@ export type LoginAccount = { readonly issuer: string; readonly account: string }
 
 /** The data provider's own login, through OpenID Connect's authorization code flow with PKCE. */
 export type Login = {
-  /** @param isSwitching Asks for a new login even with `allowStaleLogin`. */
+  /** @param isSwitching Asks for a new login even at an issuer that has refused to. */
   start(isSwitching: boolean): Promise<{ readonly url: string; readonly checks: LoginChecks }>;
   /** Redeems the callback's query string, and returns the person's reference. */
   finish(search: string, checks: LoginChecks, onLogin?: (account: LoginAccount) => void): Promise<string>;
@@ -60,6 +60,7 @@ const OPT_OUT =
 export function createLogin(config: LoginConfig, clock: Clock = systemClock): Login {
   const { redirectUri, scope, claim, allowStaleLogin = false } = config;
   let clients: Clients | undefined;
+  let isPromptRefused = false;
 
   // The issuer doesn't publish which way of sending the secret this client is registered for.
   const redeem = async (order: Clients, url: URL, checks: LoginChecks, attempt = 1): Promise<Tokens> => {
@@ -90,13 +91,16 @@ export function createLogin(config: LoginConfig, clock: Clock = systemClock): Lo
         ["state", checks.expectedState],
         ["nonce", checks.expectedNonce],
       ]);
-      if (isSwitching || !allowStaleLogin) parameters.set("prompt", "login");
+
+      // An issuer that can't prove a fresh login is still asked for one, unless it refuses that too.
+      if (isSwitching || !(allowStaleLogin && isPromptRefused)) parameters.set("prompt", "login");
       if (!allowStaleLogin) parameters.set("max_age", `${MAX_AGE_S}`);
       return { url: oidc.buildAuthorizationUrl(clients[0], parameters).href, checks };
     },
 
     async finish(search, checks, onLogin) {
       clients ??= await discover(config);
+      isPromptRefused ||= /[?&]error=(?:login_required|invalid_request)\b/.test(search);
       const tokens = await redeem(clients, new URL(search, redirectUri), checks);
 
       // Expecting a nonce requires an ID token.
