@@ -184,8 +184,8 @@ function blocked(hashes: ReadonlySet<Hex>, address: Address, blockingNonce: numb
   const hash = [...hashes].at(-1) as Hex;
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
-    `Transaction ${hash} waits behind nonce ${blockingNonce} of ${address}, which was sent from elsewhere and is stuck ` +
-      "or lost. Speed that one up, or cancel it: send 0 to yourself with its nonce and a higher fee. " +
+    `Transaction ${hash} waits behind nonce ${blockingNonce} of ${address}, which seems to be from elsewhere. ` +
+      "If a block explorer shows that it's stuck or lost, speed it up, or cancel it: send 0 to yourself with its nonce and a higher fee. " +
       "Yours can then be mined, so don't pay again.",
     { details: { hash, blockingNonce } },
   );
