@@ -25,7 +25,9 @@ const TIMEOUT_MS = 3_600_000;
  */
 export async function holdCeremonyOnce(user: User): Promise<{ folder: string; costs: readonly StepCost[] }> {
   const phase1 = await buildOnce("production-phase1", makePhase1, POWER);
-  const sources = repositoryFiles().filter((file) => /^(circuits\/keys|packages\/cli\/src\/ceremony)\//.test(file));
+  const sources = repositoryFiles().filter((file) =>
+    /^(circuits\/keys|packages\/(cli|proofs)\/src\/.*ceremony)/.test(file),
+  );
   const kept = await buildOnce("production-ceremony", (to) => holdCeremony(user, phase1, to), digestOf(sources));
 
   const costs = [phase1, kept].flatMap((folder) => JSON.parse(readFileSync(join(folder, "costs.json"), "utf8")));

@@ -38,7 +38,9 @@ export async function runJobs({ market, tally }: Rehearsal): Promise<void> {
     keepers: KEEPERS.map((name) => getMember(market, name)),
     addStranger: async () => asStranger(market),
   };
-  await Promise.all([runAnnouncedJob(presets), runBatch(presets), runDraw(market), deliverOrders(presets)]);
+  // With real money, the batch costs more than `--yes` spends by itself.
+  const batch = runBatch(presets, "--max-total 25 --yes");
+  await Promise.all([runAnnouncedJob(presets), batch, runDraw(market), deliverOrders(presets)]);
   tally.jobs += 5;
   tally.orders += 2;
 }

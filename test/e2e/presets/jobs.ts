@@ -36,17 +36,14 @@ export async function runAnnouncedJob(
   assert.deepEqual([verdict, caveats], ["accepted", []]);
 }
 
-export async function runBatch({
-  requesters: { batch: requester },
-}: Pick<Market<"batch">, "requesters">): Promise<void> {
+export async function runBatch(
+  { requesters: { batch: requester } }: Pick<Market<"batch">, "requesters">,
+  flags = "--yes",
+): Promise<void> {
   requester.write("pick.js", 'print(["3.1", "3.10", "-5%", "16"][process.argv.at(-1)]);');
   requester.write("numbers.csv", "n\n0\n1\n2\n3\n");
 
-  // With real money, this costs more than `--yes` spends by itself.
-  await runCleanly(
-    requester,
-    "job map pick.js --each numbers.csv --arg {n} --per-job 2 --out picks --max-total 25 --yes",
-  );
+  await runCleanly(requester, `job map pick.js --each numbers.csv --arg {n} --per-job 2 --out picks ${flags}`);
 
   const rows = requester.read("picks/results.csv").trim().split("\r\n");
   assert.deepEqual(rows, ["n,result", "0,3.1", "1,3.10", "2,-5%", "3,16"]);
