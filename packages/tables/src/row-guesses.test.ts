@@ -18,6 +18,12 @@ const MASKED = "Name,Email,Fund,Gift/Ada,a@a.org,Hall,130/Ben,b@b.org,Bell,40/**
 const cases: Record<string, [text: string, leftOut: number[], guessed: number[]]> = {
   "a masked name counts": [MASKED, [], []],
   "so does one in the last line": ["name,amount/Ada,30/Ben,45/***,900", [], []],
+  "a masked name with data below it counts even if it's a sum": ["name,amount/Ada,20/Ben,30/***,50/Dev,15", [], [4]],
+  "the total of one row, labeled in a later column, is a guess": [
+    "fund,name,amount/P,Ada,40/P,Total,40/Q,Ben,7",
+    [],
+    [3],
+  ],
   "a flagged row counts": ["Flag,Name,Seats/,Ada,2/*,Ben,6/,Dev,1", [], []],
   "a whole record whose amount is a sum counts, as a guess": [
     "name,to,amount/Ada,P,20/Ben,Q,20/***,P,40/Dev,Q,5",

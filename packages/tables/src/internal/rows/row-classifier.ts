@@ -87,6 +87,7 @@ export function createRowClassifier(
   let proseRows = 0;
   let gaps = 0;
   let hadStarredTotal = false;
+  let hadTotal = false;
 
   /** Outside SAP's lists, asterisks more often mask a name or flag a row. SAP's totals begin with one or two. */
   function classifyStarred(row: RawRow, label: string, lacksText: boolean): Verdict {
@@ -97,6 +98,7 @@ export function createRowClassifier(
 
     const isTotal = lacksText && (hadStarredTotal || addends >= (isMask ? 2 : 1));
     if (!isTotal) return ["data", "data", signs];
+    if (isMask && !hadStarredTotal) return ["data", "total", signs];
 
     hadStarredTotal = true;
     sums.restart();
@@ -153,8 +155,12 @@ export function createRowClassifier(
     // Other figures may follow, under any label.
     if (isStatistic && rows >= 2) sinceFigure = 0;
 
+    // "Boats, Total, 40" below one row is as likely a total as its siblings are.
+    const isPlausible = verdict[0] !== "data" || (isAlone && (addends > 0 || hadTotal));
+    hadTotal ||= isPlausible;
+
     const isUnmistakable = ONLY_A_TOTAL.test(label) || (isStarred && (addends > 0 || label.length < 3));
-    return [verdict[0], verdict[1], { isUnmistakable, isLabeledSum: addends > 0, isPlausible: verdict[0] !== "data" }];
+    return [verdict[0], verdict[1], { isUnmistakable, isLabeledSum: addends > 0, isPlausible }];
   }
 
   /** A row with a single cell. */
