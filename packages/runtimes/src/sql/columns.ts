@@ -10,6 +10,8 @@ export type SqlColumn = {
   filled: number;
   /** The first cell that SQLite doesn't take for a number. It makes the whole column text. */
   odd?: { readonly row: number; readonly text: string };
+  /** The first number that a cast gets wrong, such as `$50`. */
+  miscast?: string;
   /** The lengths of its cells, or 0 for one that isn't all digits. */
   readonly lengths: Set<number>;
   hasIntegers: boolean;
@@ -57,6 +59,8 @@ function addCell(column: SqlColumn, text: string, row: number, delimiter: string
   column.lengths.add(/\D/.test(text) ? 0 : text.length);
   if (isNumber || ANY_NUMBER.test(text)) column.numbers += 1;
   else if (column.words.size < MAX_WORDS) column.words.add(text);
+
+  if (Number.isNaN(Number(text)) && ANY_NUMBER.test(text)) column.miscast ??= text;
 
   if (!isNumber) {
     column.odd ??= { row, text };

@@ -26,6 +26,12 @@ test("names a column of numbers that one cell turns into text", () => {
   assert.match(warn(SORT, ["1.000000000000000001"]), /rounds "cost"/);
 });
 
+test("names a cell that a cast turns into another number", () => {
+  const sum = "SELECT sum(CAST(cost AS REAL)) FROM t";
+  assert.match(warn(`${sum} WHERE cost <> 'N/A'`, ["20", "N/A", "$50"]), /CAST reads "\$50" in "cost" as 0/);
+  assert.match(warn(sum, ["20", "N/A"]), /CAST reads "N\/A"/);
+});
+
 test("names a column whose whole numbers are divided as integers", () => {
   for (const item of ["cost / n", "sum(cost) / count(*)", "round(cost / n * 100.0, 1)", "x / 4 FROM (SELECT cost AS x"])
     assert.match(warn(`SELECT ${item} FROM t`, ["10.00", "10.50"]), /^[^\n]*"cost" for integers[^\n]*$/, item);

@@ -23,7 +23,7 @@ export function findSqlWarnings(pkg: Package): readonly string[] {
     .flatMap((name) => {
       const text = read(name);
       // Such a script declares its own tables.
-      const problems = /^\.import/m.test(script) ? [] : findTypeProblems(readSqlColumns(text), code);
+      const problems = /^\.import/m.test(script) ? [] : findTypeProblems(readSqlColumns(text), code, script);
       return [...findGrouping(name, text), ...problems.map((problem) => `${name}: ${problem}`)];
     });
 }
@@ -38,7 +38,12 @@ function findGrouping(name: string, text: string): readonly string[] {
   return grouped.test(text) ? [warning] : [];
 }
 
-function findTypeProblems(columns: readonly SqlColumn[], code: string): readonly string[] {
+function findTypeProblems(columns: readonly SqlColumn[], code: string, script: string): readonly string[] {
+  const casts =
+    code
+      .match(CAST)
+      ?.filter((cast) => !/text\s*\)$/.test(cast))
+      .join() ?? "";
   const uncast = code.replace(CAST, " as_$1 ");
   const untyped = uncast.replace(/(?:"[^"]*"|\w+)\s*(?:=|<>|!=|(?:not )?like)\s*''/g, "");
   const sortsByPlace = /select\s+\*[^;]*order\s+by\s+\d/.test(code);
@@ -50,6 +55,10 @@ function findTypeProblems(columns: readonly SqlColumn[], code: string): readonly
 
   return columns.flatMap((column) => {
     const { name, odd, hasIntegers, hasDecimals, isRounded } = column;
+    const lost = column.miscast ?? [...column.words].find((word) => !script.includes(`'${word}'`));
+    if (odd !== undefined && lost !== undefined && mentions(casts, column))
+      return `CAST reads ${JSON.stringify(lost.slice(0, 30))} in "${name}" as ${Number.parseFloat(lost) || 0}. Make such cells plain numbers, or leave them empty.`;
+
     if (!sortsByPlace && !mentions(untyped, column)) return [];
     if (odd !== undefined) return describeText(column, odd);
     if (isRounded) return `SQL rounds "${name}" to about 15 digits. For exact amounts, use Python's decimal.`;
