@@ -71,9 +71,14 @@ function formatRows({ rows, counted, leftOut }: Screen): readonly string[] {
   ];
 }
 
-function formatRole({ role, keep }: ReviewedColumn): string {
-  const filter = keep === undefined ? [] : [`only ${keep.map((value) => value || "(empty)").join("|")}`];
-  return [...(role === "ignore" ? [] : [role]), ...filter].join(", ") || "ignored";
+function formatRole(column: ReviewedColumn): string {
+  return [...(column.role === "ignore" ? [] : [column.role]), ...formatFilter(column)].join(", ") || "ignored";
+}
+
+function formatFilter({ keep }: ReviewedColumn): readonly string[] {
+  if (keep === undefined) return [];
+  // A long list, cut to fit, would seem to keep one value.
+  return [keep.length > MAX_VALUES ? "filter" : `only ${keep.map((value) => value || "(empty)").join("|")}`];
 }
 
 /** Lists a column's commonest values, as many as fit. */

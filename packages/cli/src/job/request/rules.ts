@@ -71,7 +71,8 @@ function describeTables(ready: Program | undefined, options: RulesOptions): read
   return [
     options.mapping === undefined
       ? "It covers your table options. If the table has other columns than these and the program's, add --mapping."
-      : "It covers the mapping and your table options.",
+      : "It covers the mapping and your table options. If it filters by people, don't publish it: " +
+        "announce it without that filter, which no checker can confirm.",
     ...(options.where === undefined
       ? []
       : [
