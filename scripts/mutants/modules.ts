@@ -12,7 +12,8 @@ export const MODULES: Readonly<Record<string, GuardModule>> = {
     package: "sdk",
     sources: [
       "certificates/{accepts,certificate,check-certificate,identify-program,open-shown,read-settlement}.ts",
-      "tables/check-tables.ts",
+      "tables/{check-tables,left-out,reread}.ts",
+      "rules/table-rules.ts",
     ],
     tests: ["{certificates,tables}/*.test.ts", "mock/job-market.test.ts"],
   },

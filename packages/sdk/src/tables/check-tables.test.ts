@@ -283,3 +283,10 @@ test("names the masked row that a release dropped", async () => {
   );
   assert.equal(await getLeftOut(released as Package, text), "line 3 as a total");
 });
+
+test("a filter that doesn't say what it skips is accepted, with a caveat for a reader who has the file", async () => {
+  const text = "group,amount,Status\nA,5,Paid\nB,70,Failed\nB,2,Paid\n";
+  const options = { where: { Status: "Paid" } };
+  const [pkg, rules] = [await load(options, text), await announce(options)];
+  assert.deepEqual([await judge(pkg, { rules }), await judge(pkg, { rules, table: utf8(text) })], ["", "tableRows"]);
+});
