@@ -34,9 +34,12 @@ const NO_CHECKS = 'throw Object.assign(new Error("@quorate/proofs is missing"), 
  */
 const NOT_COPIED = /^(@quorate\/.*|viem|snarkjs|circom_runtime|ffjavascript)$/;
 /** Files of a dependency that neither Node, a bundler nor a type checker reads. Licenses and notices stay. */
-const UNUSED_FILE = /\.map$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|copying|notice)).*\.md$/i;
-/** Nested packages are copied by themselves, and nothing imports the copy of version 3 that zod carries. */
-const UNUSED_FOLDER = /[\\/](node_modules|zod[\\/]v3)$/;
+const UNUSED_FILE = /\.map$|\.test\.js$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|copying|notice)).*\.md$/i;
+/**
+ * Nested packages are copied by themselves. Nothing imports zod's copy of its version 3 or fflate's script for a CDN,
+ * and zod's entry points all take their types from its `.d.cts` files.
+ */
+const UNUSED_PATH = /[\\/](node_modules|zod[\\/]v3|fflate[\\/]umd|node_modules[\\/]zod[\\/].*\.d\.ts)$/;
 
 /**
  * Adds libraries and the Solidity interfaces to the package in a folder, and names them in its package.json.
@@ -111,7 +114,7 @@ function copyDependencies(target: string, names: readonly string[]): void {
       if (!NOT_COPIED.test(name)) folders.add(findInstalled(name, folder));
   for (const folder of [...folders].filter((each) => !own.includes(each))) {
     const path = relative(root, folder).replace(/^packages[\\/]/, "");
-    const filter = (file: string): boolean => !UNUSED_FILE.test(basename(file)) && !UNUSED_FOLDER.test(file);
+    const filter = (file: string): boolean => !UNUSED_FILE.test(basename(file)) && !UNUSED_PATH.test(file);
     cpSync(folder, join(target, "packages", path), { recursive: true, filter });
   }
 }
