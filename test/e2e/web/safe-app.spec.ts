@@ -70,7 +70,7 @@ test("a job is paid from a Safe in a frame, once its second owner has confirmed"
   const copy = await opening;
   await expect(copy).toHaveTitle(`printed in ${new URL(site.url).origin}`);
   await expect(copy.getByRole("article")).toContainText("Accepted by 3 of 3 providers");
-  await expect(copy.getByRole("article")).toHaveCSS("border-top-width", "4px");
+  await expect(copy.getByRole("article")).toHaveCSS("border-top-width", "1px");
   await leave();
 });
 
