@@ -18,7 +18,9 @@ export type ResultSummary = {
   };
   /** Names of the table's fields that make a bar chart, if one makes sense. */
   readonly chart?: { readonly x: string; readonly y: string };
-  /** The rounds of a vote count. `field` is the table's field with each candidate's votes, empty once they're out. */
+  /** A vote count's votes, with a row for each candidate. A cell is empty once they're out. */
+  readonly votes?: ResultSummary["table"];
+  /** Its rounds, each with its field in `votes`. */
   readonly rounds?: readonly { readonly field: string; readonly event: string; readonly quota: string }[];
 };
 
@@ -41,7 +43,7 @@ type Format = {
 const MAX_NAMES = 10;
 
 /** Columns that hold labels, even where these look like numbers. */
-const TEXT_FIELDS = /^(place|rank|name|event|project|hash|bidder|meter|period|group|entry|found)$/;
+const TEXT_FIELDS = /^(place|rank|round|name|event|project|hash|bidder|meter|period|group|entry|found)$/;
 
 /**
  * Summarizes the result of a ready program.
@@ -91,6 +93,13 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     const who = all.length > MAX_NAMES ? count(all.length, "candidate") : names(all);
     return {
       headline: `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`,
+      table:
+        all.length > MAX_NAMES
+          ? table(
+              all.map((name) => ({ name })),
+              { name: "Elected" },
+            )
+          : table(rounds, { round: "Round", event: "Outcome" }),
       ...tabulateVotes(list(rounds), all.map(text)),
     };
   },
@@ -176,7 +185,7 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
 };
 
 /** A row for each candidate, and a column for each round. The elected come first, then those who lasted longest. */
-function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): Pick<ResultSummary, "table" | "rounds"> {
+function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): Pick<ResultSummary, "votes" | "rounds"> {
   const trim = (votes: unknown): string => text(votes).replace(/\.0*$|(\.\d*[1-9])0+$/, "$1");
   const tallies = rounds.map(({ votes }) => new Map(Object.entries(votes as Fields)));
   const ranked = tallies.toReversed().flatMap((tally) => [...tally].sort(([, a], [, b]) => Number(b) - Number(a)));
@@ -191,7 +200,7 @@ function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): P
     ...byRound((n) => trim(tallies[n]?.get(name) ?? "")),
   }));
   return {
-    table: table(rows, { name: "Candidate", event: "Outcome", ...byRound((n) => `Round ${n + 1}`) }),
+    votes: table(rows, { name: "Candidate", event: "Outcome", ...byRound((n) => `Round ${n + 1}`) }),
     rounds: rounds.map(({ event, quota }, n) => ({ field: toField(n), event: text(event), quota: trim(quota) })),
   };
 }

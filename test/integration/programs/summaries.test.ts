@@ -13,7 +13,7 @@ async function summarize(...given: Parameters<typeof runProgram>): Promise<Resul
 /** The headline, and the table's first row, of each program's example. */
 const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = {
   draw: ["Daria and Chidi won, out of 5 names. Stated source of the seed: an example", "1|Daria"],
-  stv: ["Ada and Bela are elected, from 10 ballots.", "Ada|4|3.333333336"],
+  stv: ["Ada and Bela are elected, from 10 ballots.", "1|Ada elected"],
   "quadratic-funding": ["A pool of 1000.00 for 2 projects.", "Playground|3|20|575.11"],
   "retro-funding": ["A total of 10000.00 for 3 projects.", "Library|3|700|6666.67"],
   "reward-root": [/^The Merkle root is 0x[0-9a-f]{64}, for a total of 42500000000000000000 base units\.$/],
@@ -45,7 +45,7 @@ test("lists each candidate's votes in each round, by either method", async () =>
   const ballots = "ballots,1,2\n40,Ada,\n35,Bela,\n20,constructor,Bela\n";
   for (const method of ["meek", "scottish"]) {
     const summary = await summarize("stv", ballots, "seats=1", `method=${method}`);
-    assert.deepEqual(summary?.table?.rows, [
+    assert.deepEqual(summary?.votes?.rows, [
       ["Bela", "35", "55"],
       ["Ada", "40", "40"],
       ["constructor", "20", ""],

@@ -147,7 +147,8 @@ export function getCell(row: Row | undefined, column: string): string {
 /** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
 export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): ResultSummary | undefined {
   if (program?.kind !== "ready") return undefined;
-  return summarizeResult(program.sha256, bytes, { locale, formatNumber: formatDecimal });
+  const summary = summarizeResult(program.sha256, bytes, { locale, formatNumber: formatDecimal });
+  return summary?.votes === undefined ? summary : { ...summary, table: summary.votes };
 }
 
 /** A table as it's displayed. */
