@@ -430,9 +430,10 @@ test("a row that could be a total gets a warning in a script, and a question in 
   const { file, printed, take } = await createDataProviderFixture(t);
   const lines = createFakeTerminal(t);
   writeFileSync(file, "Employee ID,Name,Annual Salary\n1,Ada,40000\n2,Ben,35000\n4,***,75000\n7,Dev,50000\n");
-  await take({ yes: true });
+  assert.match(await take({ yes: true }), /4 added/);
   assert.match(printed.logged, /line 4 could be data or a total/);
 
   lines.push("2", "", "y");
-  assert.match(await take(), /1 added.*3 unchanged/);
+  assert.match(await take(), /4 unchanged/);
+  assert.match(printed.logged, /Is line 4 a total, or data/);
 });
