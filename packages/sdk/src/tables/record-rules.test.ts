@@ -129,7 +129,7 @@ test("data is read by the headings of its own program", async () => {
   assert.deepEqual(await inspectData({ ...sums, program: other }, undefined), ["currency"]);
 
   const ballots = toTable("stv", "1,2,3,4|Ada,Ben,Cy,Dev");
-  const columns = ballots.program.columns.map((column) => ({ ...column, seriesUpTo: column.seriesUpTo && 3 }));
+  const columns = ballots.program.columns.map((column) => (column.seriesUpTo ? { ...column, seriesUpTo: 3 } : column));
   assert.deepEqual(await inspectData({ ...ballots, program: { ...ballots.program, columns } }, undefined), ["4"]);
 });
 
