@@ -23,6 +23,18 @@ const LAYERS = [
 ];
 /** Folders of the web app, lowest first; no feature imports another one. */
 const APP_LAYERS = [["lib"], ["ui", "data", "workers"], ["market"], ["connection"], ["shell"], ["parts"], ["features"]];
+/** Folders of the SDK, lowest first. Those joined by `|` are one unit, and import each other. */
+const SDK_LAYERS = [
+  ["client", "errors"],
+  ["internal"],
+  ["actions"],
+  ["programs", "queries", "trust"],
+  ["certificates|draws|origins|rules|tables", "checks", "directory", "tasks"],
+  ["requester", "page", "rewards"],
+  ["jobs", "mock"],
+  ["load", "orders"],
+  ["connect"],
+];
 /** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
 
@@ -47,6 +59,26 @@ function upward(folder: string, layers: readonly (readonly string[])[], name: st
 }
 
 const rule = (name: string, from: object, to: object): IForbiddenRuleType => ({ name, severity: "error", from, to });
+
+/** Entry points and `legacy/` stand outside the SDK's layers. Every other file is in one. */
+function listSdkRules(): IForbiddenRuleType[] {
+  const sdk = "^packages/sdk/src/";
+  const inFolders = (folders: readonly string[]): string => `${sdk}(${folders.join("|")})/`;
+  const exempt = [TESTS, `${sdk}(index|node|internal|internal-node|[^/]+/index)[.]ts$`];
+
+  const downward = SDK_LAYERS.flatMap((layer, at) =>
+    layer.map((unit) =>
+      rule(
+        "imports of the SDK point down: see docs/contribute/architecture.md",
+        { path: inFolders([unit]), pathNot: exempt },
+        { path: sdk, pathNot: inFolders([unit, "legacy", ...SDK_LAYERS.slice(0, at).flat()]) },
+      ),
+    ),
+  );
+  const outside = { path: sdk, pathNot: [...exempt, inFolders(["legacy", ...SDK_LAYERS.flat()])] };
+  return [...downward, rule("the file is in no layer of the SDK", outside, {})];
+}
+
 const forbidden: IForbiddenRuleType[] = [
   ...upward("packages", LAYERS, "imports point from high layers to low ones"),
   ...upward("packages/web/app", APP_LAYERS, "imports of the app point down: see docs/contribute/web.md"),
@@ -74,11 +106,7 @@ const forbidden: IForbiddenRuleType[] = [
     { path: "^packages/", pathNot: TESTS },
     { path: "^(scripts|bench|test)/" },
   ),
-  rule(
-    "single steps know nothing of workflows",
-    { path: "^packages/sdk/src/requester/" },
-    { path: "^packages/sdk/src/jobs/" },
-  ),
+  ...listSdkRules(),
   rule("tests are for tests only", { path: "^packages/", pathNot: TESTS }, { path: TESTS }),
   rule("there is no such file or export", {}, { couldNotResolve: true, pathNot: String.raw`\?url$` }),
   rule("imports go in a circle", {}, { circular: true }),

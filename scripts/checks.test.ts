@@ -171,6 +171,24 @@ describe("imports", () => {
     ]);
   });
 
+  it("holds the SDK's folders to their layers, except for entry points and legacy code", async () => {
+    const sources = {
+      "sdk/src/jobs/run.ts": 'import "../client/a.ts";',
+      "sdk/src/client/a.ts": "",
+      "sdk/src/requester/up.ts": 'import "../jobs/run.ts";',
+      "sdk/src/errors/sideways.ts": 'import "../client/a.ts";',
+      "sdk/src/loose.ts": 'import "./client/a.ts";',
+      "sdk/src/draws/index.ts": 'import "../jobs/run.ts";',
+      "sdk/src/draws/a.ts": 'import "../rules/a.ts";',
+      "sdk/src/rules/a.ts": 'import "../legacy/a.ts";',
+      "sdk/src/legacy/a.ts": 'import "../jobs/run.ts";',
+    };
+    assert.deepEqual(
+      (await findings(sources)).map((finding) => finding.replaceAll("packages/sdk/src/", "").split(":")[0]),
+      ["errors/sideways.ts → client/a.ts", "loose.ts → client/a.ts", "requester/up.ts → jobs/run.ts"],
+    );
+  });
+
   it("reports other forbidden imports", async () => {
     const sources = {
       "core/src/index.ts": 'import "./deep.ts";',

@@ -2,7 +2,7 @@
 import { agentConfigSchema, policySchema } from "@quorate/agent";
 import { domainConfigSchema } from "@quorate/domain";
 import { relayConfigSchema } from "@quorate/relay";
-import { getSharedSettings, networkSchema } from "../../packages/sdk/src/network.ts";
+import { getSharedSettings, networkSchema } from "../../packages/sdk/src/client/network.ts";
 import { networkSchema as webNetworkSchema } from "../../packages/web/src/config.ts";
 import { banner, code, joinBlocks, table } from "./markdown.ts";
 import { formatType, type JsonSchema, listMembers, type Member, toJsonSchema } from "./schema.ts";

@@ -145,7 +145,8 @@ ${copyleft.map(({ artifact, words }) => abiText(artifact, "") + artifactText(art
     poseidon: poseidonArtifact(2),
   };
   return {
-    "packages/sdk/src/generated/builds.ts": banner("the compiled contracts") + formatBuilds(recognized, verifiers),
+    "packages/sdk/src/directory/generated/builds.ts":
+      banner("the compiled contracts") + formatBuilds(recognized, verifiers),
     ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`packages/abi/src/${name}.ts`, text])),
     "packages/receipt-check/src/generated/code-hashes.ts": `${banner(...verifierSources)}
 /** Hashes of the deployed code of the verifiers for development, by circuit. */

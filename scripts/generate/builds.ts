@@ -25,7 +25,7 @@ export const ${name}Build: Build = {
     ...Object.values(releasedVerifiers).map(({ codeHash }) => codeHash),
   ];
 
-  return `import type { Build } from "../directory/build.ts";
+  return `import type { Build } from "../build.ts";
 ${builds.join("")}
 /** Code hashes of the verifiers whose proofs anyone can forge. */
 export const testVerifierHashes: readonly string[] = [

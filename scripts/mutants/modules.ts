@@ -43,5 +43,9 @@ export const MODULES: Readonly<Record<string, GuardModule>> = {
   },
   directory: { package: "sdk", sources: ["directory/*.ts"], tests: ["directory/*.test.ts"] },
   payment: { package: "sdk", sources: ["requester/payment/*.ts"], tests: ["requester/{payment,request}/*.test.ts"] },
-  sending: { package: "sdk", sources: ["internal/sending/*.ts"], tests: ["internal/{sending,wallets}/*.test.ts"] },
+  sending: {
+    package: "sdk",
+    sources: ["internal/sending/*.ts", "actions/paying/*.ts"],
+    tests: ["internal/{sending,wallets}/*.test.ts", "actions/paying/*.test.ts"],
+  },
 };

@@ -44,7 +44,7 @@ export {
   RetryableError,
   type Store,
 } from "@quorate/core";
-export { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
+export { type ContractErrorRow, contractErrors, tokenErrors } from "./errors/contract-errors.ts";
 export {
   type ContractErrorArguments,
   ContractRefused,
@@ -53,8 +53,8 @@ export {
   offerFaultName,
   type RefusedOffer,
   toContractError,
-} from "./errors.ts";
-export { queryContractErrors } from "./query-contract-errors.ts";
+} from "./errors/errors.ts";
+export { queryContractErrors } from "./errors/query-contract-errors.ts";
 
 // Checking a job's certificate. For a query's receipt, `checkReceipt` is in `quorate/receipt-check`.
 
@@ -66,7 +66,6 @@ export {
   encodeCertificate,
   parseCertificate,
 } from "./certificates/certificate.ts";
-export type { CertifyOptions } from "./certificates/certify-job.ts";
 export {
   type CertificateStep,
   type CheckCertificateOptions,
@@ -74,19 +73,14 @@ export {
   checkCertificate,
 } from "./certificates/check-certificate.ts";
 export type { CertificateFact } from "./certificates/facts.ts";
+export type { CertifyOptions } from "./requester/results/certify-job.ts";
 
 // Networks, wallets, programs and their data.
 
 export { hasPrivateSignatures, markSignaturesPrivate, type ProgramResult, readProgramResult } from "@quorate/core";
-export { getMarketDomain, type MarketClient, type Paymaster, type SigningWallet } from "./client.ts";
-export { type EthersSigner, fromEthersSigner } from "./ethers.ts";
-export type { ProviderSigner } from "./internal/verify-signer.ts";
-export {
-  canBatchCalls,
-  getWalletCapabilities,
-  type WalletCapabilities,
-} from "./internal/wallets/wallet-capabilities.ts";
-export { isContractAccount } from "./is-contract-account.ts";
+export type { ProviderSigner } from "./actions/verify-signer.ts";
+export { type EthersSigner, fromEthersSigner } from "./client/ethers.ts";
+export { getMarketDomain, type MarketClient, type Paymaster, type SigningWallet } from "./client/market-client.ts";
 export {
   type FoundingProvider,
   getSharedSettings,
@@ -95,7 +89,14 @@ export {
   type NetworkFile,
   networkSchema,
   parseNetworkFile,
-} from "./network.ts";
+} from "./client/network.ts";
+export { memorySendingStore, type SendingStore } from "./client/sending-store.ts";
+export { isContractAccount } from "./internal/wallets/is-contract-account.ts";
+export {
+  canBatchCalls,
+  getWalletCapabilities,
+  type WalletCapabilities,
+} from "./internal/wallets/wallet-capabilities.ts";
 export type { CheckedOrigin } from "./origins/check-origins.ts";
 export type { OriginEndpoints } from "./origins/endpoints.ts";
 export { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins, findChainTable } from "./origins/fetch-origins.ts";
@@ -117,7 +118,6 @@ export {
   previewRewardClaim,
   type RewardClaimPreview,
 } from "./rewards/preview-reward-claim.ts";
-export { memorySendingStore, type SendingStore } from "./sending-store.ts";
 export type { MapTask } from "./tasks/package-tasks.ts";
 
 // Deprecated.

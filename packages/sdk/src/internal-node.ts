@@ -8,12 +8,13 @@ export {
   listAccountFolders,
 } from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
-export { openConnection } from "./connect/connect.ts";
+export { bindConnection } from "./connect/connect.ts";
 export type { FrontEnd, FrontEndCalls, LoadedWork, WithFrontEnd } from "./connect/front-end.ts";
 export { CHANGED_READING } from "./connect/run-batch-request.ts";
 export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
 export { download } from "./internal/download.ts";
+export { openConnection } from "./legacy/open-connection.ts";
 export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { hashSource } from "./load/hash-source.ts";

@@ -3,25 +3,26 @@ export { mintTestTokens } from "./actions/mint-test-tokens.ts";
 export { readAnnouncement, writeAnnouncement } from "./certificates/announcement.ts";
 export type { CheckHooks } from "./checks/types.ts";
 export {
-  type ConnectionSettings,
-  type ConnectionSigner,
   connectRelays,
-  createConnection,
-  type MarketConnection,
+  createNetworkClients,
+  type NetworkClients,
+  type NetworkSettings,
+  type NetworkSigner,
   withSigner,
-} from "./connection/connection.ts";
-export { type JobSettings, openJobClient } from "./connection/job-client.ts";
-export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
-export { readHistory } from "./connection/read-history.ts";
+} from "./client/network-clients.ts";
+export { createChainClient, toViemChain } from "./client/public-client.ts";
 export { listMissing } from "./directory/list-missing.ts";
 export type { Listing } from "./directory/listing.ts";
 export { updateListing } from "./directory/update-listing.ts";
 export { replaceServers } from "./directory/urls.ts";
+export { PLACEHOLDERS } from "./draws/seed-placeholders.ts";
 export { mayBeBrowserFault } from "./internal/browser-fault.ts";
 export { limitSignal } from "./internal/limit-signal.ts";
 export { findLogs } from "./internal/reading/find-log.ts";
+export { MAX_LABEL } from "./internal/schemas.ts";
 export { awaitVisible } from "./internal/sending/await-visible.ts";
 export { findMinedByNonce } from "./internal/sending/is-replaced.ts";
+export { checkRunKey } from "./internal/storage/run-store.ts";
 export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
 export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
 export {
@@ -32,6 +33,7 @@ export {
   withLimits,
 } from "./jobs/fit-limits.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
+export { type JobSettings, openJobClient } from "./jobs/open-job-client.ts";
 export { getDrawSettings, lockDraw } from "./jobs/prepare/draw.ts";
 export type { FitPackage, RunPlan, TaskTrial } from "./jobs/prepare/types.ts";
 export { fitWindows } from "./jobs/prepare/windows.ts";
@@ -42,21 +44,20 @@ export { isUnpaid } from "./jobs/run-job.ts";
 export { needsSecondPanel } from "./jobs/second-panel.ts";
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
-export { checkRunKey } from "./jobs/storage/run-store.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
 export { failover } from "./legacy/failover.ts";
+export * from "./legacy/internal-names.ts";
 export { findLockedPackage } from "./legacy/locked-version.ts";
 export { guessSpacedNames } from "./legacy/spaced-names.ts";
 export { chooseFileNames, type NameChoice } from "./load/choose-file-names.ts";
 export { renameFiles, type SpacedNames } from "./load/file-names.ts";
-export { PLACEHOLDERS } from "./load/seed-placeholders.ts";
 export { requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
 export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
-export { MAX_LABEL } from "./requester/storage/record.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
+export { readHistory } from "./requester/tracking/read-history.ts";
 export { getFormatOptions, isPlainReading, parseTableMapping } from "./tables/record.ts";
 export { areBallotsSorted, sortBallots } from "./tables/sort-ballots.ts";
 export { encodeTableRecord } from "./tables/write-record.ts";

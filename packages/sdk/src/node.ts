@@ -32,8 +32,13 @@ export type {
   WithTables,
   WithWarnings,
 } from "./connect/job-request.ts";
-export { ContractRefused } from "./errors.ts";
-export { type FileRunStoreOptions, fileRunStore } from "./jobs/storage/file-run-store.ts";
+export {
+  type DrawnSeed,
+  getSeedSettings,
+  withDrawnSeed,
+} from "./draws/seed-placeholders.ts";
+export { ContractRefused } from "./errors/errors.ts";
+export { type FileRunStoreOptions, fileRunStore } from "./internal/storage/file-run-store.ts";
 export type { LaterNumber, Settling } from "./legacy/node-names.ts";
 export { describeDoubt, laterSettingsOf, previewApart, settleDoubts, withNumber } from "./legacy/node-names.ts";
 export {
@@ -47,11 +52,6 @@ export {
   /** @deprecated Only meant for the command line and the web app. */
   nameInPackage,
 } from "./load/read-files.ts";
-export {
-  type DrawnSeed,
-  getSeedSettings,
-  withDrawnSeed,
-} from "./load/seed-placeholders.ts";
 export {
   type AmbiguityOptions,
   /** @deprecated Only meant for the command line and the web app. */

@@ -19,7 +19,7 @@ import { bundleProgram } from "../../../packages/cli/src/package/build-program.t
 import { preview, previewIsolated } from "../../../packages/cli/src/package/preview.ts";
 import { safeWriteFile } from "../../../packages/cli/src/state/atomic-write.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
-import { sealedFiles } from "../../../packages/sdk/src/internal/sealed-files.ts";
+import { sealedFiles } from "../../../packages/sdk/src/internal/storage/sealed-files.ts";
 import { repositoryFiles } from "../../../scripts/lib/files.ts";
 import { mockPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
 

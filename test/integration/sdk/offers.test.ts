@@ -9,7 +9,7 @@ import { until } from "@quorate/testkit";
 import { CANCELLATIONS_TOPIC, readCancellation, sealOffer, signEnvelope } from "@quorate/wire";
 import { createPublicClient, custom, getAbiItem, type PublicClient, toFunctionSelector } from "viem";
 import { generatePrivateKey } from "viem/accounts";
-import { createContext } from "../../../packages/sdk/src/requester/create-requester.ts";
+import { createRequesterContext } from "../../../packages/sdk/src/requester/create-requester.ts";
 import { cancelRequest } from "../../../packages/sdk/src/requester/request/cancel-request.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain, watchUntil } from "./fixture.ts";
@@ -51,7 +51,7 @@ function connect() {
     return gatherOffers({ requester, trustPolicy }, job.jobId);
   };
   const count = (text: string): number => calls.filter((call) => call.includes(text)).length;
-  return { requester, context: createContext(options), request, gather, calls, count };
+  return { requester, context: createRequesterContext(options), request, gather, calls, count };
 }
 
 /** Posts a cheaper and later offer in a provider's name, from a new key. */

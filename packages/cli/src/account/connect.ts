@@ -20,7 +20,7 @@ import { newKeyFile } from "./key-files.ts";
 type ConnectOptions = { readonly signer?: string; readonly address?: string; readonly safe?: string };
 
 /** `account connect`. Repeating it for a signer's account changes its endpoint. */
-export async function connect(context: Context, name: string, options: ConnectOptions): Promise<void> {
+export async function connectAccount(context: Context, name: string, options: ConnectOptions): Promise<void> {
   const { home, output } = context;
   const { signer, address, safe } = options;
   if ((signer === undefined) === (safe === undefined) || (safe !== undefined && address !== undefined))

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
-import { connect } from "./rpc-clients.ts";
+import { openPublicClient } from "./rpc-clients.ts";
 import { abortRpcCalls } from "./rpc-signal.ts";
 
 /** An RPC endpoint that rate-limits every call for the given seconds, or never responds. */
@@ -25,14 +25,14 @@ const quiet = { progress: () => {} };
 test("an endpoint with a one-hour Retry-After is called once, then the next one is used", async (t) => {
   const [bad, good] = [await startBadEndpoint(t, 3_600), await startRpcNode({ eth_chainId: () => "0x1" })];
   t.after(() => good.close());
-  const client = await connect({ chainId: 1, rpc: [bad.url, good.url] }, { output: quiet, signal: t.signal });
+  const client = await openPublicClient({ chainId: 1, rpc: [bad.url, good.url] }, { output: quiet, signal: t.signal });
   assert.equal(await client.getChainId(), 1);
   assert.equal(bad.calls(), 1);
 });
 
 test("if it's the only endpoint, the command fails and says why", async (t) => {
   const bad = await startBadEndpoint(t, 3_600);
-  await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: t.signal }), {
+  await assert.rejects(openPublicClient({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: t.signal }), {
     code: "NODE_UNREACHABLE",
     message: /too many calls\. Try again later, or use another one/,
   });
@@ -46,7 +46,7 @@ test("a short backoff is announced, and ends with the command", { timeout: 20_00
     messages.push(text);
     if (text.includes("too many")) setTimeout(abortRpcCalls, 50, t.signal);
   };
-  await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: { progress }, signal: t.signal }));
+  await assert.rejects(openPublicClient({ chainId: 1, rpc: [bad.url] }, { output: { progress }, signal: t.signal }));
   assert.match(messages.join(), /waiting 50 s: 127\.0\.0\.1:\d+ says it gets too many calls/);
   assert.equal(bad.calls(), 1);
 });
@@ -55,6 +55,6 @@ test("Ctrl-C ends the wait for an unresponsive endpoint", { timeout: 14_000 }, a
   const bad = await startBadEndpoint(t);
   const stop = new AbortController();
   bad.server.once("request", () => stop.abort());
-  await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: stop.signal }));
+  await assert.rejects(openPublicClient({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: stop.signal }));
   assert.equal(bad.calls(), 1);
 });

@@ -1,5 +1,5 @@
 import { FatalError, RetryableError } from "@quorate/core";
-import { createNetworkClient, toViemChain } from "@quorate/sdk/internal";
+import { createChainClient, toViemChain } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
 import type { LocalAccount, Transport, WalletClient } from "viem";
 import { createWalletClient, type PublicClient } from "viem";
@@ -23,8 +23,8 @@ export function createWallet(account: LocalAccount, network: RpcSettings, caller
  *
  * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
  */
-export async function connect(network: RpcSettings, caller: Caller): Promise<PublicClient> {
-  const client = createNetworkClient(network, createTransport(network, caller));
+export async function openPublicClient(network: RpcSettings, caller: Caller): Promise<PublicClient> {
+  const client = createChainClient(network, createTransport(network, caller));
   let chainId: number;
   try {
     chainId = await client.getChainId();

@@ -55,7 +55,7 @@ export function accountCommand(command: Command): void {
     .option("--signer <endpoint>", "the signer's JSON-RPC URL, or the path of its IPC socket")
     .option("--address <address>", "which of the signer's accounts, if it has several")
     .option("--safe <address>", "a Safe, whose commands write files for its Transaction Builder")
-    .action(lazyAction(async () => (await import("../account/connect.ts")).connect));
+    .action(lazyAction(async () => (await import("../account/connect.ts")).connectAccount));
 
   command
     .command("trust-signer <name>")

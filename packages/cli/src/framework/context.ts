@@ -1,13 +1,13 @@
 import { basename } from "node:path";
 import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
-import type { MarketConnection } from "@quorate/sdk/internal";
+import type { NetworkClients } from "@quorate/sdk/internal";
 import type { KeyAccount } from "@quorate/service";
 import type { LocalAccount, PublicClient } from "viem";
 import { getStorageKeyFile, readExternalAccount, requireKeyFile } from "../account/external-accounts.ts";
 import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "../account/key-files.ts";
 import { type PassphraseSources, readPassphrase } from "../account/passphrase.ts";
-import type { SigningClient, SigningConnection } from "../chain/connection.ts";
+import type { SigningClient, SigningClients } from "../chain/network-clients.ts";
 import type { Output } from "../output/output.ts";
 import { createLazyLogger, createWarningLogger } from "../output/warning-logger.ts";
 import { type Config, chooseNetwork, homeFolder, type Network, readConfig } from "../state/config.ts";
@@ -16,7 +16,7 @@ import { omitUndefined } from "./omit-undefined.ts";
 export type { SigningClient };
 
 // Imported lazily, so that commands that only read files start faster.
-const loadConnection = () => import("../chain/connection.ts");
+const loadClients = () => import("../chain/network-clients.ts");
 const keys = () => import("../account/keystores.ts");
 
 /** Options that every command has. */
@@ -44,11 +44,11 @@ export type Context = {
   readonly signal: AbortSignal;
   readonly options: GlobalOptions;
   network(): { readonly name: string; readonly network: Network };
-  /** The read-only connection to the selected network, after its chain ID has been verified. */
-  connection(): Promise<MarketConnection>;
-  /** The same connection with the named or selected account. */
-  signingConnection(name?: string): Promise<SigningConnection>;
-  /** The connection's RPC client. */
+  /** The read-only clients of the selected network, after its chain ID has been verified. */
+  clients(): Promise<NetworkClients>;
+  /** The same clients with the named or selected account. */
+  signingClients(name?: string): Promise<SigningClients>;
+  /** The selected network's RPC client. */
   publicClient(): Promise<PublicClient>;
   /** Read-only job market client. */
   reader(): Promise<MarketClient>;
@@ -111,8 +111,8 @@ export function createContext(
   const config = readConfig(home);
   const logger = output.json ? createLazyLogger() : createWarningLogger(output);
   const { accounts, passphrases } = unlocked;
-  const signers = new Map<string, Promise<SigningConnection>>();
-  let connection: Promise<MarketConnection> | undefined;
+  const signers = new Map<string, Promise<SigningClients>>();
+  let clients: Promise<NetworkClients> | undefined;
   const choose = (name?: string): string => chooseAccount(config, home, name ?? options.account);
 
   const context: Context = {
@@ -124,22 +124,22 @@ export function createContext(
     options,
     unlocked,
     network: () => draft ?? chooseNetwork(config, options.network),
-    connection() {
-      connection ??= loadConnection().then(({ openConnection }) => openConnection(context));
-      return connection;
+    clients() {
+      clients ??= loadClients().then(({ openClients }) => openClients(context));
+      return clients;
     },
-    async signingConnection(name) {
+    async signingClients(name) {
       // A missing network is reported before a missing key.
       context.network();
       const chosen = choose(name);
-      const { openSigningConnection } = await loadConnection();
-      const opened = signers.get(chosen) ?? openSigningConnection(context, chosen);
+      const { openSigningClients } = await loadClients();
+      const opened = signers.get(chosen) ?? openSigningClients(context, chosen);
       signers.set(chosen, opened);
       return await opened;
     },
     publicClient: async () => (await context.reader()).public,
-    reader: async () => (await context.connection()).jobs,
-    signer: async (name) => (await context.signingConnection(name)).jobs,
+    reader: async () => (await context.clients()).jobs,
+    signer: async (name) => (await context.signingClients(name)).jobs,
     next: (words) => `quorate ${words}${formatGlobalOptions(options)}`,
     async messageSigner(name) {
       const external = readExternalAccount(home, choose(name));

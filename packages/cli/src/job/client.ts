@@ -5,7 +5,7 @@ import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
 import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk/steps";
 import { readExternalAccount } from "../account/external-accounts.ts";
-import { connect, withMarket } from "../chain/connect.ts";
+import { openCommandConnection, withMarket } from "../chain/command-connection.ts";
 import type { Token } from "../chain/token.ts";
 import { openMarket } from "../directory/market.ts";
 import { findMembers } from "../directory/store.ts";
@@ -54,17 +54,17 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   const { home } = context;
   const { signs, judges, watches } = options;
   const { network } = context.network();
-  const saved = signs ? await context.signingConnection() : await context.connection();
+  const saved = signs ? await context.signingClients() : await context.clients();
   requireRelays(context);
 
   // Whoever chooses providers has to know who has left the market.
   const market: Market = judges ? await openMarket(context, true) : { network, trustPolicy: readTrust(home) };
   await market.refresh?.(context.signal);
   const { trustPolicy } = market;
-  const connection = withMarket(saved, market);
+  const clients = withMarket(saved, market);
 
   const needsHistory = judges === true && trustPolicy.accept === "history";
-  const history = needsHistory && (await readHistory(connection, trustPolicy, context.address(), context.signal));
+  const history = needsHistory && (await readHistory(clients, trustPolicy, context.address(), context.signal));
   const watched = watches && (await readSavedJob(home, watches));
 
   const stores = await openStores(context, options);
@@ -72,31 +72,35 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   // A job that the same key requested on another machine opens here too, if its keys can be derived again.
   const canDerive = await shouldDeriveSecrets(context, options);
 
-  return openJobClient(connection, {
+  return openJobClient(clients, {
     ...stores,
     trustPolicy,
     ...(history && { history }),
     fromBlock: watched?.createdAtBlock ?? network.fromBlock,
-    earlierSecrets: canDerive ? await deriveRequesterSecrets(connection.jobs) : [],
+    earlierSecrets: canDerive ? await deriveRequesterSecrets(clients.jobs) : [],
     ...getRunners(context),
     sending: context.sending,
   });
 }
 
 /** Opens the connection for a command that starts work. */
-export async function connectForJobs(context: Context, token: Token, via?: PublishVia): ReturnType<typeof connect> {
-  const connection = await context.signingConnection();
+export async function connectForJobs(
+  context: Context,
+  token: Token,
+  via?: PublishVia,
+): ReturnType<typeof openCommandConnection> {
+  const clients = await context.signingClients();
   requireRelays(context);
   await encryptLegacyJobs(context);
 
-  const network = { ...connection.network, members: findMembers(context) };
+  const network = { ...clients.network, members: findMembers(context) };
   const history = await readHistory(
-    { ...connection, network },
+    { ...clients, network },
     readTrust(context.home),
     context.address(),
     context.signal,
   );
-  return connect(context, { token, jobs: { ...getRunners(context), history, ...(via && { via }) } });
+  return openCommandConnection(context, { token, jobs: { ...getRunners(context), history, ...(via && { via }) } });
 }
 
 function getRunners(context: Context): Pick<JobClient, "run" | "referenceRun"> {

@@ -18,7 +18,7 @@ import {
   resolveLink,
 } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
-import { connect as connectChain } from "../chain/rpc-clients.ts";
+import { openPublicClient } from "../chain/rpc-clients.ts";
 import { listNetworkTokens } from "../chain/token.ts";
 import { findDataProviderSettings } from "../data-provider/settings.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
@@ -66,7 +66,7 @@ async function findMarket(
   const { output, signal, config } = context;
   let { rpc } = options;
 
-  const connect = async (file?: NetworkFile): Promise<ReturnType<typeof createDirectoryReader>> => {
+  const openReader = async (file?: NetworkFile): Promise<ReturnType<typeof createDirectoryReader>> => {
     const name = file === undefined ? findJoined(context, link) : findSaved(context, file);
     const saved = name === undefined ? undefined : config.networks[name];
     const question = `Your own RPC URLs for ${file ? getChainName(file) : "the market's chain"}, ideally two or three`;
@@ -74,12 +74,12 @@ async function findMarket(
     requireUrls(rpc, "--rpc");
 
     // An endpoint of another chain would say that the market isn't listed.
-    if (file !== undefined) await connectChain({ ...file, ...saved, rpc }, context);
+    if (file !== undefined) await openPublicClient({ ...file, ...saved, rpc }, context);
     const agreement = Number(options.agreement) || saved?.agreement;
     return createDirectoryReader({ rpc, rpcLimits: saved?.rpcLimits, agreement });
   };
 
-  const resolved = await resolveLink(link, { connect, warn: (message) => output.warn(message), signal });
+  const resolved = await resolveLink(link, { connect: openReader, warn: (message) => output.warn(message), signal });
   return { ...resolved, rpc: rpc ?? [] };
 }
 

@@ -3,7 +3,7 @@ import { type Address, type Hex, isQuorateError } from "@quorate/core";
 import { type Finding, MARKET_WINDOWS, verifyContracts } from "@quorate/sdk/internal/directory";
 import { endpointName } from "@quorate/service";
 import { encodeDeployData, type PublicClient } from "viem";
-import { connect } from "../chain/rpc-clients.ts";
+import { openPublicClient } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
 
@@ -41,7 +41,7 @@ async function connectEndpoints(
   const nodes = new Map<string, PublicClient>();
   for (const [index, url] of network.rpc.entries()) {
     try {
-      nodes.set(url, await connect({ ...network, rpc: [url] }, context));
+      nodes.set(url, await openPublicClient({ ...network, rpc: [url] }, context));
     } catch (error) {
       const isLastEndpoint = nodes.size === 0 && index === network.rpc.length - 1;
       if (isLastEndpoint || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;

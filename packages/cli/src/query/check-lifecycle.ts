@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { CheckResult, CheckSummary, Connection } from "@quorate/sdk";
-import { connect } from "../chain/connect.ts";
+import { openCommandConnection } from "../chain/command-connection.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { formatTable } from "../output/output.ts";
 import { withResumeHint } from "./paying.ts";
@@ -62,7 +62,7 @@ export async function erase(context: Context, id: string, { yes }: Confirmed): P
 async function connectChecks(context: Context): Promise<Connection> {
   await loadQueries();
   requireQueryMarket(context);
-  return await connect(context);
+  return await openCommandConnection(context);
 }
 
 function describeStatus({ status, isCanceled }: CheckSummary): string {

@@ -2,7 +2,7 @@ import { FatalError, type Hex, shellWord } from "@quorate/core";
 import type { CheckResult, StartCheckParameters, StartedCheck } from "@quorate/sdk";
 import type { CheckHooks } from "@quorate/sdk/internal";
 import type { TestPersonName } from "@quorate/sdk/internal/checks";
-import { connect } from "../chain/connect.ts";
+import { openCommandConnection } from "../chain/command-connection.ts";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken } from "../chain/token.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
@@ -65,7 +65,7 @@ export async function check(context: Context, given: string | undefined, options
     },
   };
 
-  const connection = await connect(context, { checks });
+  const connection = await openCommandConnection(context, { checks });
   const id = typeof target === "string" ? target : (await connection.startCheck(target, { signal })).id;
   const result = await withResumeHint(context, resume(), () => connection.finishCheck(id, { signal }));
   showResult(context, result, out);

@@ -1,6 +1,6 @@
 import type { Hex } from "@quorate/core";
 import type { QueryClient } from "@quorate/sdk/queries";
-import { connect } from "../chain/connect.ts";
+import { openCommandConnection } from "../chain/command-connection.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { listSdkFolders, openQueryStores } from "./query-stores.ts";
 
@@ -8,5 +8,5 @@ import { listSdkFolders, openQueryStores } from "./query-stores.ts";
 export async function connectQueries(context: Context, queryId?: Hex): Promise<QueryClient> {
   requireQueryMarket(context);
   const [folder] = queryId === undefined ? [] : listSdkFolders(context, queryId);
-  return (await connect(context, { queries: await openQueryStores(context, folder) })).queries;
+  return (await openCommandConnection(context, { queries: await openQueryStores(context, folder) })).queries;
 }

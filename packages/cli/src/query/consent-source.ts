@@ -22,7 +22,7 @@ export async function openConsentSource(context: Context, text: string): Promise
   }
 
   const { completeRequest, fetchInvitation, sendAgreement } = await import("@quorate/sdk/internal/checks");
-  const relays = (await context.connection()).getRelays();
+  const relays = (await context.clients()).getRelays();
   const invitation = await fetchInvitation(relays, secret, { signal });
   const onWait = (): void => output.progress("waiting for the data provider to publish your record");
   return {

@@ -2,7 +2,7 @@ import { quorumRead } from "@quorate/chain";
 import { type Address, FatalError, type Hex, RetryableError } from "@quorate/core";
 import type { Receipt, Statement } from "@quorate/proofs";
 import { numberToHex } from "viem";
-import { connect } from "../chain/rpc-clients.ts";
+import { openPublicClient } from "../chain/rpc-clients.ts";
 import { openMarket } from "../directory/market.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
@@ -64,7 +64,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     options.offline === true
       ? { value: await proofs.verifyReceipt(receipt, accepted), sure: false }
       : await quorumRead(
-          await connect(network, context),
+          await openPublicClient(network, context),
           (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
           { agreement },
         );

@@ -27,14 +27,14 @@ type Lender = {
 
 process.exitCode = await runService(
   async (signal) => {
-    const lender = await connect();
+    const lender = await openLender();
     const ready: LenderEvent = { type: "ready" };
     await serveCommands<LenderCommand, LenderEvent>(process, ready, (command) => run(lender, command, signal), signal);
   },
   { logger: createLogger({ level: "info", stream: process.stdout }), exit: (code) => process.exit(code) },
 );
 
-async function connect(): Promise<Lender> {
+async function openLender(): Promise<Lender> {
   const passphrase = readFileSync(config.passphraseFile, "utf8").trim();
   const account = await loadKeystore(join(config.home, "keys", "lender.json"), passphrase);
   const publicClient = createPublicClient({ transport: http(config.rpc), pollingInterval: 500 }) as PublicClient;

@@ -1,5 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request } from "@quorate/core";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,
   type Encode,
@@ -7,7 +8,6 @@ import {
   type WriteError,
   writeAction,
 } from "../internal/sending/write-action.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link announceJob}. */
 export type AnnounceJobParameters = WriteOptions & {

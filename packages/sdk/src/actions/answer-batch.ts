@@ -1,4 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,
   type Encode,
@@ -7,7 +8,6 @@ import {
   writeAction,
 } from "../internal/sending/write-action.ts";
 import type { ProvedAnswer } from "./answer.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link answerBatch}. */
 export type AnswerBatchParameters = WriteOptions & {

@@ -1,6 +1,6 @@
 import { type Address, erc20Abi } from "viem";
+import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link approveToken}. */
 export type ApproveTokenParameters = WriteOptions & {

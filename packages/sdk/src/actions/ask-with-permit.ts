@@ -1,12 +1,12 @@
-import type { MarketClient } from "../client.ts";
-import type { ContractRefused } from "../errors.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { ContractRefused } from "../errors/errors.ts";
 import { encodeMulticall } from "../internal/sending/encode-multicall.ts";
-import { sendWithPermit } from "../internal/sending/send-with-permit.ts";
+import type { WriteErrorCode, WriteResult } from "../internal/sending/types.ts";
 import type { Encode } from "../internal/sending/write-action.ts";
 import { type AskParameters, encodeAsk } from "./ask.ts";
 import { encodeDepositWithPermit } from "./deposit-with-permit.ts";
+import { sendWithPermit } from "./paying/send-with-permit.ts";
 import type { Permit } from "./sign-permit.ts";
-import type { WriteErrorCode, WriteResult } from "./types.ts";
 
 /** Parameters of {@link askWithPermit}. */
 export type AskWithPermitParameters = AskParameters & {

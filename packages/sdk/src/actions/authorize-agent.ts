@@ -1,6 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import { encodeMulticall } from "../internal/sending/encode-multicall.ts";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,
   type Encode,
@@ -9,7 +10,6 @@ import {
   writeAction,
 } from "../internal/sending/write-action.ts";
 import { encodeSetAgentReserve } from "./set-agent-reserve.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link authorizeAgent}. */
 export type AuthorizeAgentParameters = WriteOptions & {

@@ -1,9 +1,9 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request, SignedOffer } from "@quorate/core";
-import type { MarketClient } from "../client.ts";
-import { offerFaultName, type RefusedOffer } from "../errors.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { offerFaultName, type RefusedOffer } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "./types.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link checkOffers}. */
 export type CheckOffersParameters = {

@@ -1,8 +1,8 @@
 import { type Hex, zeroAddress } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { sendCall } from "../internal/sending/send-call.ts";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import type { WriteError } from "../internal/sending/write-action.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deployContract}. */
 export type DeployContractParameters = WriteOptions & {

@@ -1,11 +1,11 @@
 import { type Hex, isQuorateError, pause } from "@quorate/core";
-import type { MarketClient } from "../client.ts";
-import type { ContractRefused } from "../errors.ts";
-import { getApprovalCalls } from "../internal/sending/pay-and-send.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { ContractRefused } from "../errors/errors.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
+import type { WriteErrorCode, WriteResult } from "../internal/sending/types.ts";
 import { type DepositParameters, deposit, requireTokens } from "./deposit.ts";
 import { depositWithPermit } from "./deposit-with-permit.ts";
-import type { WriteErrorCode, WriteResult } from "./types.ts";
+import { getApprovalCalls } from "./paying/pay-and-send.ts";
 
 /**
  * Parameters of {@link depositTokens}. `onSigned` and `onSent` are only called for the deposit, because an approval is

@@ -1,12 +1,12 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
-import type { ContractRefused } from "../errors.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { ContractRefused } from "../errors/errors.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
-import { sendWithPermit } from "../internal/sending/send-with-permit.ts";
+import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
+import { sendWithPermit } from "./paying/send-with-permit.ts";
 import type { Permit } from "./sign-permit.ts";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link depositWithPermit}. */
 export type DepositWithPermitParameters = WriteOptions & {

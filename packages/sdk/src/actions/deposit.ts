@@ -1,12 +1,12 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { RetryableError } from "@quorate/core";
 import { type Address, erc20Abi } from "viem";
-import type { MarketClient } from "../client.ts";
-import { type ContractRefused, toContractError } from "../errors.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { type ContractRefused, toContractError } from "../errors/errors.ts";
 import { describeAmount } from "../internal/describe-amount.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
+import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deposit}. */
 export type DepositParameters = WriteOptions & {

@@ -1,10 +1,10 @@
 import { estimateGasLimit, readOpStackFee } from "@quorate/chain";
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
+import type { WriteErrorCode, WriteOptions } from "../internal/sending/types.ts";
 import { getAccount } from "./get-account.ts";
-import type { WriteErrorCode, WriteOptions } from "./types.ts";
 import { withdraw } from "./withdraw.ts";
 
 /** Parameters of {@link emptyAccount}. */

@@ -1,5 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,
   type Encode,
@@ -7,7 +8,6 @@ import {
   type WriteError,
   writeAction,
 } from "../internal/sending/write-action.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link expire}. */
 export type ExpireParameters = WriteOptions & {

@@ -1,8 +1,14 @@
 import { silentLogger, systemClock } from "@quorate/core";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { resolveTransaction } from "../internal/sending/resolve-pending.ts";
 import type { SendProgress } from "../internal/sending/send-journal.ts";
-import type { ReadErrorType, SignedTransaction, WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
+import type {
+  ReadErrorType,
+  SignedTransaction,
+  WriteErrorCode,
+  WriteOptions,
+  WriteResult,
+} from "../internal/sending/types.ts";
 
 /** Parameters of {@link finishTransaction}. */
 export type FinishTransactionParameters = Omit<WriteOptions, "onSent"> & {

@@ -1,16 +1,16 @@
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 import { type FundingTarget, withFundingJournal } from "../internal/sending/funding-journal.ts";
-import { getApprovalCalls, sendBatchJournaled, sendJournaled, withJournal } from "../internal/sending/pay-and-send.ts";
 import { resolvePending } from "../internal/sending/resolve-pending.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { JournaledSender } from "../internal/sending/send-journal.ts";
+import type { WriteErrorCode, WriteOptions } from "../internal/sending/types.ts";
 import { canBatchCalls } from "../internal/wallets/wallet-capabilities.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";
 import { depositTokens } from "./deposit-tokens.ts";
 import { getAccount } from "./get-account.ts";
-import type { WriteErrorCode, WriteOptions } from "./types.ts";
+import { getApprovalCalls, sendBatchJournaled, sendJournaled, withJournal } from "./paying/pay-and-send.ts";
 
 /** Parameters of {@link fundAccount}. */
 export type FundAccountParameters = Pick<WriteOptions, "signal" | "timeoutMs"> & {

@@ -1,8 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 import type { GetAuthorizationParameters } from "./get-authorization.ts";
-import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getAgentReserve}. */
 export type GetAgentReserveParameters = GetAuthorizationParameters;

@@ -1,9 +1,9 @@
 import { type Address, erc20Abi } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
+import type { EncodedCall, ReadErrorType } from "../internal/sending/types.ts";
 import { encodeApproveToken } from "./approve-token.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";
-import type { EncodedCall, ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getDepositCalls}. */
 export type GetDepositCallsParameters = {

@@ -1,8 +1,8 @@
 import { erc20Abi } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 import { type GetAccountParameters, type GetAccountReturnType, getAccount } from "./get-account.ts";
-import type { ReadErrorType } from "./types.ts";
 
 /** Return type of {@link getFunds}. Amounts are in base units. */
 export type GetFundsReturnType = GetAccountReturnType & {

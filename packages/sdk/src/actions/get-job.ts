@@ -1,9 +1,9 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { FatalError, JobStatus, type Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "./types.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getJob}. */
 export type GetJobParameters = {

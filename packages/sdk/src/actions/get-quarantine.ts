@@ -1,9 +1,9 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "./types.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** The states of a quarantined bond, in the order of the contract's enum. */
 export const quarantineStates = ["none", "held", "returnable", "burnable"] as const;

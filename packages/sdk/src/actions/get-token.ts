@@ -1,8 +1,8 @@
 import { type Address, erc20Abi } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { quorumRead } from "../internal/reading/quorum-read.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "./types.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link getToken}. */
 export type GetTokenParameters = {

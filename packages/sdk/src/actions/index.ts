@@ -1,12 +1,15 @@
 // Contract calls and reads.
 
-export { decodeQueryMarketLog, type QueryMarketEvent } from "../query-logs.ts";
-export {
-  type CreateSafeBatchParameters,
-  createSafeBatch,
-  type SafeBatch,
-  type SafeBatchTransaction,
-} from "../safe-batch.ts";
+export type {
+  CallOrCreation,
+  Encodable,
+  EncodedCall,
+  ReadErrorType,
+  SignedTransaction,
+  WriteErrorCode,
+  WriteOptions,
+  WriteResult,
+} from "../internal/sending/types.ts";
 export {
   type AnnounceJobErrorType,
   type AnnounceJobParameters,
@@ -191,6 +194,7 @@ export {
   type PublishRootReturnType,
   publishRoot,
 } from "./publish-root.ts";
+export { decodeQueryMarketLog, type QueryMarketEvent } from "./query-logs.ts";
 export {
   type ReadAnswerErrorType,
   type ReadAnswerParameters,
@@ -265,6 +269,12 @@ export {
   revokeRoot,
 } from "./revoke-root.ts";
 export {
+  type CreateSafeBatchParameters,
+  createSafeBatch,
+  type SafeBatch,
+  type SafeBatchTransaction,
+} from "./safe-batch.ts";
+export {
   encodeSendGasMoney,
   type SendGasMoneyErrorType,
   type SendGasMoneyParameters,
@@ -299,16 +309,6 @@ export {
   type SignPermitReturnType,
   signPermit,
 } from "./sign-permit.ts";
-export type {
-  CallOrCreation,
-  Encodable,
-  EncodedCall,
-  ReadErrorType,
-  SignedTransaction,
-  WriteErrorCode,
-  WriteOptions,
-  WriteResult,
-} from "./types.ts";
 export {
   type VerifyResultErrorType,
   type VerifyResultParameters,

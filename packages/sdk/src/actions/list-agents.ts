@@ -1,11 +1,11 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { decodeMarketLog } from "@quorate/chain";
 import { type Address, getAbiItem, pad, toEventSelector } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { findLogs } from "../internal/reading/find-log.ts";
 import { read } from "../internal/reading/read.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 import { type GetAuthorizationReturnType, getAuthorization } from "./get-authorization.ts";
-import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link listAgents}. */
 export type ListAgentsParameters = {

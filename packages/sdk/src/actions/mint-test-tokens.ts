@@ -1,6 +1,6 @@
 import { type Address, encodeFunctionData, parseAbi } from "viem";
+import type { WriteOptions } from "../internal/sending/types.ts";
 import { type Write, writeAction } from "../internal/sending/write-action.ts";
-import type { WriteOptions } from "./types.ts";
 
 type MintParameters = WriteOptions & { readonly token: Address; readonly account: Address; readonly amount: bigint };
 

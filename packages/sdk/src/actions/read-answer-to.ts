@@ -1,8 +1,8 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "./types.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readAnswerTo}. */
 export type ReadAnswerToParameters = {

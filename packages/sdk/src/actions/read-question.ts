@@ -1,9 +1,9 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { QuestionStatus } from "@quorate/core";
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import type { ReadErrorType } from "./types.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readQuestion}. */
 export type ReadQuestionParameters = {

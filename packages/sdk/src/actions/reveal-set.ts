@@ -1,6 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Opening, PlacedCommitment, SetSignature, Terms } from "@quorate/core";
 import type { Hex } from "viem";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,
   type Encode,
@@ -8,7 +9,6 @@ import {
   type WriteError,
   writeAction,
 } from "../internal/sending/write-action.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revealSet}. */
 export type RevealSetParameters = WriteOptions & {

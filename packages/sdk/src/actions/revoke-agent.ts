@@ -1,7 +1,7 @@
 import type { Address } from "viem";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { type Encode, type Write, type WriteError, writeAction } from "../internal/sending/write-action.ts";
 import { encodeAuthorizeAgent } from "./authorize-agent.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revokeAgent}. */
 export type RevokeAgentParameters = WriteOptions & {

@@ -1,6 +1,6 @@
 import type { Address } from "viem";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { type Encode, type Write, type WriteError, writeAction } from "../internal/sending/write-action.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link sendGasMoney}. */
 export type SendGasMoneyParameters = WriteOptions & {

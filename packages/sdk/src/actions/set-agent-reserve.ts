@@ -1,5 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,
   type Encode,
@@ -7,7 +8,6 @@ import {
   type WriteError,
   writeAction,
 } from "../internal/sending/write-action.ts";
-import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link setAgentReserve}. */
 export type SetAgentReserveParameters = WriteOptions & {

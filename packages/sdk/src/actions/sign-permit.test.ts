@@ -12,7 +12,7 @@ import {
   type TypedDataDomain,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { signPermit } from "./sign-permit.ts";
 
 const account = privateKeyToAccount(testHash(7));

@@ -9,12 +9,12 @@ import {
   type TypedDataDomain,
   type WalletClient,
 } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { permitUnsupported, readPermitNonce } from "../internal/sending/permits.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import { isDeclinedByUser } from "../internal/wallets/classify-wallet-error.ts";
+import { isContractAccount } from "../internal/wallets/is-contract-account.ts";
 import { walletDeclined } from "../internal/wallets/wallet-errors.ts";
-import { isContractAccount } from "../is-contract-account.ts";
 
 /** A signed ERC-2612 permit. */
 export type Permit = {

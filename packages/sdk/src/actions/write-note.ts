@@ -1,7 +1,7 @@
 import { stringToHex } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
-import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
+import type { WriteErrorCode, WriteOptions, WriteResult } from "../internal/sending/types.ts";
 
 /** Parameters of {@link writeNote}. */
 export type WriteNoteParameters = WriteOptions & {

@@ -5,7 +5,7 @@ import { runPackage } from "@quorate/sandbox";
 import { assertCode } from "@quorate/testkit";
 import { getAddress, keccak256, toHex } from "viem";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { makePackage } from "../programs/make-package.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import {
   type Certificate,

@@ -12,7 +12,7 @@ import {
 import { requestSchema } from "@quorate/wire";
 import type { Hex } from "viem";
 import * as z from "zod";
-import { addressSchema, hexSchema } from "../queries/schemas.ts";
+import { addressSchema, hexSchema } from "../internal/schemas.ts";
 import { packLink, unpackLink } from "./link.ts";
 
 /**

@@ -15,7 +15,7 @@ import {
   stringToHex,
 } from "viem";
 import { type MockCertificateOptions, mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { makePackage } from "../programs/make-package.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import { type Certificate, parseCertificate } from "./certificate.ts";

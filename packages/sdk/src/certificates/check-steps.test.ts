@@ -6,7 +6,7 @@ import { findProgram, type Program, type SeedSource } from "@quorate/programs";
 import { buildPackage, startRpcNode, testHash } from "@quorate/testkit";
 import { mockJobMarket } from "../mock/index.ts";
 import { encodeOrigins } from "../origins/recipe.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { makePackage } from "../programs/make-package.ts";
 import { hashRules } from "../rules/hash-rules.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { hangUp } from "../testing/fake-chain.ts";

@@ -1,5 +1,6 @@
 // Certificates of results.
 
+export type { CertifyOptions } from "../requester/results/certify-job.ts";
 export { type AnnouncedDraw, type HashedRules, hashRules } from "../rules/hash-rules.ts";
 export type { CertificateAccepts } from "./accepts.ts";
 export type { CertificateCaveat } from "./caveats.ts";
@@ -13,7 +14,6 @@ export {
   parseCertificateTitle,
   type ShownPackage,
 } from "./certificate.ts";
-export type { CertifyOptions } from "./certify-job.ts";
 export {
   type CertificateStep,
   type CheckCertificateOptions,

@@ -5,7 +5,7 @@ import { findProgram, type Program } from "@quorate/programs";
 import { buildManifest, buildRequest, testHash } from "@quorate/testkit";
 import { concat, keccak256, sha256, stringToHex } from "viem";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage, type PreparedPackage } from "../requester/request/make-package.ts";
+import { makePackage, type PreparedPackage } from "../programs/make-package.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { type Certificate, type CertificateShows, parseCertificate, type ShownPackage } from "./certificate.ts";
 import { openShown } from "./open-shown.ts";

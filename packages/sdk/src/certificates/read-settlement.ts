@@ -2,8 +2,8 @@ import { jobMarketAbi } from "@quorate/abi";
 import { quorumRead } from "@quorate/chain";
 import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core";
 import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
-import type { MarketClient } from "../client.ts";
-import { findJobLogNear } from "../requester/tracking/job-logs.ts";
+import { findJobLogNear } from "../actions/job-logs.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import type { Certificate } from "./certificate.ts";
 import type { CertificateWording } from "./wording.ts";
 

@@ -4,7 +4,7 @@ import { FatalError } from "@quorate/core";
 import type { StatementInput } from "@quorate/proofs";
 import { createDomainClient } from "@quorate/wire";
 import * as z from "zod";
-import { getMarketDomain } from "../client.ts";
+import { getMarketDomain } from "../client/market-client.ts";
 import { getQueryMarket } from "../queries/client.ts";
 import { fetchDataset } from "../queries/fetch-dataset.ts";
 import type { CheckClient } from "./types.ts";

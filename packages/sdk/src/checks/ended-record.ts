@@ -1,6 +1,6 @@
 import type { Hex } from "viem";
 import * as z from "zod";
-import { countSchema, hexSchema } from "../queries/schemas.ts";
+import { countSchema, hexSchema } from "../internal/schemas.ts";
 import type { CheckResult, StartedCheck } from "./types.ts";
 
 /** How a check ended. */

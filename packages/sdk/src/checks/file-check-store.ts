@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { sealedFiles } from "../internal/sealed-files.ts";
+import { sealedFiles } from "../internal/storage/sealed-files.ts";
 import { type FileQueryStoreOptions, toKeyOption } from "../queries/storage/file-query-store.ts";
 import { type CheckStore, toCheckStore } from "./check-store.ts";
 

@@ -6,7 +6,7 @@ import { checkReturnAddress } from "@quorate/receipt-check/links";
 import { type CallOptions, handoverSecret, listHandovers, type RelayClient } from "@quorate/wire";
 import { type Hex, isHex } from "viem";
 import * as z from "zod";
-import { countSchema, hexSchema } from "../queries/schemas.ts";
+import { countSchema, hexSchema } from "../internal/schemas.ts";
 import { hashInvitation } from "./sign-invitation.ts";
 
 /** What a check's link stands for. */

@@ -4,7 +4,7 @@ import { checkReturnAddress } from "@quorate/receipt-check/links";
 import { personOf } from "@quorate/receipt-check/questions";
 import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
-import { checkOptions } from "../connect/options.ts";
+import { checkOptions } from "../internal/check-options.ts";
 import { TEST_PERSON_NAMES } from "./test-people.ts";
 import type { FinishCheckOptions, StartCheckParameters } from "./types.ts";
 

@@ -3,7 +3,7 @@ import { linkTo } from "@quorate/receipt-check/links";
 import type { JsonObject } from "@quorate/wire";
 import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
-import { countSchema, hexSchema, jsonObjectSchema } from "../queries/schemas.ts";
+import { countSchema, hexSchema, jsonObjectSchema } from "../internal/schemas.ts";
 import { decodeWith, getDraftSchema, type QueryDraft } from "../queries/storage/record.ts";
 import { type EndedCheck, getEndedSchema } from "./ended-record.ts";
 import { toLinkSecret } from "./invitation.ts";

@@ -13,7 +13,7 @@ import { isPublicKey } from "@quorate/proofs";
 import { type CallOptions, handOver, type RelayClient, type SubjectKey } from "@quorate/wire";
 import { bytesToHex, type Hex, hexToBytes, keccak256, zeroAddress } from "viem";
 import * as z from "zod";
-import { bigSchema } from "../queries/schemas.ts";
+import { bigSchema } from "../internal/schemas.ts";
 import { type Invitation, linkExpired } from "./invitation.ts";
 
 /** A refusal, which never has a reason, or a consent with what the asker needs to compute its query. */

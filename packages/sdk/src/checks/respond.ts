@@ -3,7 +3,7 @@ import { isQuorateError, pause } from "@quorate/core";
 import { type ConsentRequest, openIdentity, sealIdentity } from "@quorate/proofs";
 import type { CallOptions, RelayClient } from "@quorate/wire";
 import { readDataset } from "../actions/read-dataset.ts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { isSamePerson } from "../queries/asker/is-same-person.ts";
 import type { SubjectState } from "../queries/storage/subject-store.ts";
 import type { ConsentFile } from "../queries/subject/handover.ts";

@@ -2,7 +2,7 @@
 import { FatalError, typedDomain, utf8 } from "@quorate/core";
 import type { ConsentRequest } from "@quorate/proofs";
 import { BaseError, type Hex, hashTypedData, keccak256, type TypedDataDefinition } from "viem";
-import type { SigningWallet } from "../client.ts";
+import type { SigningWallet } from "../client/market-client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { AskerContext } from "../queries/context.ts";
 

@@ -5,9 +5,9 @@ import { join, resolve } from "node:path";
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, type MarketDomain } from "@quorate/core";
 import { type Address, getAddress, type Hex } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import { sealedFiles } from "../internal/sealed-files.ts";
+import { sealedFiles } from "../internal/storage/sealed-files.ts";
 import { isMoved } from "./shared/moved-marker.ts";
 
 /** The folder of one market and account. */

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileSendingStore } from "@quorate/core/node";
-import { fileRunStore } from "../jobs/storage/file-run-store.ts";
-import type { SendingStore } from "../sending-store.ts";
+import type { SendingStore } from "../client/sending-store.ts";
+import { fileRunStore } from "../internal/storage/file-run-store.ts";
 import { openSendingStore } from "./account-journal.ts";
 import { toSendingStore } from "./sending-store.ts";
 

@@ -2,9 +2,9 @@ import { accessSync, constants, existsSync, mkdirSync, realpathSync } from "node
 import { join } from "node:path";
 import { fileSendingStore } from "@quorate/core/node";
 import { type Address, isAddressEqual } from "viem";
+import { memorySendingStore, type SendingStore } from "../client/sending-store.ts";
 import { isJournalKey, mergeJournals } from "../internal/sending/nonce-lock.ts";
-import { fileRunStore } from "../jobs/storage/file-run-store.ts";
-import { memorySendingStore, type SendingStore } from "../sending-store.ts";
+import { fileRunStore } from "../internal/storage/file-run-store.ts";
 import { listAccountFolders } from "./account-folders.ts";
 import { toSendingStore } from "./sending-store.ts";
 

@@ -2,7 +2,7 @@ import { isLocalChain, tokensOf } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import { type Address, formatUnits, isAddressEqual, parseUnits } from "viem";
 import { getToken } from "../actions/get-token.ts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 
 /**
  * A string is in whole tokens, such as `"12.5"`. A bigint is in base units. A number could mean either, and is refused.

@@ -4,22 +4,22 @@ import type { QueryClient } from "../queries/types.ts";
 import type { ConnectionContext } from "./context.ts";
 
 /** Creates a connection's client for the query workflows. */
-export function openQueryClient({ connection, market, stores }: ConnectionContext): QueryClient {
+export function openQueryClient({ clients, market, stores }: ConnectionContext): QueryClient {
   const { queryStore, sending } = stores.queries;
   const { network, refresh } = market;
-  return { client: connection.jobs, network, refresh, queryStore, sending, logger: connection.logger };
+  return { client: clients.jobs, network, refresh, queryStore, sending, logger: clients.logger };
 }
 
 /** Binds the checks to a connection. */
 export function createCheckCalls(context: ConnectionContext, queries: QueryClient): Checks & CheckLifecycle {
-  const { market, token, connection, stores } = context;
+  const { market, token, clients, stores } = context;
   const getClient = (): LifecycleClient => ({
     ...queries,
     ...stores.queries,
     get network() {
       return { ...market.network, token: token?.address ?? market.network.token };
     },
-    relays: connection.getRelays(),
+    relays: clients.getRelays(),
   });
 
   // Programs that only run jobs never load the proof library, which is under the GPL.

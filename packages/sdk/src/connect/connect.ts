@@ -1,15 +1,15 @@
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
-import type { CertifyOptions } from "../certificates/certify-job.ts";
 import type { CheckLifecycle, Checks } from "../checks/types.ts";
-import { openJobClient } from "../connection/job-client.ts";
+import type { Network } from "../client/network.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import type { JobClient } from "../jobs/client.ts";
-import type { Network } from "../network.ts";
+import { openJobClient } from "../jobs/open-job-client.ts";
 import type { QueryClient } from "../queries/types.ts";
+import type { CertifyOptions } from "../requester/results/certify-job.ts";
 import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { createCheckCalls, openQueryClient } from "./checks.ts";
-import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
+import { type ConnectionContext, type ConnectOptions, createConnectionContext } from "./context.ts";
 import type { FrontEndCalls } from "./front-end.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
 import { withRpcSignal } from "./rpc-signal.ts";
@@ -62,7 +62,7 @@ const ABORTABLE = [
  *   `CONTRACT_MISSING`; RetryableError `NODE_UNREACHABLE`
  */
 export async function connect(options: ConnectOptions): Promise<Connection> {
-  const connection = openConnection(await createContext(options));
+  const connection = bindConnection(await createConnectionContext(options));
   for (const name of ABORTABLE) Object.assign(connection, { [name]: withRpcSignal(connection[name]) });
   if (options.store === undefined) return connection;
 
@@ -77,20 +77,20 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
 }
 
 /** Binds the workflows to a market, an account and its stores. The command line brings its own of each. */
-export function openConnection(context: ConnectionContext): FrontEndCalls & Connection {
-  const { market, connection, stores, token } = context;
+export function bindConnection(context: ConnectionContext): FrontEndCalls & Connection {
+  const { market, clients, stores, token } = context;
   const queries = openQueryClient(context);
 
   // Only jobs need a relay.
   let client: JobClient | undefined;
   const getClient = (): JobClient => {
-    client ??= openJobClient(connection, { ...stores.jobs, ...context.jobs, trustPolicy: market.trustPolicy });
+    client ??= openJobClient(clients, { ...stores.jobs, ...context.jobs, trustPolicy: market.trustPolicy });
     return client;
   };
 
   return {
     network: market.network,
-    address: requireAccount(connection.jobs).address,
+    address: requireAccount(clients.jobs).address,
     directory: stores.directory,
     get client() {
       return getClient();

@@ -2,14 +2,14 @@ import { resolve } from "node:path";
 import { type Address, addressSetting, type Logger, type Store, silentLogger, urlSetting } from "@quorate/core";
 import * as z from "zod";
 import type { CheckHooks } from "../checks/types.ts";
-import type { Paymaster } from "../client.ts";
-import { createConnection, type MarketConnection, withSigner } from "../connection/connection.ts";
-import type { JobSettings } from "../connection/job-client.ts";
-import { readHistory } from "../connection/read-history.ts";
+import type { Paymaster } from "../client/market-client.ts";
+import { createNetworkClients, type NetworkClients, withSigner } from "../client/network-clients.ts";
+import { checkOptions } from "../internal/check-options.ts";
+import type { JobSettings } from "../jobs/open-job-client.ts";
+import { readHistory } from "../requester/tracking/read-history.ts";
 import { type Amount, loadToken, requireToken, type Token, toBaseUnits, withTokenFormat } from "./amounts.ts";
 import { getDefaultHome } from "./find-network.ts";
 import { findMarket, type Market } from "./market.ts";
-import { checkOptions } from "./options.ts";
 import { referenceRun, run } from "./runners.ts";
 import { isStore } from "./shared/section.ts";
 import { type AccountStores, openStores } from "./stores.ts";
@@ -59,7 +59,7 @@ export type ConnectOptions = {
 /** What the calls of a connection share. */
 export type ConnectionContext = {
   readonly market: Market;
-  readonly connection: MarketConnection;
+  readonly clients: NetworkClients;
   /** Undefined if neither the network nor the caller names one. */
   readonly token: Token | undefined;
   readonly stores: AccountStores;
@@ -88,7 +88,7 @@ const schema = z.strictObject({
 });
 
 /** Finds the network, checks the wallet, and opens the stores. */
-export async function createContext(options: ConnectOptions): Promise<ConnectionContext> {
+export async function createConnectionContext(options: ConnectOptions): Promise<ConnectionContext> {
   checkOptions("connect", schema, options);
   const { maxFeePerGas, paymaster, passphrase, directory, store, logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
@@ -97,7 +97,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const { network } = market;
 
   const { publicClient, wallet } = await connectWallet(network, options.wallet, logger);
-  const reader = createConnection(network, publicClient, logger);
+  const reader = createNetworkClients(network, publicClient, logger);
   const address = options.token ?? network.token;
   const token = address && (await loadToken(reader.jobs, address, warn));
   const budget = options.dailyJobBudget;
@@ -106,8 +106,8 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const storeOptions = { home: resolve(home), directory, store, passphrase, fromBlock: network.fromBlock, warn };
   const { stores, sending } = await openStores({ ...reader.jobs, wallet }, storeOptions);
   const jobs = withTokenFormat(reader.jobs, token);
-  const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster, maxFeePerGas });
+  const clients = withSigner({ ...reader, jobs }, { wallet, sending, paymaster, maxFeePerGas });
 
-  const history = await readHistory(connection, market.trustPolicy, wallet.account.address);
-  return { market, connection, token, stores, jobs: { run, referenceRun, history, dailyJobBudget }, warn };
+  const history = await readHistory(clients, market.trustPolicy, wallet.account.address);
+  return { market, clients, token, stores, jobs: { run, referenceRun, history, dailyJobBudget }, warn };
 }

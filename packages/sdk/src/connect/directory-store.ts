@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Store } from "@quorate/core";
-import { fileRunStore } from "../jobs/storage/file-run-store.ts";
-import type { RunStore } from "../jobs/storage/run-store.ts";
+import { fileRunStore } from "../internal/storage/file-run-store.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 import { getDefaultRoot } from "./account-folders.ts";
 import { openSection, putIfAbsent } from "./shared/section.ts";
 

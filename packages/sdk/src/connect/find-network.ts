@@ -5,7 +5,7 @@ import { chainOf, isLocalChain } from "@quorate/chain";
 import { decodeText, FatalError } from "@quorate/core";
 import { readWrittenJson } from "@quorate/core/node";
 import * as z from "zod";
-import { NETWORK_NAME, type Network, type NetworkFile, networkSchema, parseNetworkFile } from "../network.ts";
+import { NETWORK_NAME, type Network, type NetworkFile, networkSchema, parseNetworkFile } from "../client/network.ts";
 
 /** A network, and where it came from. */
 export type FoundNetwork = {

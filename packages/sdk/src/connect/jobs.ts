@@ -1,5 +1,6 @@
 import { type Hex, isQuorateError, type RunLimits, readProgramResult } from "@quorate/core";
 import { pickOptions } from "../internal/check-arguments.ts";
+import { checkOptions } from "../internal/check-options.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
@@ -27,7 +28,6 @@ import type {
   WithTables,
   WithWarnings,
 } from "./job-request.ts";
-import { checkOptions } from "./options.ts";
 import {
   batchOptionsSchema,
   batchSchema,

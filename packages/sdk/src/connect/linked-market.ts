@@ -1,15 +1,15 @@
 // Joins a market by its link, with the checks of `quorate join`.
 import { rpcEndpoints } from "@quorate/chain";
 import type { PublicClient } from "viem";
-import { createNetworkClient } from "../connection/public-client.ts";
+import type { Network, NetworkFile } from "../client/network.ts";
+import { createChainClient } from "../client/public-client.ts";
 import { findAddedQueries } from "../directory/apply-news.ts";
 import { type Directory, getNetworkFile, getRoster } from "../directory/directory.ts";
 import { parseLink } from "../directory/link.ts";
 import { keepPinned, resolveLink, restoreLink } from "../directory/resolve-link.ts";
 import { loadDirectory } from "../directory/saved-directory.ts";
 import { describeUnconfirmed, verifyContracts } from "../directory/verify-contracts.ts";
-import type { RunStore } from "../jobs/storage/run-store.ts";
-import type { Network, NetworkFile } from "../network.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 import { completeNetwork } from "./find-network.ts";
 import { connectDirectory, connectWallet, requireChain, type Wallet } from "./wallet.ts";
 
@@ -31,13 +31,15 @@ export async function joinByLink(
 ): Promise<{ readonly network: Network; readonly directory: Directory }> {
   const { fingerprint } = parseLink(link);
   const saved = await loadDirectory(store, fingerprint);
-  const connect = async (file?: NetworkFile) => {
+  const openReader = async (file?: NetworkFile) => {
     // An endpoint of another chain would say that the market isn't listed.
     if (file !== undefined) await listEndpoints({ ...completeNetwork(file), rpc }, wallet);
     return await connectDirectory({ rpc }, wallet);
   };
   const { directory: found, relays } =
-    saved === undefined ? await resolveLink(link, { connect, warn }) : await restoreLink(link, saved.joined);
+    saved === undefined
+      ? await resolveLink(link, { connect: openReader, warn })
+      : await restoreLink(link, saved.joined);
   const directory = keepPinned(found);
 
   // The link stays the same when the founders add queries, so there's no other one to join with.
@@ -61,7 +63,7 @@ export async function joinByLink(
 /** Each endpoint that responds, so that none can vouch for code that another disputes. */
 async function listEndpoints(network: Network, wallet: Wallet): Promise<readonly (readonly [string, PublicClient])[]> {
   const probing = rpcEndpoints(network.rpc, { limits: network.rpcLimits }).map(async (transport, index) => {
-    const node = createNetworkClient(network, transport);
+    const node = createChainClient(network, transport);
     const chainId = await node.getChainId().catch(() => undefined);
     if (chainId === undefined) return [];
 

@@ -2,13 +2,13 @@ import { programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { describeReport } from "@quorate/tables";
 import type { JobClient } from "../jobs/client.ts";
+import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { findSandboxWarnings } from "../load/package-files.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
-import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
 

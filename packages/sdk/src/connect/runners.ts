@@ -1,6 +1,6 @@
 import { FatalError, isQuorateError } from "@quorate/core";
 import { previewIsolated, previewOwn } from "../load/preview.ts";
-import type { PackageRunner } from "../requester/request/preview-package.ts";
+import type { PackageRunner } from "../programs/preview-package.ts";
 
 /** Runs the caller's own program on this machine. */
 export const run: PackageRunner = (pkg, { signal = new AbortController().signal } = {}) => previewOwn(pkg, signal);

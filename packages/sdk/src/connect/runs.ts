@@ -1,3 +1,4 @@
+import { checkOptions } from "../internal/check-options.ts";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { claim } from "../jobs/engine/claim.ts";
@@ -10,7 +11,6 @@ import type { CanceledRequest } from "../requester/request/cancel-request.ts";
 import type { ConnectionContext } from "./context.ts";
 import type { WithTables, WithWarnings } from "./job-request.ts";
 import { getRunDefaults } from "./jobs.ts";
-import { checkOptions } from "./options.ts";
 import { runIdSchema, runOptionsSchema } from "./request-schema.ts";
 import { readNotes } from "./run-notes.ts";
 

@@ -1,7 +1,7 @@
 import { waitForLock } from "@quorate/core";
 import { sha256, stringToBytes } from "viem";
-import type { RunStore } from "../jobs/storage/run-store.ts";
-import { memorySendingStore, type SendingStore } from "../sending-store.ts";
+import { memorySendingStore, type SendingStore } from "../client/sending-store.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 
 const RETRY_MS = 100;
 

@@ -7,7 +7,7 @@ import { hasPrivateSignatures } from "@quorate/core";
 import { testDomain, testHash } from "@quorate/testkit";
 import { createWalletClient, custom } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";
-import { sealedFiles } from "../internal/sealed-files.ts";
+import { sealedFiles } from "../internal/storage/sealed-files.ts";
 import { deriveStoreSecrets } from "./store-secrets.ts";
 
 const local = privateKeyToAccount(`0x${"11".repeat(32)}`);

@@ -2,8 +2,8 @@ import { hkdfSync } from "node:crypto";
 import { join } from "node:path";
 import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@quorate/core";
 import type { WalletClient } from "viem";
-import type { MarketClient } from "../client.ts";
-import { sealedFiles } from "../internal/sealed-files.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { sealedFiles } from "../internal/storage/sealed-files.ts";
 import { deriveRequesterSecrets } from "../requester/storage/derive-job-keys.ts";
 
 /**

@@ -8,13 +8,13 @@ import {
   type PublicClient,
   type WalletClient,
 } from "viem";
-import type { SigningWallet } from "../client.ts";
-import { createNetworkClient } from "../connection/public-client.ts";
+import { type EthersSigner, fromEthersSigner } from "../client/ethers.ts";
+import type { SigningWallet } from "../client/market-client.ts";
+import type { Network } from "../client/network.ts";
+import { createChainClient } from "../client/public-client.ts";
+import type { AnyWalletClient } from "../client/viem-clients.ts";
 import { createDirectoryReader } from "../directory/reader.ts";
-import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
 import { read } from "../internal/reading/read.ts";
-import type { Network } from "../network.ts";
-import type { AnyWalletClient } from "../viem-clients.ts";
 import { getRpcSignal } from "./rpc-signal.ts";
 
 /** A viem wallet client with an account, a viem account, or an ethers v6 signer. */
@@ -45,7 +45,7 @@ export async function connectWallet(
       : own && custom(own, { retryCount: 0 });
   if (transport === undefined) throw endpointMissing();
 
-  const publicClient = createNetworkClient(network, transport);
+  const publicClient = createChainClient(network, transport);
   requireChain("RPC endpoint", await getChainId(publicClient, "RPC endpoint"), chainId);
   if ((await read(publicClient.getCode({ address: market }))) === undefined)
     throw new FatalError(

@@ -2,11 +2,11 @@
 import { TEST_CHAINS } from "@quorate/chain";
 import type { Hex } from "@quorate/core";
 import { isAddressEqual } from "viem";
-import type { MarketClient } from "../client.ts";
-import { testVerifierHashes } from "../generated/builds.ts";
-import { getSharedSettings, type NetworkFile, parseNetworkFile } from "../network.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { getSharedSettings, type NetworkFile, parseNetworkFile } from "../client/network.ts";
 import { addNewerKeys } from "../queries/replaced-verifier.ts";
 import { readJsonDocument, toDocument } from "./contract.ts";
+import { testVerifierHashes } from "./generated/builds.ts";
 
 /** The document that turns one network file into another. Verification keys are large, so it only has the new ones. */
 export function toAmendment(before: NetworkFile, after: NetworkFile): Hex {

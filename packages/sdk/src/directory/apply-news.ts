@@ -1,7 +1,7 @@
 // What a newer directory changes for a member: its servers, verifiers and founders, and never its contracts.
 
 import { isDeepStrictEqual } from "node:util";
-import type { Network, NetworkFile } from "../network.ts";
+import type { Network, NetworkFile } from "../client/network.ts";
 import { addNewerKeys } from "../queries/replaced-verifier.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { type Directory, followServers, getNetworkFile, getRoster, listAdmitted } from "./directory.ts";

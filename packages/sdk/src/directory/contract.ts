@@ -2,9 +2,9 @@
 import { marketDirectoryAbi } from "@quorate/abi";
 import { type Address, canonicalJson, type Hex, RetryableError } from "@quorate/core";
 import { decodeAbiParameters, encodeAbiParameters, getAbiItem, hexToString, sha256, slice, stringToHex } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { FoundingProvider } from "../client/network.ts";
 import { read } from "../internal/reading/read.ts";
-import type { FoundingProvider } from "../network.ts";
 
 /** The address of `MarketDirectory` on every chain. */
 export const MARKET_DIRECTORY: Address = "0xC9C315F922617089AeC2A7AEb3Eb2C6182437546";

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Address } from "@quorate/core";
 import { getContractAddress, isAddressEqual, type LocalAccount, verifyTypedData } from "viem";
-import { parseNetworkFile } from "../network.ts";
+import { parseNetworkFile } from "../client/network.ts";
 import { type Deployment, getNextSequence, toTypedData } from "./directory.ts";
 
 /** Signs a deployment that replaces `previous`. An unchanged one stays, and so does its link. */

@@ -11,7 +11,7 @@ import {
 } from "@quorate/core";
 import { isAddressEqual, type LocalAccount, type TypedDataDefinition, verifyTypedData } from "viem";
 import * as z from "zod";
-import { type FoundingProvider, NETWORK_NAME, type NetworkFile, parseNetworkFile } from "../network.ts";
+import { type FoundingProvider, NETWORK_NAME, type NetworkFile, parseNetworkFile } from "../client/network.ts";
 import { type Listing, listingSchema } from "./listing.ts";
 import { isOrigin, keepReachable, replaceServers } from "./urls.ts";
 

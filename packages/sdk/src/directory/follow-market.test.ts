@@ -4,14 +4,14 @@ import { pause } from "@quorate/core";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, custom, getContractAddress, type Hex, numberToHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { testVerifierHashes } from "../generated/builds.ts";
-import { memoryRunStore } from "../jobs/storage/run-store.ts";
-import { networkSchema } from "../network.ts";
+import { networkSchema } from "../client/network.ts";
+import { memoryRunStore } from "../internal/storage/run-store.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
 import { describeNews, findAddedQueries, type Membership } from "./apply-news.ts";
 import { signDeployment } from "./deployment.ts";
 import { type Directory, signStatement } from "./directory.ts";
 import { followMarket, type Market } from "./follow-market.ts";
+import { testVerifierHashes } from "./generated/builds.ts";
 import { formatLink } from "./link.ts";
 import { resolveLink, restoreLink } from "./resolve-link.ts";
 

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { Mutex } from "@quorate/core";
-import type { MarketClient } from "../client.ts";
-import type { RunStore } from "../jobs/storage/run-store.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { Network } from "../client/network.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 import { mergeCopy } from "../legacy/signed-directory.ts";
-import type { Network } from "../network.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { describeNews, type Membership, updateNetwork, updateTrust } from "./apply-news.ts";
 import { type Directory, listMembers } from "./directory.ts";

@@ -2,7 +2,6 @@
 
 export { openDirectoryStore } from "../connect/directory-store.ts";
 export { readMarketFile } from "../connect/joined-market.ts";
-export { testTokenBuild } from "../generated/builds.ts";
 export { CREATE2_PROXY, deploySingleton } from "../internal/sending/deploy-singleton.ts";
 export { sendCall } from "../internal/sending/send-call.ts";
 export { jobOrdersV1Build } from "../legacy/job-orders-v1.ts";
@@ -48,6 +47,7 @@ export {
 } from "./directory.ts";
 export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
 export { followMarket, type Market } from "./follow-market.ts";
+export { testTokenBuild } from "./generated/builds.ts";
 export { formatLink, getFingerprint, parseLink, parseOrigin } from "./link.ts";
 export { cleanFounders, type Listing, pickLater } from "./listing.ts";
 export { directoryCalls, type Proposal, readIsHandedOver, readProposals, readServer, readVotes } from "./proposals.ts";

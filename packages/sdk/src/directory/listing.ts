@@ -1,7 +1,7 @@
 // A market's entry in the `MarketDirectory` contract, as members keep it.
 import { type Address, addressSetting, foundingProvidersSetting, type Hex } from "@quorate/core";
 import * as z from "zod";
-import type { FoundingProvider } from "../network.ts";
+import type { FoundingProvider } from "../client/network.ts";
 
 /** A market's founders, servers and keys, as read from its chain. */
 export type Listing = {

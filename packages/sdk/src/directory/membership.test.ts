@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { memoryRunStore } from "../jobs/storage/run-store.ts";
-import { networkSchema } from "../network.ts";
+import { networkSchema } from "../client/network.ts";
+import { memoryRunStore } from "../internal/storage/run-store.ts";
 import {
   buildDirectory,
   buildListing,

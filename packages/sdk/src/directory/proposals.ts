@@ -2,10 +2,10 @@
 import { marketDirectoryAbi as abi } from "@quorate/abi";
 import type { Address, Hex } from "@quorate/core";
 import { encodeFunctionData } from "viem";
-import type { EncodedCall } from "../actions/types.ts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { NetworkFile } from "../client/network.ts";
 import { read } from "../internal/reading/read.ts";
-import type { NetworkFile } from "../network.ts";
+import type { EncodedCall } from "../internal/sending/types.ts";
 import { applyAmendments } from "./amendments.ts";
 import { directoryContract, MARKET_DIRECTORY, readRoster, toDocument, type VotedRoster } from "./contract.ts";
 import type { Deployment } from "./directory.ts";

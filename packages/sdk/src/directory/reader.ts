@@ -1,6 +1,6 @@
 import { rpcTransport } from "@quorate/chain";
 import { createPublicClient, type PublicClient } from "viem";
-import type { Network } from "../network.ts";
+import type { Network } from "../client/network.ts";
 
 /** Connects to a member's endpoints, which may be all that it knows of the chain. Nothing is sent yet. */
 export function createDirectoryReader(

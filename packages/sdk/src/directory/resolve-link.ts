@@ -1,6 +1,6 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import type { PublicClient } from "viem";
-import { type NetworkFile, parseNetworkFile } from "../network.ts";
+import { type NetworkFile, parseNetworkFile } from "../client/network.ts";
 import { getListedSettings, hasUnsafeKeys } from "./amendments.ts";
 import { readJsonDocument } from "./contract.ts";
 import { isAuthentic } from "./deployment.ts";

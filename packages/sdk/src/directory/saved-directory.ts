@@ -1,7 +1,7 @@
 // What a follower has learned, for its next start and for other processes.
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
-import type { RunStore } from "../jobs/storage/run-store.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 import { type Directory, directorySchema } from "./directory.ts";
 import { getFingerprint } from "./link.ts";
 

@@ -1,7 +1,7 @@
 // Which reading of the chain replaces the listing that a member has.
 import type { QuorumReadResult } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
 import type { Listing } from "./listing.ts";
 import { readListing } from "./read-listing.ts";

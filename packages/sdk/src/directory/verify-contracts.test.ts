@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { jobMarketArtifact, jobOrdersArtifact, poseidon2Artifact, queryMarketArtifact } from "@quorate/abi/artifacts";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type Address, BaseError, concatHex, type Hex, keccak256, type PublicClient, toHex } from "viem";
-import type { Network } from "../network.ts";
+import type { Network } from "../client/network.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
 import { describeUnconfirmed, MARKET_WINDOWS, verifyContracts } from "./verify-contracts.ts";
 

@@ -2,10 +2,10 @@ import { jobOrdersAbi } from "@quorate/abi";
 import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause } from "@quorate/core";
 import { BaseError, isAddressEqual, keccak256, type PublicClient } from "viem";
-import { jobMarketBuild, jobOrdersBuild, poseidonBuild, queryMarketBuild } from "../generated/builds.ts";
+import type { Network } from "../client/network.ts";
 import { jobOrdersV1Build } from "../legacy/job-orders-v1.ts";
-import type { Network } from "../network.ts";
 import { deploysBuild, matchesBuild } from "./build.ts";
+import { jobMarketBuild, jobOrdersBuild, poseidonBuild, queryMarketBuild } from "./generated/builds.ts";
 
 /** The market's minimum and maximum window in seconds: the widest range that the contracts allow on a real chain. */
 export const MARKET_WINDOWS = [300, 604_800] as const;

@@ -1,7 +1,7 @@
 import { getChainTimeouts, quorumRead } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { DrawId, SeedSource } from "@quorate/programs";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { findConfirmedBlock } from "../internal/reading/confirmed-block.ts";
 import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";
 import { getBlockHead } from "../internal/reading/head.ts";

@@ -1,7 +1,7 @@
 import { FatalError, type Package, programHashOf, RetryableError } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { checkDraw, drawnByBlock } from "./check-draw.ts";
 import { toFixedDraw } from "./to-fixed-draw.ts";
 import { verifyDraw } from "./verify-draw.ts";

@@ -3,7 +3,7 @@ import { isLocalChain } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import type { DrawId, FixedDraw } from "@quorate/programs";
 import { encodeFunctionData } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
 import { untilMined } from "../internal/sending/until-mined.ts";
 import { type Beacon, getBeacons } from "./beacons.ts";

@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import type { Hex } from "viem";
-import type { ReadErrorType, WriteErrorCode, WriteOptions } from "../actions/types.ts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { CREATE2_PROXY, deploySingleton } from "../internal/sending/deploy-singleton.ts";
+import type { ReadErrorType, WriteErrorCode, WriteOptions } from "../internal/sending/types.ts";
 import { DRAW_REGISTRY } from "./registry.ts";
 
 /** Creation code of `contracts/DrawRegistry.sol`. Frozen, because the registry's address follows from it. */

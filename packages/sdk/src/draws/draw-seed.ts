@@ -2,7 +2,7 @@ import { isLocalChain } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
 import { type DrawId, type FixedDraw, formatSeedSource } from "@quorate/programs";
 import { sha256, stringToHex } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { awaitBlock, awaitRound } from "./await-seed.ts";
 import { commitDraw } from "./commit-draw.ts";

@@ -2,19 +2,19 @@ import { FatalError, silentLogger, systemClock } from "@quorate/core";
 import { drawNote, type FixedDraw } from "@quorate/programs";
 import { type Address, type Hex, sha256, stringToHex } from "viem";
 import * as z from "zod";
-import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
-import type { MarketClient } from "../client.ts";
+import { sendJournaled } from "../actions/paying/pay-and-send.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import type { SendingStore } from "../client/sending-store.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { read } from "../internal/reading/read.ts";
 import { findReceipt } from "../internal/sending/find-receipt.ts";
 import { findMinedByNonce } from "../internal/sending/is-replaced.ts";
 import { locateJournal } from "../internal/sending/nonce-lock.ts";
-import { sendJournaled } from "../internal/sending/pay-and-send.ts";
 import { resolvePending } from "../internal/sending/resolve-pending.ts";
 import { NOTE_ADDRESS, requireAccount } from "../internal/sending/send-call.ts";
 import type { SendProgress } from "../internal/sending/send-journal.ts";
+import type { ReadErrorType, WriteErrorCode } from "../internal/sending/types.ts";
 import { untilMined } from "../internal/sending/until-mined.ts";
-import type { SendingStore } from "../sending-store.ts";
 
 /** Parameters of {@link fixDraw}. */
 export type FixDrawParameters = {

@@ -2,11 +2,11 @@ import { quorumRead } from "@quorate/chain";
 import { pause } from "@quorate/core";
 import { DRAW_LATER, drawSource } from "@quorate/programs";
 import type { Hex } from "viem";
-import type { ReadErrorType } from "../actions/types.ts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { findConfirmedBlock } from "../internal/reading/confirmed-block.ts";
 import { read } from "../internal/reading/read.ts";
 import { findReceipt } from "../internal/sending/find-receipt.ts";
+import type { ReadErrorType } from "../internal/sending/types.ts";
 
 /** Parameters of {@link readDraw}. */
 export type ReadDrawParameters = {

@@ -2,7 +2,7 @@ import { isQuorateError, untilAborted } from "@quorate/core";
 import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
 import type { Address } from "viem";
 import { type CertificateWording, certificateWording } from "../certificates/wording.ts";
-import type { AnyPublicClient } from "../viem-clients.ts";
+import type { AnyPublicClient } from "../client/viem-clients.ts";
 import { isSurelyAfter, parseNotBefore } from "./not-before.ts";
 
 /** Parameters of {@link verifyDraw}. */

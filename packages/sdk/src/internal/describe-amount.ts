@@ -1,5 +1,5 @@
 import type { Address } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 
 /** Writes an amount for a message: in whole tokens if the client knows the token. */
 export function describeAmount(client: MarketClient, amount: bigint, token: Address): string {

@@ -1,7 +1,12 @@
+import type { RunStore } from "../internal/storage/run-store.ts";
+import type { PackageRunner } from "../programs/preview-package.ts";
 import type { RequesterContext } from "../requester/context.ts";
-import { bindRequester, createContext, type Requester, type RequesterOptions } from "../requester/create-requester.ts";
-import type { PackageRunner } from "../requester/request/preview-package.ts";
-import type { RunStore } from "./storage/run-store.ts";
+import {
+  bindRequester,
+  createRequesterContext,
+  type Requester,
+  type RequesterOptions,
+} from "../requester/create-requester.ts";
 
 /** Options of {@link createJobClient}. */
 export type JobClientOptions = RequesterOptions & {
@@ -26,15 +31,15 @@ const contexts = new WeakMap<JobClient, RequesterContext>();
 
 /** Creates the client that `runJob` and the other workflows take. Keep it: its calls share one queue. */
 export function createJobClient(options: JobClientOptions): JobClient {
-  const context = createContext(options);
+  const context = createRequesterContext(options);
   const client = { ...options, requester: bindRequester(context, options) };
   contexts.set(client, context);
   return client;
 }
 
 /** What the single steps take. A copy of a client may have other settings, so it gets its own. */
-export function getContext(client: JobClient): RequesterContext {
-  const context = contexts.get(client) ?? createContext(client);
+export function getRequesterContext(client: JobClient): RequesterContext {
+  const context = contexts.get(client) ?? createRequesterContext(client);
   contexts.set(client, context);
   return context;
 }

@@ -2,14 +2,14 @@ import { blocksOf, isQuorateError, RetryableError, sealAad, sealTo, systemClock,
 import { signEnvelope } from "@quorate/wire";
 import type { Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { getMarketDomain } from "../client.ts";
+import { getMarketDomain } from "../client/market-client.ts";
 import { explain } from "../requester/context.ts";
 import type { JobResult } from "../requester/results/deliveries.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import type { JobView } from "../requester/tracking/job-view.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import type { WatchJobOptions } from "../requester/tracking/watch-job.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verify-job.ts";
 
@@ -42,7 +42,7 @@ export async function getJobResult(
   const { requester } = client;
   const { signal, onEvent, onWait, deliveryTimeoutMs: timeoutMs, local = {}, redelivery = true } = options;
   const call = signal ? { signal } : {};
-  const record = await requireRecord(getContext(client), jobId);
+  const record = await requireRecord(getRequesterContext(client), jobId);
   const verified = record.localVote !== undefined;
 
   // A caller that sets a timeout for the delivery wants one.
@@ -65,7 +65,7 @@ export async function getJobResult(
     if (outcome !== "result" || local.result?.kind !== "ok" || resultHash === undefined) throw error;
 
     // A local run that wasn't counted against the providers can differ from their result.
-    const { localVote } = await requireRecord(getContext(client), jobId);
+    const { localVote } = await requireRecord(getRequesterContext(client), jobId);
     if (localVote?.resultHash !== resultHash) throw error;
 
     const bytes = local.result.output;

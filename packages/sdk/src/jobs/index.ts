@@ -1,4 +1,11 @@
-export { fetchOriginsForRun, type RunOrigins } from "../origins/fetch-for-run.ts";
+export { browserRunStore } from "../internal/storage/browser-run-store.ts";
+export {
+  /** @deprecated Only meant for the command line and the web app. */
+  checkRunKey,
+  memoryRunStore,
+  type RunStore,
+  type Unlock,
+} from "../internal/storage/run-store.ts";
 export {
   type GatheredOffers,
   type GatherOffersOptions,
@@ -45,6 +52,7 @@ export { createJobClient, type JobClient, type JobClientOptions } from "./client
 export { type CollectResultOptions, collectResult } from "./collect-result.ts";
 export { type JobEnding, listEndings } from "./endings.ts";
 export { DEFAULT_SAMPLE_RATE } from "./engine/sample.ts";
+export { fetchOriginsForRun, type RunOrigins } from "./fetch-origins-for-run.ts";
 export { type CheckedResult, type GetJobResultOptions, getJobResult, waitForSettlement } from "./get-job-result.ts";
 export { type AutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";
 export { openRequestedJob } from "./open-requested-job.ts";
@@ -85,7 +93,6 @@ export {
   type SeriesOutput,
   type SeriesParameters,
 } from "./series/run-series.ts";
-export { browserRunStore } from "./storage/browser-run-store.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   RUN_PREFIX,
@@ -97,13 +104,6 @@ export {
   /** @deprecated Only meant for the command line and the web app. */
   parseRun,
 } from "./storage/run-record.ts";
-export {
-  /** @deprecated Only meant for the command line and the web app. */
-  checkRunKey,
-  memoryRunStore,
-  type RunStore,
-  type Unlock,
-} from "./storage/run-store.ts";
 export type { PeriodState, SeriesState, SeriesStore } from "./storage/series-store.ts";
 export type {
   AttemptOutcome,

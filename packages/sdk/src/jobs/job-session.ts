@@ -1,12 +1,12 @@
 import { RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { mayBeBrowserFault } from "../internal/browser-fault.ts";
+import type { PreparedPackage } from "../programs/make-package.ts";
 import { getMaxEscrow } from "../requester/request/build-request.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";
-import type { PreparedPackage } from "../requester/request/make-package.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { createSession, type Session, type Work } from "./engine/session.ts";
 import { type Attempt, getCurrent, type RunState } from "./engine/state.ts";
@@ -108,7 +108,7 @@ async function prepareAgain(
   local: LocalState,
   { signal, onEvent }: RunOptions,
 ): Promise<PreparedPackage> {
-  const context = getContext(client);
+  const context = getRequesterContext(client);
   const { localVote } = await requireRecord(context, jobId);
   local.package ??= await fetchWholePackage(client, jobId, signal);
 

@@ -14,11 +14,11 @@ import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
 import { mayBeBrowserFault } from "../internal/browser-fault.ts";
 import { describeFailure } from "../internal/describe-failure.ts";
-import { previewPackage } from "../requester/request/preview-package.ts";
+import { previewPackage } from "../programs/preview-package.ts";
 import { hashLocalResult } from "../requester/results/result-hash.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import { updateRecord } from "../requester/storage/update-record.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import { type FittedRun, isSameLimits } from "./fit-limits.ts";
 
 type Host = { readonly navigator?: { readonly hardwareConcurrency: number } };
@@ -103,7 +103,7 @@ export async function saveLocalVote(
       : { outcome: Outcome.Failed, resultHash: resultHashOf(resultKey, encodeFailure(result)) };
   if (localVote.resultHash !== settledHash && mayBeBrowserFault(result)) return record;
 
-  return updateRecord(getContext(client), record.jobId, (current) => ({ ...current, localVote }));
+  return updateRecord(getRequesterContext(client), record.jobId, (current) => ({ ...current, localVote }));
 }
 
 /**

@@ -1,7 +1,7 @@
 import { FatalError, utf8 } from "@quorate/core";
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
 import { encodeFiles } from "../internal/encode-files.ts";
-import type { MakePackageParameters } from "../requester/request/make-package.ts";
+import type { MakePackageParameters } from "../programs/make-package.ts";
 import { type LimitOptions, resolveLimits } from "./limits.ts";
 import type { RunParameters } from "./types.ts";
 

@@ -1,7 +1,7 @@
 import type { Package } from "@quorate/core";
 import { uniqueAddresses } from "../requester/offers/gather-offers.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import type { JobCall } from "./engine/match-run.ts";
 import { saveState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getFirstJob, lowerLimits, type RunState } from "./engine/state.ts";
@@ -44,7 +44,7 @@ export async function resumeSession(
     label,
     localVote,
     welcomeNewcomers = false,
-  } = await requireRecord(getContext(client), getFirstJob(state));
+  } = await requireRecord(getRequesterContext(client), getFirstJob(state));
   const job = { state, options: { ...getRequestOptions(request), welcomeNewcomers }, label };
 
   const { engine, limits } = requirements;
@@ -63,13 +63,13 @@ export async function resumeSession(
 async function needsLocalRun(client: JobClient, saved: RunState, { localRun }: JobCall): Promise<boolean> {
   if (localRun === false || saved.finishedAt !== undefined) return false;
 
-  const { localVote } = await requireRecord(getContext(client), getFirstJob(saved));
+  const { localVote } = await requireRecord(getRequesterContext(client), getFirstJob(saved));
   return localVote === undefined;
 }
 
 /** A later call can lower a paid run's limits and exclude more providers. */
 async function applyLaterCall(client: JobClient, saved: RunState, draft: JobCall, call: RunOptions): Promise<void> {
-  const { request } = await requireRecord(getContext(client), getFirstJob(saved));
+  const { request } = await requireRecord(getRequesterContext(client), getFirstJob(saved));
   const options = { ...draft.options, priceCeiling: draft.options.priceCeiling ?? request.priceCeiling };
   lowerLimits(saved, resolveRunTerms(await addFees(client, { ...draft, options }, 1, request)));
 

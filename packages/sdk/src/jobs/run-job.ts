@@ -1,11 +1,12 @@
 import type { Hex } from "viem";
 import { checkArguments, pickOptions } from "../internal/check-arguments.ts";
 import { encodeFiles, toPackage } from "../internal/encode-files.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 import { resolveVia } from "../requester/payment/resolve-via.ts";
 import { readPaymentStatus } from "../requester/payment/unpaid.ts";
 import { assertNotCanceled } from "../requester/storage/update-record.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import { requireFunds } from "./engine/checks.ts";
 import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
 import { hasPackage, identifyDraft } from "./engine/match-run.ts";
@@ -25,7 +26,6 @@ import { repeatSession, resumeSession } from "./resume-session.ts";
 import { getRuntime } from "./runtime.ts";
 import { indexCall } from "./storage/run-index.ts";
 import { findRun } from "./storage/run-record.ts";
-import type { RunStore } from "./storage/run-store.ts";
 import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
 
@@ -61,7 +61,7 @@ export async function runDraft(client: JobClient, given: JobDraft, options: RunO
   const jobId = await draft.hooks?.findEarlierJob?.(toPackage(draft.package));
   if (jobId === undefined) return withJob(client, draft, call, (session) => finishJob(session, options));
 
-  const run = toRun(adoptJob(await requireRecord(getContext(client), jobId)));
+  const run = toRun(adoptJob(await requireRecord(getRequesterContext(client), jobId)));
   options.onEvent?.({ type: "resumed", jobId, run });
   return resumeRun(client, jobId, { ...options, verify: draft.localRun !== false });
 }
@@ -94,7 +94,7 @@ export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptio
   checkArguments("resumeRun", { options: [options, RUN_OPTIONS] });
 
   options.signal?.throwIfAborted();
-  const adopted = adoptJob(await requireRecord(getContext(client), jobId));
+  const adopted = adoptJob(await requireRecord(getRequesterContext(client), jobId));
   const { key } = (await findRun(client.runStore, jobId)) ?? adopted;
 
   const unlock = await requireLock(client, key);
@@ -120,7 +120,7 @@ export async function isUnpaid(
   marginS = 0,
 ): Promise<boolean> {
   if (end !== undefined) return false;
-  return (await readPaymentStatus(getContext(client), jobId, { signal, marginS })).isUnpaid;
+  return (await readPaymentStatus(getRequesterContext(client), jobId, { signal, marginS })).isUnpaid;
 }
 
 /** Finds or prepares a draft's run, and holds its lock while `use` runs with it. */

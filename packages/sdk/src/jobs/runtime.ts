@@ -1,9 +1,9 @@
 import { type Hex, waitForLock } from "@quorate/core";
+import type { Unlock } from "../internal/storage/run-store.ts";
 import type { RequesterContext } from "../requester/context.ts";
 import { type JobLock, JobOpener, type OnCanceled } from "../requester/payment/job-opener.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import { recordJobEnd } from "./pricing/daily-ledger.ts";
-import type { Unlock } from "./storage/run-store.ts";
 
 /** What the calls on one client share. */
 export type ClientRuntime = { readonly context: RequesterContext; readonly opener: JobOpener };
@@ -14,7 +14,7 @@ const openers = new WeakMap<JobClient, JobOpener>();
 
 /** The queue is created on first use, so that a page that only watches jobs doesn't load it. */
 export function getRuntime(client: JobClient): ClientRuntime {
-  const context = getContext(client);
+  const context = getRequesterContext(client);
   const lockJob: JobLock = (jobId, signal) => waitForLock(() => tryPaymentLock(client, jobId), LOCK_POLL_MS, signal);
   const onCanceled: OnCanceled = (jobId, signal) => recordJobEnd(client, jobId, "canceled", signal);
 

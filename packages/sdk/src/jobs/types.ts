@@ -1,11 +1,11 @@
 import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
+import type { MakePackageParameters } from "../programs/make-package.ts";
 import type { DiagnoseOffersOptions } from "../requester/offers/diagnose-offers.ts";
 import type { ReceivedOffer } from "../requester/offers/examine-offer.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "../requester/payment/open-selected-job.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";
-import type { MakePackageParameters } from "../requester/request/make-package.ts";
 import type { PublishVia } from "../requester/request/publish.ts";
 import type { ChainWait } from "../requester/results/wait-for-finality.ts";
 import type { JobView } from "../requester/tracking/job-view.ts";

@@ -5,7 +5,7 @@ import { explain } from "../requester/context.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import type { JobView } from "../requester/tracking/job-view.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
-import { getContext, type JobClient } from "./client.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
 import { needsSecondPanel } from "./second-panel.ts";
 import type { AttemptOutcome, RunAttempt, RunOptions } from "./types.ts";
@@ -34,7 +34,7 @@ export async function verifyJob(
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
   const settledHash = view.tally[0]?.resultHash;
-  let record = await requireRecord(getContext(client), jobId);
+  let record = await requireRecord(getRequesterContext(client), jobId);
 
   const compute = async (runner: JobClient["run"]): Promise<boolean> => {
     const result = await tryRun({ ...client, run: runner }, jobId, local, signal);

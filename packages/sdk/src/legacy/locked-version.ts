@@ -1,14 +1,14 @@
 import type { Package } from "@quorate/core";
 import { programHashOf } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { getBeacons } from "../draws/beacons.ts";
 import { type DrawSeedParameters, getDrawId } from "../draws/draw-seed.ts";
 import { findNotedProgram } from "../draws/fix-draw.ts";
 import { getDrawDigest, readCommitment } from "../draws/registry.ts";
+import { getSeedSettings } from "../draws/seed-placeholders.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
-import { getSeedSettings } from "../load/seed-placeholders.ts";
 import { toPreviousVersion } from "./previous-version.ts";
 
 /**

@@ -1,8 +1,8 @@
 // Former names of the main entry.
 
-import { getMarketDomain } from "../client.ts";
+import { getMarketDomain } from "../client/market-client.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
-import { getRevertData } from "../errors.ts";
+import { getRevertData } from "../errors/errors.ts";
 import type { KeeperFallback } from "../requester/context.ts";
 import { filterTrusted } from "../requester/offers/list-providers.ts";
 import { completeJobOptions, getMaxEscrow } from "../requester/request/build-request.ts";

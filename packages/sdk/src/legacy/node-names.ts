@@ -1,7 +1,7 @@
 // Former names of `sdk/node`.
 
+import { type DrawnSeed, getSeedSettings, withDrawnSeed } from "../draws/seed-placeholders.ts";
 import { previewIsolated } from "../load/preview.ts";
-import { type DrawnSeed, getSeedSettings, withDrawnSeed } from "../load/seed-placeholders.ts";
 import { type AmbiguityOptions, describeAmbiguity, resolveAmbiguities } from "../load/table-ambiguities.ts";
 
 /** @deprecated Use {@link previewIsolated}. */

@@ -1,11 +1,11 @@
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import type { LoadedWork, WithFrontEnd } from "../connect/front-end.ts";
 import type { JobRequest } from "../connect/job-request.ts";
 import type { DrawSeedParameters } from "../draws/draw-seed.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { JobClient } from "../jobs/client.ts";
+import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
-import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
 import { findLockedPackage, isLockedAs } from "./locked-version.ts";
 import { loadReleasedPackages } from "./released-packages.ts";
 

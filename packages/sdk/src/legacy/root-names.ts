@@ -378,6 +378,12 @@ export {
 } from "../actions/publish-root.ts";
 export {
   /** @deprecated Import it from `quorate/sdk/actions`. */
+  decodeQueryMarketLog,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  type QueryMarketEvent,
+} from "../actions/query-logs.ts";
+export {
+  /** @deprecated Import it from `quorate/sdk/actions`. */
   type ReadAnswerErrorType,
   /** @deprecated Import it from `quorate/sdk/actions`. */
   type ReadAnswerParameters,
@@ -510,6 +516,16 @@ export {
 } from "../actions/revoke-root.ts";
 export {
   /** @deprecated Import it from `quorate/sdk/actions`. */
+  type CreateSafeBatchParameters,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  createSafeBatch,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  type SafeBatch,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  type SafeBatchTransaction,
+} from "../actions/safe-batch.ts";
+export {
+  /** @deprecated Import it from `quorate/sdk/actions`. */
   encodeSendGasMoney,
   /** @deprecated Import it from `quorate/sdk/actions`. */
   type SendGasMoneyErrorType,
@@ -568,24 +584,6 @@ export {
   /** @deprecated Import it from `quorate/sdk/actions`. */
   signPermit,
 } from "../actions/sign-permit.ts";
-export type {
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  CallOrCreation,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  Encodable,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  EncodedCall,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  ReadErrorType,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  SignedTransaction,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  WriteErrorCode,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  WriteOptions,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  WriteResult,
-} from "../actions/types.ts";
 export {
   /** @deprecated Import it from `quorate/sdk/actions`. */
   type VerifyResultErrorType,
@@ -734,8 +732,30 @@ export {
 } from "../draws/verify-draw.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
+  MAX_LABEL,
+} from "../internal/schemas.ts";
+export {
+  /** @deprecated Only meant for the command line and the web app. */
   findMinedByNonce,
 } from "../internal/sending/is-replaced.ts";
+export type {
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  CallOrCreation,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  Encodable,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  EncodedCall,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  ReadErrorType,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  SignedTransaction,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  WriteErrorCode,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  WriteOptions,
+  /** @deprecated Import it from `quorate/sdk/actions`. */
+  WriteResult,
+} from "../internal/sending/types.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   isDeclinedByUser,
@@ -797,11 +817,21 @@ export {
   hasOrigins,
 } from "../origins/variables.ts";
 export {
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  decodeQueryMarketLog,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  type QueryMarketEvent,
-} from "../query-logs.ts";
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  type MakePackageParameters,
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  makePackage,
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  type PackageMaker,
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  type PreparedPackage,
+} from "../programs/make-package.ts";
+export {
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  type PackageRunner,
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  previewPackage,
+} from "../programs/preview-package.ts";
 export type {
   /** @deprecated Import it from `quorate/sdk/steps`. */
   KeeperFallback,
@@ -880,36 +910,12 @@ export type {
 } from "../requester/request/job-options.ts";
 export {
   /** @deprecated Import it from `quorate/sdk/steps`. */
-  type MakePackageParameters,
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  makePackage,
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  type PackageMaker,
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  type PreparedPackage,
-} from "../requester/request/make-package.ts";
-export type {
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  MapOptions,
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  MapParameters,
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  MappedJob,
-} from "../requester/request/map-tasks.ts";
-export {
-  /** @deprecated Import it from `quorate/sdk/steps`. */
   hitLimit,
   /** @deprecated Import it from `quorate/sdk/steps`. */
   type MeasuredLimits,
   /** @deprecated Import it from `quorate/sdk/steps`. */
   measureLimits,
 } from "../requester/request/measure-limits.ts";
-export {
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  type PackageRunner,
-  /** @deprecated Import it from `quorate/sdk/steps`. */
-  previewPackage,
-} from "../requester/request/preview-package.ts";
 export type {
   /** @deprecated Import it from `quorate/sdk/steps`. */
   PublishVia,
@@ -971,8 +977,6 @@ export {
   encodeJobRecord,
   /** @deprecated Import it from `quorate/sdk/steps`. */
   type JobRecord,
-  /** @deprecated Only meant for the command line and the web app. */
-  MAX_LABEL,
   /** @deprecated Import it from `quorate/sdk/steps`. */
   type SentTransaction,
   /** @deprecated Import it from `quorate/sdk/steps`. */
@@ -1016,16 +1020,6 @@ export {
   /** @deprecated Import it from `quorate/sdk/certificates`. */
   hashRules,
 } from "../rules/hash-rules.ts";
-export {
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  type CreateSafeBatchParameters,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  createSafeBatch,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  type SafeBatch,
-  /** @deprecated Import it from `quorate/sdk/actions`. */
-  type SafeBatchTransaction,
-} from "../safe-batch.ts";
 export {
   /** @deprecated Import it from `quorate/sdk/steps`. */
   buildHistory,
@@ -1084,6 +1078,14 @@ export {
   /** @deprecated Import it from `quorate/sdk/steps`. */
   type UnchosenOffer,
 } from "../trust/select-offers.ts";
+export type {
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  MapOptions,
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  MapParameters,
+  /** @deprecated Import it from `quorate/sdk/steps`. */
+  MappedJob,
+} from "./map-tasks.ts";
 export type {
   HelpView,
   JobWishes,

@@ -1,13 +1,13 @@
 import { basename } from "node:path";
 import { FatalError, isSafeFileName } from "@quorate/core";
 import { argumentsOf, extraFiles, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
+import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { requireHolders } from "../origins/require-holders.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
 import { renameFiles } from "./file-names.ts";
 import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
-import { PLACEHOLDERS } from "./seed-placeholders.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
 

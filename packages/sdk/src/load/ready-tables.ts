@@ -19,11 +19,11 @@ import {
   requireTableSize,
   reviewMapping,
 } from "@quorate/tables";
+import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { getFormatOptions } from "../tables/record.ts";
 import { encodeTableRecord, type PreparedFile } from "../tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
 import { checkSavedEncoding } from "./saved-encoding.ts";
-import { PLACEHOLDERS } from "./seed-placeholders.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
 import { resolveTableOptions } from "./table-options.ts";

@@ -32,8 +32,8 @@ import {
   type ShownPackage,
 } from "../certificates/certificate.ts";
 import { listShownShared, showPackage } from "../certificates/show-package.ts";
+import type { PreparedPackage } from "../programs/make-package.ts";
 import { buildRequest } from "../requester/request/build-request.ts";
-import type { PreparedPackage } from "../requester/request/make-package.ts";
 
 /** Options for a mock certificate. */
 export type MockCertificateOptions = {

@@ -1,7 +1,7 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import { type Address, decodeEventLog, encodeEventTopics, type Hex, hexToBytes } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 import { findLogsFromTime } from "./find-logs-from-time.ts";
 import { getProgramId, type OrderProgram, type ProgramFile, parseProgramFiles } from "./program.ts";

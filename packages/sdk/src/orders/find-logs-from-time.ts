@@ -1,5 +1,5 @@
 import type { Address, Hex } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";
 import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
 import { getBlockHead } from "../internal/reading/head.ts";

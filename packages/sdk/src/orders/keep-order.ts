@@ -3,7 +3,7 @@ import { getBackoffMs, isQuorateError, pause, type Request, RetryableError, term
 import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../actions/get-job.ts";
 import { encodeSettleJob } from "../actions/settle-job.ts";
-import { ContractRefused } from "../errors.ts";
+import { ContractRefused } from "../errors/errors.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { type BlockHead, getBlockHead } from "../internal/reading/head.ts";
 import { read } from "../internal/reading/read.ts";

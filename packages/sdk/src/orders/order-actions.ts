@@ -9,11 +9,11 @@ import {
   sha256,
 } from "viem";
 import { requireTokens } from "../actions/deposit.ts";
-import type { EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
-import type { MarketClient } from "../client.ts";
+import { getApprovalCalls } from "../actions/paying/pay-and-send.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { getApprovalCalls } from "../internal/sending/pay-and-send.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
+import type { EncodedCall, WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { getOrderId, type Order, type OrderTerms, type PlacedOrder } from "./order.ts";
 import { withOrderErrors } from "./order-errors.ts";
 import { toPlacedOrder } from "./read-orders.ts";

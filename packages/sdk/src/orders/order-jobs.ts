@@ -1,11 +1,11 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
 import { deriveResultKey, Outcome, RetryableError, resultHashOf, Verdict } from "@quorate/core";
 import { type Address, decodeEventLog, encodeEventTopics, type Hex } from "viem";
-import { getMarketDomain, type MarketClient } from "../client.ts";
+import { findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
+import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
 import { findLog, findLogs } from "../internal/reading/find-log.ts";
 import { read } from "../internal/reading/read.ts";
 import { deriveJobKeys, publicSecret } from "../requester/storage/derive-job-keys.ts";
-import { findJobLogInBlock, findJobLogNear, type JobLog } from "../requester/tracking/job-logs.ts";
 import type { KeeperContext } from "./keeper.ts";
 import type { PreparedOrder } from "./prepare-order.ts";
 import { getOrderLogs } from "./read-orders.ts";

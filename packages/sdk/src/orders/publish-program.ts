@@ -1,10 +1,10 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { FatalError } from "@quorate/core";
 import { type Address, bytesToHex, encodeFunctionData, size } from "viem";
-import type { WriteOptions, WriteResult } from "../actions/types.ts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { sendCall } from "../internal/sending/send-call.ts";
+import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import { listProgramFiles, type OrderProgram } from "./program.ts";
 
 /** Nodes don't relay a transaction above 128 KiB. This leaves room for its other fields. */

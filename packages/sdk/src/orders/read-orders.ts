@@ -1,7 +1,7 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Address, encodeEventTopics, type Hex, sha256, zeroAddress } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
 import { read } from "../internal/reading/read.ts";
 import { findLogsFromTime } from "./find-logs-from-time.ts";

@@ -7,7 +7,7 @@ import { checkCertificate } from "../certificates/check-certificate.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { makePackage } from "../programs/make-package.ts";
 import {
   createArchive,
   createToken,

@@ -5,11 +5,11 @@ import { startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, custom, type PublicClient } from "viem";
 import { type CertificateShows, parseCertificate } from "../certificates/certificate.ts";
 import { type CheckCertificateOptions, checkCertificate } from "../certificates/check-certificate.ts";
+import { withDrawnSeed } from "../draws/seed-placeholders.ts";
 import { loadProgram } from "../load/load-program.ts";
-import { withDrawnSeed } from "../load/seed-placeholders.ts";
 import type { ProgramSource } from "../load/types.ts";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { makePackage } from "../programs/make-package.ts";
 import {
   changeLogs,
   createArchive,

@@ -1,7 +1,7 @@
 import { errorText, type KnownLogRange, logRangeOf, parseRpcLimitError, rpcEndpoints } from "@quorate/chain";
 import { type Hex, numberToHex, type Transport } from "viem";
 import * as z from "zod";
-import type { AnyPublicClient } from "../viem-clients.ts";
+import type { AnyPublicClient } from "../client/viem-clients.ts";
 
 /** Your own RPC endpoints. Those of other chains are skipped, so one list can serve several origins. */
 export type OriginEndpoints = {

@@ -4,9 +4,10 @@ import { type Clock, type Logger, type Package, silentLogger, systemClock } from
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
-import type { CertifyOptions } from "../certificates/certify-job.ts";
-import { getMarketDomain, type MarketClient } from "../client.ts";
+import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
+import type { MapOptions, MapParameters, MappedJob } from "../legacy/map-tasks.ts";
+import { makePackage, type PackageMaker, type PreparedPackage } from "../programs/make-package.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import { planReplication, type ReplicationPlan } from "../trust/plan-replication.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
@@ -17,10 +18,9 @@ import type { DiagnoseOffersOptions, OfferDiagnosis } from "./offers/diagnose-of
 import type { ReceivedOffer } from "./offers/examine-offer.ts";
 import type { SelectOffersOptions } from "./offers/select-panel.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";
-import { makePackage, type PackageMaker, type PreparedPackage } from "./request/make-package.ts";
-import type { MapOptions, MapParameters, MappedJob } from "./request/map-tasks.ts";
 import type { PublishVia } from "./request/publish.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request/request-job.ts";
+import type { CertifyOptions } from "./results/certify-job.ts";
 import type { JobResult } from "./results/deliveries.ts";
 import { fetchPackage } from "./results/fetch-package.ts";
 import type { FetchResultOptions } from "./results/fetch-result.ts";
@@ -141,7 +141,7 @@ export type Requester = {
 };
 
 /** Builds a requester's context, with defaults filled in. */
-export function createContext(options: RequesterOptions): RequesterContext {
+export function createRequesterContext(options: RequesterOptions): RequesterContext {
   const { client } = options;
   const preset = chainOf(client.chainId);
   const { pollIntervalMs = preset ? getPollIntervalMs(preset) : 1_000 } = options;
@@ -185,7 +185,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
 
 /** Creates a requester. It's stateless: everything is either in the key store or on chain. */
 export function createRequester(options: RequesterOptions): Requester {
-  return bindRequester(createContext(options), options);
+  return bindRequester(createRequesterContext(options), options);
 }
 
 /** Binds the steps to a context. */
@@ -220,7 +220,7 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     },
     fetchPackage: (jobId, call) => fetchPackage(context, jobId, call),
     async certify(jobId, call) {
-      const { certifyJob } = await import("../certificates/certify-job.ts");
+      const { certifyJob } = await import("./results/certify-job.ts");
       return certifyJob(context, jobId, call);
     },
     resume: (jobId, call) => resumeJob(context, jobId, call?.signal),
@@ -228,7 +228,7 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
     plan: () => planReplication(context.history, context.policy),
     async *map(parameters, call = {}) {
-      const { mapTasks } = await import("./request/map-tasks.ts");
+      const { mapTasks } = await import("../legacy/map-tasks.ts");
       yield* mapTasks(context, parameters, { ...call, secret: options.secret });
     },
   };

@@ -1,5 +1,13 @@
 // The single steps of a job.
 
+export type { MapOptions, MapParameters, MappedJob } from "../legacy/map-tasks.ts";
+export {
+  type MakePackageParameters,
+  makePackage,
+  type PackageMaker,
+  type PreparedPackage,
+} from "../programs/make-package.ts";
+export { type PackageRunner, previewPackage } from "../programs/preview-package.ts";
 export { buildHistory, getProviderHistory, type ProviderHistory, type TrustedHistory } from "../trust/history.ts";
 export {
   findBackingProblem,
@@ -48,15 +56,7 @@ export {
   type TermsChange,
   type TermsComparison,
 } from "./request/compare-terms.ts";
-export {
-  type MakePackageParameters,
-  makePackage,
-  type PackageMaker,
-  type PreparedPackage,
-} from "./request/make-package.ts";
-export type { MapOptions, MapParameters, MappedJob } from "./request/map-tasks.ts";
 export { hitLimit, type MeasuredLimits, measureLimits } from "./request/measure-limits.ts";
-export { type PackageRunner, previewPackage } from "./request/preview-package.ts";
 export type { PublishVia } from "./request/publish.ts";
 export type { RequestedJob, RequestJobParameters } from "./request/request-job.ts";
 export type { DeliveryProblem, JobResult } from "./results/deliveries.ts";

@@ -1,6 +1,6 @@
 import { FatalError, isQuorateError, type Request, ZERO_ADDRESS } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import { distributorAbi, readDistributorToken } from "./distributor.ts";

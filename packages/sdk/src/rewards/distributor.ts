@@ -1,6 +1,6 @@
 import { FatalError, isQuorateError } from "@quorate/core";
 import { type Address, type ParseAbi, parseAbi } from "viem";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 
 const signatures = [

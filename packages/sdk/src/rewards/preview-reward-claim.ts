@@ -1,6 +1,6 @@
 import { type Address, decodeErrorResult, type Hex } from "viem";
-import type { MarketClient } from "../client.ts";
-import { ContractRefused, getRevertData, toContractError } from "../errors.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { ContractRefused, getRevertData, toContractError } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
 import { distributorAbi, readDistributorToken } from "./distributor.ts";
 

@@ -8,7 +8,7 @@ import type { CertificateShows } from "../certificates/certificate.ts";
 import { checkCertificate } from "../certificates/check-certificate.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { makePackage } from "../programs/make-package.ts";
 import { isCurrentEngine, isReadyEngine } from "./engines.ts";
 import { hashRules } from "./hash-rules.ts";
 

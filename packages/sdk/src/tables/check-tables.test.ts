@@ -10,8 +10,8 @@ import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { TableOptions } from "../load/types.ts";
 import { mockJobMarket } from "../mock/index.ts";
+import { makePackage } from "../programs/make-package.ts";
 import { resolveJobOptions } from "../requester/request/job-options.ts";
-import { makePackage } from "../requester/request/make-package.ts";
 import { hashRules } from "../rules/hash-rules.ts";
 
 const market = mockJobMarket();

@@ -1,6 +1,6 @@
 import { FatalError, type Package, readTaskResults, type TaskResult } from "@quorate/core";
-import type { MakePackageParameters } from "../requester/request/make-package.ts";
-import { MAX_LABEL } from "../requester/storage/record.ts";
+import { MAX_LABEL } from "../internal/schemas.ts";
+import type { MakePackageParameters } from "../programs/make-package.ts";
 import { type MapTask, packageTasks } from "./package-tasks.ts";
 import { DEFAULT_TASKS_PER_JOB } from "./trial.ts";
 

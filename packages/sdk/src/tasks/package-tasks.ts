@@ -1,6 +1,6 @@
 import type { Package, Task } from "@quorate/core";
 import { encodeFiles } from "../internal/encode-files.ts";
-import type { MakePackageParameters } from "../requester/request/make-package.ts";
+import type { MakePackageParameters } from "../programs/make-package.ts";
 
 /** A task of `Requester.map`, with files that only it needs. */
 export type MapTask = Task & { readonly files?: Readonly<Record<string, Uint8Array | string>> };

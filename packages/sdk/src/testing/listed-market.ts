@@ -17,7 +17,7 @@ import {
   zeroAddress,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import type { MarketClient } from "../client.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { getDocumentId, toDocument, type VotedRoster } from "../directory/contract.ts";
 import type { Deployment, Directory } from "../directory/directory.ts";
 import type { Listing } from "../directory/listing.ts";

@@ -3,9 +3,9 @@ import { buildManifest, buildOffer, buildRequest, buildSignedOffer, testDomain, 
 import { type Envelope, sealOffer } from "@quorate/wire";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
+import { makePackage } from "../programs/make-package.ts";
 import type { RequesterContext } from "../requester/context.ts";
-import { createContext } from "../requester/create-requester.ts";
-import { makePackage } from "../requester/request/make-package.ts";
+import { createRequesterContext } from "../requester/create-requester.ts";
 import { memoryKeyStore } from "../requester/storage/key-store.ts";
 import type { JobRecord, StoredSelection } from "../requester/storage/record.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
@@ -103,7 +103,10 @@ export async function setUpUnpaidJobs(changes: Partial<JobRecord> = {}): Promise
   for (const record of [{ ...JOB.record, ...changes }, OTHER_JOB.record]) await keyStore.put(record);
 
   const trustPolicy = parseTrustPolicy({ version: 1, allow: PROVIDERS.map((provider) => ({ provider })) });
-  const context = { ...createContext({ client: chain.keyClient, relays, keyStore, trustPolicy, sources: [] }), relays };
+  const context = {
+    ...createRequesterContext({ client: chain.keyClient, relays, keyStore, trustPolicy, sources: [] }),
+    relays,
+  };
   const read = async ({ jobId } = JOB): Promise<JobRecord> => (await keyStore.get(jobId)) as JobRecord;
   return { context, chain, phases, read, update: async (more, job) => keyStore.put({ ...(await read(job)), ...more }) };
 }

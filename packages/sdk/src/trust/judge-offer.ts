@@ -1,6 +1,6 @@
 import { Flag, type OfferFault, type Request, Role, type SignedOffer } from "@quorate/core";
 import { isAddressEqual } from "viem";
-import type { ProviderSigner } from "../internal/verify-signer.ts";
+import type { ProviderSigner } from "../actions/verify-signer.ts";
 import type { ProviderHistory } from "./history.ts";
 import type { TrustPolicy } from "./policy.ts";
 

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
 import * as z from "zod";
-import { addressSchema as address } from "../queries/schemas.ts";
+import { addressSchema as address } from "../internal/schemas.ts";
 import { PROVING_JOBS } from "./track-record.ts";
 
 const amount: z.ZodType<bigint, string | bigint> = z

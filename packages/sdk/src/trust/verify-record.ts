@@ -1,9 +1,9 @@
 import { type Address, foldJobEvent, type JobFacts } from "@quorate/core";
 import type { JobReference } from "@quorate/wire";
 import { getStanding } from "../actions/get-standing.ts";
-import type { MarketClient } from "../client.ts";
+import { findJobLogInBlock } from "../actions/job-logs.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { quorumRead } from "../internal/reading/quorum-read.ts";
-import { findJobLogInBlock } from "../requester/tracking/job-logs.ts";
 import type { HistoryRule } from "./policy.ts";
 import { findCreditedNewcomer, type KnownAccounts, PROVING_JOBS } from "./track-record.ts";
 

@@ -1,4 +1,4 @@
-import type { MarketConnection } from "@quorate/sdk/internal";
+import type { NetworkClients } from "@quorate/sdk/internal";
 import { useQuery } from "@tanstack/react-query";
 import { useCallback, useMemo } from "react";
 import type { NetworkConfig } from "../../src/config.ts";
@@ -8,16 +8,16 @@ const POLL_MS = 30_000;
 /** A network with its market's current servers, founders and keys, if the market is listed on its chain. */
 export function useCurrentNetwork(
   configured: NetworkConfig,
-  connection: MarketConnection,
+  clients: NetworkClients,
 ): { readonly network: NetworkConfig; readonly refreshNetwork: () => Promise<NetworkConfig> } {
   const isListed = configured.listedServers !== undefined;
   const query = useMemo(
     () => ({
       // Each new connection has to be updated.
       queryKey: ["listing", Math.random()],
-      queryFn: async () => (await import("./follow-market.ts")).followMarket(configured, connection),
+      queryFn: async () => (await import("./follow-market.ts")).followMarket(configured, clients),
     }),
-    [configured, connection],
+    [configured, clients],
   );
   const { data, refetch } = useQuery({
     ...query,

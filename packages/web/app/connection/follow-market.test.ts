@@ -2,7 +2,7 @@ import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { marketDirectoryAbi } from "@quorate/abi";
-import type { MarketConnection } from "@quorate/sdk/internal";
+import type { NetworkClients } from "@quorate/sdk/internal";
 import { testAddress } from "@quorate/testkit";
 import {
   createPublicClient,
@@ -63,11 +63,11 @@ function callDirectory(data: Hex): Hex {
   return encodeFunctionResult({ abi, functionName, result: results[functionName] } as never);
 }
 
-function connect(call: (data: Hex) => Hex): MarketConnection {
+function connect(call: (data: Hex) => Hex): NetworkClients {
   const request = async ({ method, params }: { method: string; params: [{ data: Hex }] }): Promise<Hex> =>
     method === "eth_call" ? call(params[0].data) : toHex(file.chainId);
   const client = createPublicClient({ transport: custom({ request }, { retryCount: 0 }) });
-  return { network: { ...configured }, jobs: { ...file, public: client } } as unknown as MarketConnection;
+  return { network: { ...configured }, jobs: { ...file, public: client } } as unknown as NetworkClients;
 }
 
 test("a removed founder is no longer trusted, and stays removed while the chain can't be read", async () => {

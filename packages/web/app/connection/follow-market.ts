@@ -4,7 +4,7 @@ import {
   addNewerKeys,
   type Listing,
   listMissing,
-  type MarketConnection,
+  type NetworkClients,
   replaceServers,
   updateListing,
 } from "@quorate/sdk/internal";
@@ -20,19 +20,19 @@ type Providers = readonly { readonly provider: Address }[];
  * Reads the market's listing, and applies it to the connection and to the visitor's trust list. While the chain can't
  * be read, the saved listing holds.
  */
-export async function followMarket(configured: NetworkConfig, connection: MarketConnection): Promise<NetworkConfig> {
+export async function followMarket(configured: NetworkConfig, clients: NetworkClients): Promise<NetworkConfig> {
   const key = networkKey(configured);
   const known = await readSetting<Listing>(`listing/${key}`);
 
-  const witnesses = known === undefined ? configured.relays : connection.network.relays;
+  const witnesses = known === undefined ? configured.relays : clients.network.relays;
   const options = { known, witnesses, takesUnconfirmed: true, warn: () => {} };
-  const listing = await updateListing(connection.jobs, options).catch(() => known);
+  const listing = await updateListing(clients.jobs, options).catch(() => known);
   if (listing === undefined) return configured;
 
   // One endpoint's word adds servers, and nothing else.
   if (listing.isUnconfirmed) {
     const relays = replaceServers(configured.relays, [], listing.servers);
-    Object.assign(connection.network, { relays });
+    Object.assign(clients.network, { relays });
     return { ...configured, relays };
   }
 
@@ -48,7 +48,7 @@ export async function followMarket(configured: NetworkConfig, connection: Market
     foundingProviders: listing.founders,
   };
   // In place, so that jobs under way get the new relays too.
-  Object.assign(connection.network, network, { members: listing.members });
+  Object.assign(clients.network, network, { members: listing.members });
   return network;
 }
 

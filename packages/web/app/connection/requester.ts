@@ -35,7 +35,7 @@ export function useJobClient({
   trustPolicy,
   isHelping,
 }: RequesterChoice = {}): JobClient {
-  const { connection, account } = useSession();
+  const { clients, account } = useSession();
   const trust = useTrust();
   const { history } = trust;
   const policy = trustPolicy ?? trust.policy;
@@ -45,7 +45,7 @@ export function useJobClient({
   const isRandom = hasRandomKeys || account?.signsPrivately !== true;
   return useMemo(() => {
     const [secret] = isRandom ? [] : (secrets ?? []);
-    const paying = payer === undefined ? connection : { ...connection, jobs: payer };
+    const paying = payer === undefined ? clients : { ...clients, jobs: payer };
     return openJobClient(paying, {
       keyStore: jobStore,
       runStore,
@@ -58,5 +58,5 @@ export function useJobClient({
       earlierSecrets: secrets ?? [],
       ...(secret === undefined ? {} : { secret }),
     });
-  }, [connection, payer, selfHelp, policy, history, secrets, isRandom]);
+  }, [clients, payer, selfHelp, policy, history, secrets, isRandom]);
 }

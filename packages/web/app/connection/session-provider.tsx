@@ -8,10 +8,10 @@ import {
 import { markSignaturesPrivate } from "@quorate/core";
 import { getWalletCapabilities, isContractAccount, type MarketClient } from "@quorate/sdk";
 import {
-  createConnection,
-  createNetworkClient,
+  createChainClient,
+  createNetworkClients,
   isSmartAccount,
-  type MarketConnection,
+  type NetworkClients,
   toViemChain,
   withSigner,
 } from "@quorate/sdk/internal";
@@ -64,7 +64,7 @@ export type Session = {
   readonly refreshNetwork: () => Promise<NetworkConfig>;
   readonly networkKey: string;
   readonly isLocal: boolean;
-  readonly connection: MarketConnection;
+  readonly clients: NetworkClients;
   readonly publicClient: PublicClient;
   /** The job market; with a wallet while an account is connected and on this network. */
   readonly jobs: MarketClient;
@@ -123,7 +123,7 @@ function Connected({
   children,
 }: {
   readonly networks: Networks;
-  readonly reader: MarketConnection;
+  readonly reader: NetworkClients;
   readonly children: ReactNode;
 }): ReactNode {
   const { network, refreshNetwork } = useCurrentNetwork(networks.selected, reader);
@@ -185,7 +185,7 @@ function Connected({
       networkKey: networkKey(network),
       isLocal: isLocalChain(network.chainId),
       publicClient,
-      connection: signing,
+      clients: signing,
       jobs: signing.jobs,
       questions: signing.queries,
       relays: signing.getRelays(),
@@ -264,10 +264,10 @@ function buildConfig(network: NetworkConfig, createConnectors: CreateConnectors)
   }) as unknown as Config;
 }
 
-function connectNetwork(network: NetworkConfig): MarketConnection {
-  return createConnection(
+function connectNetwork(network: NetworkConfig): NetworkClients {
+  return createNetworkClients(
     { ...network },
-    createNetworkClient(network, buildTransport(network), pollMsOfNetwork(network)),
+    createChainClient(network, buildTransport(network), pollMsOfNetwork(network)),
   );
 }
 

@@ -42,8 +42,8 @@ export function useTrustPolicy(networkKey: string): Pick<Trust, "isLoaded" | "po
 
 /** Whom the visitor trusts on this network. */
 export function useTrust(): Trust {
-  const { networkKey, connection, account } = useSession();
-  const { members } = connection.network;
+  const { networkKey, clients, account } = useSession();
+  const { members } = clients.network;
   const { model } = useMarket("model");
   const key = trustKey(networkKey);
   const stored = useSetting<unknown>(key);

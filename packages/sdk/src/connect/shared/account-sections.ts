@@ -1,7 +1,7 @@
 import type { Store } from "@quorate/core";
 import { type CheckStore, toCheckStore } from "../../checks/check-store.ts";
-import { type SealedRecords, type SealOptions, sealRecords } from "../../internal/sealed-records.ts";
-import type { RunStore } from "../../jobs/storage/run-store.ts";
+import type { RunStore } from "../../internal/storage/run-store.ts";
+import { type SealedRecords, type SealOptions, sealRecords } from "../../internal/storage/sealed-records.ts";
 import type { AccountFolder } from "../account-folders.ts";
 import { openDataKey } from "./data-key.ts";
 import { openSection } from "./section.ts";

@@ -2,8 +2,8 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { zeroHash } from "viem";
 import * as z from "zod";
-import { type SealOptions, sealRecords } from "../../internal/sealed-records.ts";
-import type { RunStore } from "../../jobs/storage/run-store.ts";
+import type { RunStore } from "../../internal/storage/run-store.ts";
+import { type SealOptions, sealRecords } from "../../internal/storage/sealed-records.ts";
 import { toSendingStore } from "../sending-store.ts";
 
 /** The random key that encrypts an account's records in a store, and an ID that tells this store from others. */

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Hex, RetryableError, waitForLock } from "@quorate/core";
-import type { MarketClient } from "../../client.ts";
-import { sealedFiles } from "../../internal/sealed-files.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { locateJournal, mergeJournals } from "../../internal/sending/nonce-lock.ts";
-import { fileRunStore } from "../../jobs/storage/file-run-store.ts";
-import type { RunStore } from "../../jobs/storage/run-store.ts";
+import { fileRunStore } from "../../internal/storage/file-run-store.ts";
+import type { RunStore } from "../../internal/storage/run-store.ts";
+import { sealedFiles } from "../../internal/storage/sealed-files.ts";
 import type { AccountFolder } from "../account-folders.ts";
 import { toRunKey, toSendingStore } from "../sending-store.ts";
 import { deriveStoreSecrets, toStoreKey } from "../store-secrets.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 import * as z from "zod";
-import type { RunStore } from "../../jobs/storage/run-store.ts";
+import type { RunStore } from "../../internal/storage/run-store.ts";
 
 type Folder = { readonly path: string };
 type Marker = { readonly storeId: string; readonly isComplete: boolean };

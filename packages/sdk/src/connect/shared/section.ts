@@ -1,5 +1,5 @@
 import type { Store } from "@quorate/core";
-import { checkRunKey, type RunStore } from "../../jobs/storage/run-store.ts";
+import { checkRunKey, type RunStore } from "../../internal/storage/run-store.ts";
 import { getLossHandler } from "./lost-locks.ts";
 
 /** The part of a store that stands for one folder. Keys outside `sdk/` are the application's. */

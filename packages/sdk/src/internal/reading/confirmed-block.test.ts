@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { findConfirmedBlock } from "./confirmed-block.ts";
 
 /** How many blocks below the head the confirmed one is, on a chain with 200 ms blocks. */

@@ -1,5 +1,5 @@
 import { findWaitedBlock, getWait } from "@quorate/chain";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { type BlockHead, getBlockHead, getHeadNumber } from "./head.ts";
 import { read } from "./read.ts";
 

@@ -4,9 +4,9 @@ import { jobMarketAbi } from "@quorate/abi";
 import { nodeTransport } from "@quorate/chain";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, custom, encodeFunctionResult, fallback, numberToHex, type PublicClient, pad } from "viem";
+import { findOpening } from "../../actions/job-logs.ts";
 import { listAgents } from "../../actions/list-agents.ts";
-import type { MarketClient } from "../../client.ts";
-import { findOpening } from "../../requester/tracking/job-logs.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { findLog, findLogs, type SearchOptions } from "./find-log.ts";
 
 /** A year of Base. */

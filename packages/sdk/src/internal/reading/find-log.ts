@@ -1,8 +1,8 @@
 import { createLogReader, type LogSearch, logRangeOf, parseRpcLimitError } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import { type Hex, numberToHex, type RpcLog } from "viem";
-import type { MarketClient } from "../../client.ts";
-import { toContractError } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { toContractError } from "../../errors/errors.ts";
 import { getBlockHead } from "./head.ts";
 
 /** A log as the RPC endpoint returns it. */

@@ -1,4 +1,4 @@
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { read } from "./read.ts";
 
 /** The fields of the latest block that decisions depend on. */

@@ -1,5 +1,5 @@
 import { askNodes, type QuorumReadResult } from "@quorate/chain";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 
 /**
  * Runs a read that money or a secret depends on. If the client has enough RPC endpoints, they must agree.

@@ -1,4 +1,4 @@
-import { toContractError } from "../../errors.ts";
+import { toContractError } from "../../errors/errors.ts";
 
 /**
  * Awaits a chain read, and converts a failure to an error with a stable code.

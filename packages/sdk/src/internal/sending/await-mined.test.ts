@@ -3,7 +3,7 @@ import { type TestContext, test } from "node:test";
 import { pause } from "@quorate/core";
 import { assertCode, testHash } from "@quorate/testkit";
 import { parseGwei, type TransactionReceipt } from "viem";
-import { memorySendingStore } from "../../sending-store.ts";
+import { memorySendingStore } from "../../client/sending-store.ts";
 import { FakeChain, hangUp, PAYER, payerKey, type Signed, signPayment } from "../../testing/fake-chain.ts";
 import { skipWaits } from "../../testing/skip-waits.ts";
 import { type AwaitMinedOptions, awaitMined } from "./await-mined.ts";

@@ -1,8 +1,7 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { type Address, type Hex, keccak256, type LocalAccount, type TransactionReceipt } from "viem";
-import type { CallOrCreation, WriteOptions, WriteResult } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { isConfirmed } from "./await-visible.ts";
 import { broadcast } from "./broadcast.ts";
 import { bumpFee } from "./bump-fee.ts";
@@ -11,6 +10,7 @@ import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
 import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./nonce-lock.ts";
 import { findRevertReason } from "./revert-reason.ts";
+import type { CallOrCreation, WriteOptions, WriteResult } from "./types.ts";
 
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const MAX_POLLS = 5;

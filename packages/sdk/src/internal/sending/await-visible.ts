@@ -3,10 +3,10 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { Hex, TransactionReceipt } from "viem";
-import type { WriteOptions } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { findConfirmedBlock } from "../reading/confirmed-block.ts";
 import { findReceipt } from "./find-receipt.ts";
+import type { WriteOptions } from "./types.ts";
 
 /** Whether reads show a receipt's block with this many confirmations. False if the RPC endpoint doesn't respond. */
 export async function isConfirmed(

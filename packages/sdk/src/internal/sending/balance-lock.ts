@@ -1,11 +1,11 @@
 import { isQuorateError, pause, QuorateError, RetryableError } from "@quorate/core";
-import type { WriteOptions } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
-import { ContractRefused } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { ContractRefused } from "../../errors/errors.ts";
 import { read } from "../reading/read.ts";
 import { awaitMined } from "./await-mined.ts";
 import { type NonceLock, withNonceLock } from "./nonce-lock.ts";
 import { requireAccount } from "./send-call.ts";
+import type { WriteOptions } from "./types.ts";
 
 /** How often to try a payment whose balances changed before it was sent. */
 const MAX_ATTEMPTS = 4;

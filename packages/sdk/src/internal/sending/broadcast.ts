@@ -1,8 +1,8 @@
 import { classifyBroadcastError, errorText } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { BaseError, type Hex, type RpcRequestError } from "viem";
-import type { MarketClient } from "../../client.ts";
-import { insufficientGas } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { insufficientGas } from "../../errors/errors.ts";
 
 /**
  * Broadcasts a signed transaction. Safe to repeat. A missing response isn't an error, because the receipt decides.

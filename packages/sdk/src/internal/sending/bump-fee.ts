@@ -7,12 +7,12 @@ import {
   type Transaction,
   type TransactionSerializableEIP1559,
 } from "viem";
-import type { WriteOptions } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { sendThroughWallet } from "../wallets/send-through-wallet.ts";
 import { broadcast } from "./broadcast.ts";
 import { getFeeLimit, getMinTip, getReasonableTip } from "./fee-limit.ts";
 import type { NonceLock, PendingTransaction } from "./nonce-lock.ts";
+import type { WriteOptions } from "./types.ts";
 
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const smaller = (a: bigint, b: bigint): bigint => (a < b ? a : b);

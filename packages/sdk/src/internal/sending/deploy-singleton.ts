@@ -1,9 +1,9 @@
 import { isLocalChain } from "@quorate/chain";
 import { type Address, concatHex, type Hex, type PublicClient, zeroHash } from "viem";
-import type { WriteOptions } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { read } from "../reading/read.ts";
 import { sendCall } from "./send-call.ts";
+import type { WriteOptions } from "./types.ts";
 
 /** The standard deterministic deployment proxy, https://github.com/Arachnid/deterministic-deployment-proxy. */
 export const CREATE2_PROXY: Address = "0x4e59b44847b379578588920cA78FbF26c0B4956C";

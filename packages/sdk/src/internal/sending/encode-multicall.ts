@@ -1,5 +1,5 @@
 import { type Address, encodeFunctionData, parseAbi } from "viem";
-import type { EncodedCall } from "../../actions/types.ts";
+import type { EncodedCall } from "./types.ts";
 
 const multicallAbi = parseAbi(["function multicall(bytes[] data) returns (bytes[] results)"]);
 

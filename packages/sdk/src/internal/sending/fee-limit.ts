@@ -1,7 +1,7 @@
 import { chainOf, formatGasMoney } from "@quorate/chain";
 import { RetryableError } from "@quorate/core";
 import { formatGwei, parseGwei } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 
 /** The default maximum fee per gas, in wei. It matches the agents' default policy. */
 const MAX_FEE_PER_GAS = 200_000_000_000n;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode, testHash } from "@quorate/testkit";
 import { parseGwei } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { CALL, FakeChain, PAYER, payerKey, signPayment } from "../../testing/fake-chain.ts";
 import { bumpFee, bumpFeeInWallet } from "./bump-fee.ts";
 import { limitFees } from "./fee-limit.ts";

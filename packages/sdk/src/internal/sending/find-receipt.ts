@@ -1,6 +1,6 @@
 import { type Hex, type TransactionReceipt, TransactionReceiptNotFoundError } from "viem";
-import type { MarketClient } from "../../client.ts";
-import { toContractError } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { toContractError } from "../../errors/errors.ts";
 
 /** Returns a transaction's receipt, or undefined if the RPC endpoint has none. */
 export async function findReceipt(client: MarketClient, hash: Hex): Promise<TransactionReceipt | undefined> {

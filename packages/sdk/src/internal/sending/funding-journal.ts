@@ -1,7 +1,7 @@
 import { silentLogger, systemClock } from "@quorate/core";
 import { type Address, stringify } from "viem";
 import * as z from "zod";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { locateJournal } from "./nonce-lock.ts";
 import { requireAccount } from "./send-call.ts";
 import type { JournaledSender, SendProgress } from "./send-journal.ts";

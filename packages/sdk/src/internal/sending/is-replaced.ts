@@ -1,5 +1,5 @@
 import { type Address, type Hex, isAddressEqual } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { getHeadNumber } from "../reading/head.ts";
 
 /**

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testDomain } from "@quorate/testkit";
-import type { MarketClient } from "../../client.ts";
-import { memorySendingStore } from "../../sending-store.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { memorySendingStore } from "../../client/sending-store.ts";
 import { FakeChain, hangUp, PAYER, signPayment } from "../../testing/fake-chain.ts";
 import { skipWaits } from "../../testing/skip-waits.ts";
 import {

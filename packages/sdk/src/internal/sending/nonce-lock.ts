@@ -1,7 +1,7 @@
 import type { Address, Hex } from "viem";
 import * as z from "zod";
-import type { MarketClient } from "../../client.ts";
-import { memorySendingStore, type SendingStore } from "../../sending-store.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { memorySendingStore, type SendingStore } from "../../client/sending-store.ts";
 import { read } from "../reading/read.ts";
 
 /** What a transaction takes from its sender's available balance in a market. */

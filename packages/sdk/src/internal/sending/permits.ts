@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { type Address, encodeFunctionData, type Hex, parseAbi } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { requireAccount } from "./send-call.ts";
 
 const abi = parseAbi([

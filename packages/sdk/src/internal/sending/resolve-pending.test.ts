@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { assertCode, testAddress } from "@quorate/testkit";
 import type { Hex } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import {
   createTestSender,
   FakeChain,

@@ -1,8 +1,7 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { isQuorateError, type QuorateError, RetryableError } from "@quorate/core";
 import type { TransactionReceipt } from "viem";
-import type { WriteResult } from "../../actions/types.ts";
-import { ContractRefused } from "../../errors.ts";
+import { ContractRefused } from "../../errors/errors.ts";
 import { read } from "../reading/read.ts";
 import { awaitReceipt, awaitWallet } from "../wallets/await-wallet.ts";
 import { awaitBatch } from "../wallets/send-batch.ts";
@@ -22,6 +21,7 @@ import {
   type JournaledSender,
   type SentTransaction,
 } from "./send-journal.ts";
+import type { WriteResult } from "./types.ts";
 
 /** No RPC endpoint takes this long to index a receipt. */
 const RECEIPT_LAG_MS = 600_000;

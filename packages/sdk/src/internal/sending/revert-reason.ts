@@ -1,8 +1,8 @@
 import { FatalError, type QuorateError } from "@quorate/core";
 import type { Address, TransactionReceipt } from "viem";
-import type { CallOrCreation } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
-import { getRevertData, toContractError } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { getRevertData, toContractError } from "../../errors/errors.ts";
+import type { CallOrCreation } from "./types.ts";
 
 /** Finds out why a mined transaction reverted, by replaying the call on the state before its block. */
 export async function findRevertReason(

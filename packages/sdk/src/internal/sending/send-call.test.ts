@@ -14,8 +14,8 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { settleJob } from "../../actions/settle-job.ts";
-import type { MarketClient } from "../../client.ts";
-import { memorySendingStore } from "../../sending-store.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { memorySendingStore } from "../../client/sending-store.ts";
 import { awaitMined } from "./await-mined.ts";
 import { withNonceLock } from "./nonce-lock.ts";
 import { resolvePending } from "./resolve-pending.ts";

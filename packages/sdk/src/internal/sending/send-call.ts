@@ -1,9 +1,8 @@
 import { estimateGasLimit, getChainTimeouts } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Account, type Address, type Chain, type Hex, isAddressEqual, keccak256, type LocalAccount } from "viem";
-import type { CallOrCreation, EncodedCall, WriteOptions, WriteResult } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
-import { toContractError } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { toContractError } from "../../errors/errors.ts";
 import { read } from "../reading/read.ts";
 import { awaitReceipt, awaitWallet, type NonceOptions } from "../wallets/await-wallet.ts";
 import { isSmartAccount } from "../wallets/is-smart-account.ts";
@@ -14,6 +13,7 @@ import { awaitMined } from "./await-mined.ts";
 import { broadcastInTurn } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./fee-limit.ts";
 import { type NonceLock, type PendingTransaction, type Spending, withNonceLock } from "./nonce-lock.ts";
+import type { CallOrCreation, EncodedCall, WriteOptions, WriteResult } from "./types.ts";
 
 /**
  * The recipient of notes. It has no code and no owner. MetaMask refuses to send data to one of the user's own accounts.

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from "@quorate/core";
 import type { Address, Hex } from "viem";
-import type { WriteOptions } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import type { WriteOptions } from "./types.ts";
 
 /** A transaction as it's journaled before its broadcast. */
 export type SentTransaction<Purpose extends string = string> = {

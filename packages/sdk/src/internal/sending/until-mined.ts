@@ -1,6 +1,6 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { pause } from "@quorate/core";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { hasPendingTransaction } from "./balance-lock.ts";
 
 /** Waits until the account has no pending transaction, or until the receipt timeout. */

@@ -1,12 +1,12 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { Address, Hex, Transaction, TransactionReceipt } from "viem";
-import type { CallOrCreation, WriteOptions, WriteResult } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { awaitVisible, notConfirmed } from "../sending/await-visible.ts";
 import { findReceipt } from "../sending/find-receipt.ts";
 import { isReplaced } from "../sending/is-replaced.ts";
 import { findRevertReason } from "../sending/revert-reason.ts";
+import type { CallOrCreation, WriteOptions, WriteResult } from "../sending/types.ts";
 
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const MAX_POLLS = 5;

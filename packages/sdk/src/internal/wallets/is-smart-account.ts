@@ -1,6 +1,6 @@
-import type { MarketClient } from "../../client.ts";
-import { isContractCode } from "../../is-contract-account.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { read } from "../reading/read.ts";
+import { isContractCode } from "./is-contract-account.ts";
 import { getWalletCapabilities, type WalletCapabilities } from "./wallet-capabilities.ts";
 
 /**

@@ -7,8 +7,8 @@ import {
   UnknownBundleIdError,
   type WalletClient,
 } from "viem";
-import type { EncodedCall } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import type { EncodedCall } from "../sending/types.ts";
 import { classifyWalletError } from "./classify-wallet-error.ts";
 import { getWalletCapabilities } from "./wallet-capabilities.ts";
 import { requireWalletChain, toWalletError } from "./wallet-errors.ts";

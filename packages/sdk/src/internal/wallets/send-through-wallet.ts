@@ -6,7 +6,7 @@ import {
   type WalletClient,
 } from "viem";
 import { sendTransaction } from "viem/actions";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { requireWalletChain, toWalletError } from "./wallet-errors.ts";
 
 /**

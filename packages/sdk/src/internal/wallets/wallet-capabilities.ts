@@ -1,5 +1,5 @@
 import { numberToHex, withTimeout } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 
 /** What a wallet can do for an account on the market's chain (EIP-5792). */
 export type WalletCapabilities = {

@@ -1,7 +1,7 @@
 import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 import type { WalletClient } from "viem";
-import type { MarketClient } from "../../client.ts";
-import { getRevertData, insufficientGas, toContractError } from "../../errors.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { getRevertData, insufficientGas, toContractError } from "../../errors/errors.ts";
 import { getShortMessage } from "../sending/broadcast.ts";
 import { classifyWalletError } from "./classify-wallet-error.ts";
 

@@ -6,7 +6,7 @@ import type { JobOptions } from "../../requester/request/job-options.ts";
 import { isPublicJob } from "../../requester/storage/derive-job-keys.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
-import { getContext, type JobClient } from "../client.ts";
+import { getRequesterContext, type JobClient } from "../client.ts";
 import { findChangedTerm } from "../engine/changed-terms.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { dropRequest, readPartStatus } from "../engine/request.ts";
@@ -44,7 +44,7 @@ export async function agreeOnBatch(
   await dropUnusedRequests(client, state, parameters, call.signal);
   await requireTermsMet(client, state, parameters);
   recheckDenied(client, state);
-  state.via = await resolveVia(getContext(client));
+  state.via = await resolveVia(getRequesterContext(client));
   state.public = parameters.public === true;
 
   if (saved === undefined && parameters.earlier === undefined) {
@@ -169,7 +169,7 @@ async function createBatch(
   options: JobOptions,
 ): Promise<RunState> {
   const { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier } = parameters;
-  const { keyStore, clock } = getContext(client);
+  const { keyStore, clock } = getRequesterContext(client);
 
   const parts: Attempt[][] = [];
   for (let part = 0; part * perJob < tasks.length; part++) {

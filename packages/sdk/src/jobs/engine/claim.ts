@@ -1,10 +1,10 @@
 import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
 import { bytesToHex, type Hex } from "viem";
+import type { Unlock } from "../../internal/storage/run-store.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
-import { getContext, type JobClient } from "../client.ts";
+import { getRequesterContext, type JobClient } from "../client.ts";
 import { isResumable } from "../storage/open-runs.ts";
 import { ID_PREFIX } from "../storage/run-index.ts";
-import type { Unlock } from "../storage/run-store.ts";
 import { getRunKey } from "./identity.ts";
 import { findDifference, findRunsOfPackage, identifyDraft, OTHER_WORK, type PackagedDraft } from "./match-run.ts";
 import { loadState } from "./saved-state.ts";
@@ -83,7 +83,7 @@ export function idReused(jobId: Hex, difference: string = OTHER_WORK): FatalErro
 }
 
 async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean> {
-  const status = await readPaymentStatus(getContext(client), jobId).catch(() => undefined);
+  const status = await readPaymentStatus(getRequesterContext(client), jobId).catch(() => undefined);
   return status?.isUnpaid === true && status.record.canceledAt !== undefined;
 }
 
@@ -123,7 +123,7 @@ export async function claimPaid(
 /** Whether a run has paid for a job, or has sent something that still can. */
 export async function hasPaid(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<boolean> {
   if (run.parts[0]?.[0]?.end !== undefined) return true;
-  return !(await readPaymentStatus(getContext(client), getFirstJob(run), { signal })).isUnpaid;
+  return !(await readPaymentStatus(getRequesterContext(client), getFirstJob(run), { signal })).isUnpaid;
 }
 
 /** Its holder may have finished it since it was found. */

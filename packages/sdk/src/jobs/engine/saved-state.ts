@@ -1,9 +1,9 @@
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
+import { addressSchema, hexSchema } from "../../internal/schemas.ts";
+import type { RunStore } from "../../internal/storage/run-store.ts";
 import { migrateRun } from "../../legacy/migrate-run.ts";
-import { addressSchema, hexSchema } from "../../queries/schemas.ts";
 import { markClosed } from "../storage/run-index.ts";
-import type { RunStore } from "../storage/run-store.ts";
 import { parseTombstone } from "../storage/tombstone.ts";
 import type { Run } from "../types.ts";
 import type { RunState } from "./state.ts";

@@ -1,7 +1,7 @@
 import { Mutex, type Request } from "@quorate/core";
 import type { Address, Hex } from "viem";
+import type { PreparedPackage } from "../../programs/make-package.ts";
 import type { JobOptions } from "../../requester/request/job-options.ts";
-import type { PreparedPackage } from "../../requester/request/make-package.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
 import type { CheckedResult } from "../get-job-result.ts";

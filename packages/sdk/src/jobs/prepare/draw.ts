@@ -1,15 +1,15 @@
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import type { Network } from "../../client/network.ts";
 import { type DrawSeedParameters, type DrawSeedReturnType, drawSeed, getDrawId } from "../../draws/draw-seed.ts";
 import { findNotedProgram } from "../../draws/fix-draw.ts";
 import { readCommitment } from "../../draws/registry.ts";
+import { getSeedSettings, withDrawnSeed } from "../../draws/seed-placeholders.ts";
 import { toFixedDraw } from "../../draws/to-fixed-draw.ts";
 import { toPackage } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
-import { getSeedSettings, withDrawnSeed } from "../../load/seed-placeholders.ts";
-import type { Network } from "../../network.ts";
-import { getContext, type JobClient } from "../client.ts";
+import { getRequesterContext, type JobClient } from "../client.ts";
 import { requireFunds } from "../engine/checks.ts";
 import { findJobOfId, idReused } from "../engine/claim.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
@@ -118,7 +118,7 @@ async function prepareDraw(client: JobClient, job: Draw, { opensNow, ...call }: 
   const plan = await prepareRun(client, job, { pkg, size: () => sizeJob(client, pkg, job, call), opensNow, call });
 
   const { options, maxTotal } = resolveRunTerms({ ...job, options: plan.options });
-  const payer = { context: getContext(client), state: { parts: [] }, options, call };
+  const payer = { context: getRequesterContext(client), state: { parts: [] }, options, call };
   if (opensNow) await requireFunds(payer, options, undefined);
   if (opensNow) await reserveDailyBudget(client, { escrow: getMaxJobCost(options) }, call);
 

@@ -3,11 +3,11 @@
 import { checkRequest, encryptedBytes, FatalError, type Package } from "@quorate/core";
 import { keccak256 } from "viem";
 import { checkSeed } from "../../draws/check-seed.ts";
+import { MAX_LABEL } from "../../internal/schemas.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import { completeJobOptions } from "../../requester/request/build-request.ts";
 import { getWindowLimits } from "../../requester/request/request-job.ts";
-import { MAX_LABEL } from "../../requester/storage/record.ts";
-import { getContext, type JobClient } from "../client.ts";
+import { getRequesterContext, type JobClient } from "../client.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
@@ -80,7 +80,7 @@ async function withWindows(
     wallTimeMs: pkg.manifest.limits.wallTimeMs,
     packageBytes: encryptedBytes(pkg),
     providers: await listTrusted(client, call),
-    limits: await getWindowLimits(getContext(client)),
+    limits: await getWindowLimits(getRequesterContext(client)),
   });
 
   const { commitWindow = fitted.commitWindow, revealWindow = fitted.revealWindow } = terms.options;
@@ -103,7 +103,7 @@ async function validate(client: JobClient, draft: JobDraft | BatchDraft, call: P
   const later = keccak256(requester);
   const hashes = { packageHash: later, contentHash: later, requirementsHash: later, encryptionKey: later };
   const request = { ...completeJobOptions(options), ...hashes, requester, expiry: 0, nonce: 0n };
-  checkRequest(request, await getWindowLimits(getContext(client)));
+  checkRequest(request, await getWindowLimits(getRequesterContext(client)));
 }
 
 function requireBudget(terms: RunTerms, jobs: number, call: Preparation["call"]): void {

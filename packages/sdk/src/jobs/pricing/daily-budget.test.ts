@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { systemClock } from "@quorate/core";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
+import { memoryRunStore } from "../../internal/storage/run-store.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
 import { tryPaymentLock } from "../runtime.ts";
-import { memoryRunStore } from "../storage/run-store.ts";
 import { reserveDailyBudget } from "./daily-budget.ts";
 import { recordJobEnd } from "./daily-ledger.ts";
 

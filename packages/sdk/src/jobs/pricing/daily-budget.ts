@@ -5,7 +5,7 @@ import { type Hex, isHash } from "viem";
 import { readEscrowStatus } from "../../requester/payment/escrow-status.ts";
 import { storedEscrow } from "../../requester/payment/open-selected-job.ts";
 import { requireRecord } from "../../requester/tracking/recover-job.ts";
-import { getContext, type JobClient } from "../client.ts";
+import { getRequesterContext, type JobClient } from "../client.ts";
 import { describeUnpaid, formatAmount } from "../engine/checks.ts";
 import { tryPaymentLock } from "../runtime.ts";
 import type { RunOptions } from "../types.ts";
@@ -41,7 +41,7 @@ export async function reserveDailyBudget(
   };
   if (jobId === undefined) return updateLedger(client, call.signal, (ledger) => makeRoom(ledger, escrow));
 
-  const context = getContext(client);
+  const context = getRequesterContext(client);
   const status = await readEscrowStatus(context, jobId);
   if (status === "paid" || status === "settled") return;
 
@@ -69,7 +69,7 @@ async function releaseUnpaid(client: JobClient, ledger: Ledger, missing: bigint,
     const unlock = await tryPaymentLock(client, jobId);
     if (unlock === undefined) continue;
 
-    const status = await readEscrowStatus(getContext(client), jobId, expiry).finally(unlock);
+    const status = await readEscrowStatus(getRequesterContext(client), jobId, expiry).finally(unlock);
     if (status === "settled") markSettled(ledger, jobId);
     if (status !== "unpaid") continue;
 

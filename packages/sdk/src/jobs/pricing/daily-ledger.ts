@@ -2,8 +2,8 @@
 import { FatalError, systemClock, waitForLock } from "@quorate/core";
 import type { Hex } from "viem";
 import * as z from "zod";
+import type { RunStore } from "../../internal/storage/run-store.ts";
 import type { JobClient } from "../client.ts";
-import type { RunStore } from "../storage/run-store.ts";
 
 export const DAY_MS = 86_400_000;
 

@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { escrowOf } from "@quorate/core";
 import { decodeEventLog, getAbiItem, type Hex, toEventSelector } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { findLogs, type SearchOptions } from "../../internal/reading/find-log.ts";
 
 /**

@@ -2,7 +2,7 @@ import { FatalError, isQuorateError, type QuorateError, RetryableError, systemCl
 import type { Address, Hex } from "viem";
 import type { Certificate, CertificateShows } from "../../certificates/certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "../../certificates/check-certificate.ts";
-import { getMarketDomain } from "../../client.ts";
+import { getMarketDomain } from "../../client/market-client.ts";
 import { checkArguments, type OptionNames, pickOptions } from "../../internal/check-arguments.ts";
 import { uniqueAddresses } from "../../requester/offers/gather-offers.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";

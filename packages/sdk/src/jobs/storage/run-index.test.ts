@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildRequest, testHash } from "@quorate/testkit";
+import { memoryRunStore } from "../../internal/storage/run-store.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import { saveState } from "../engine/saved-state.ts";
 import { adoptJob } from "../job-session.ts";
 import { readOpenRuns } from "./open-runs.ts";
 import { indexJob, listUnclosedKeys } from "./run-index.ts";
 import { findRun, findRuns } from "./run-record.ts";
-import { memoryRunStore } from "./run-store.ts";
 
 /** Saves `job-0`, `job-1` and so on, without an index. */
 async function storeRuns(...agesInHours: number[]) {

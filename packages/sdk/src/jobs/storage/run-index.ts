@@ -1,8 +1,8 @@
 // Small records beside the runs, so that a lookup needn't read them all. Each only points to a run, which decides.
 import type { Hex } from "viem";
 import * as z from "zod";
+import type { RunStore } from "../../internal/storage/run-store.ts";
 import type { RunState } from "../engine/state.ts";
-import type { RunStore } from "./run-store.ts";
 
 /** Every run's key starts with it. Batches and series have other prefixes. */
 export const RUN_PREFIX = "job-";

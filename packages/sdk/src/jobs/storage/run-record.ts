@@ -1,8 +1,8 @@
 import type { Hex } from "viem";
+import type { RunStore } from "../../internal/storage/run-store.ts";
 import { parseState, toRun } from "../engine/saved-state.ts";
 import type { Run } from "../types.ts";
 import { findKeyOfJob, indexJob, RUN_PREFIX } from "./run-index.ts";
-import type { RunStore } from "./run-store.ts";
 
 /** The saved runs that can be read, oldest first. */
 export async function listRuns(store: RunStore): Promise<readonly Run[]> {

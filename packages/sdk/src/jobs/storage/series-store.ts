@@ -1,9 +1,9 @@
 import { FatalError } from "@quorate/core";
 import type { Hex } from "viem";
 import * as z from "zod";
-import { hexSchema } from "../../queries/schemas.ts";
+import { hexSchema } from "../../internal/schemas.ts";
+import type { RunStore } from "../../internal/storage/run-store.ts";
 import type { PeriodLength } from "../series/periods.ts";
-import type { RunStore } from "./run-store.ts";
 
 /** The state of one period. */
 export type PeriodState = {

@@ -1,8 +1,8 @@
 import { addresses } from "@quorate/abi";
 import { questionKeyDigest } from "@quorate/core";
 import type { SignedQuestionKey } from "@quorate/wire";
-import { getMarketDomain, type MarketClient } from "../../client.ts";
-import { verifySigner } from "../../internal/verify-signer.ts";
+import { verifySigner } from "../../actions/verify-signer.ts";
+import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
 import type { FetchedDataset } from "../fetch-dataset.ts";
 
 /**

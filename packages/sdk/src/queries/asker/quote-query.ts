@@ -10,10 +10,10 @@ import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/w
 import { BaseError, type Hex, isAddressEqual, keccak256 } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";
 import { type ReadRootReturnType, readRoot } from "../../actions/read-root.ts";
-import type { SigningWallet } from "../../client.ts";
+import { verifySigner } from "../../actions/verify-signer.ts";
+import type { SigningWallet } from "../../client/market-client.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
-import { verifySigner } from "../../internal/verify-signer.ts";
 import { type AskerContext, addToQuery, refuseReplaced, requireQuery } from "../context.ts";
 import type { QueryRecord } from "../storage/record.ts";
 import { quoteExpired } from "./ask-query.ts";

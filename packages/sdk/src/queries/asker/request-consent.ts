@@ -10,7 +10,7 @@ import {
 import { createDomainClient, type JsonObject } from "@quorate/wire";
 import type { Address } from "viem";
 import { getToken } from "../../actions/get-token.ts";
-import { getMarketDomain, type MarketClient } from "../../client.ts";
+import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
 import { checkArguments, type OptionNames } from "../../internal/check-arguments.ts";
 import { describeAmount } from "../../internal/describe-amount.ts";
 import { getAsker, getQueryMarket } from "../client.ts";

@@ -1,4 +1,4 @@
-import { browserRecords } from "../../internal/browser-records.ts";
+import { browserRecords } from "../../internal/storage/browser-records.ts";
 import { decodeQueryRecord, encodeQueryRecord } from "./record.ts";
 import type { QueryStore } from "./store.ts";
 

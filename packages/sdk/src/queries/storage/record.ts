@@ -13,8 +13,8 @@ import {
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import type { ProofWords } from "../../actions/answer.ts";
+import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../internal/schemas.ts";
 import type { AskedBatch, SentTransaction } from "../../internal/sending/send-journal.ts";
-import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../schemas.ts";
 
 /** The purpose of an asker's transaction. */
 export type QueryPurpose = "approve" | "deposit" | "ask" | "expire";

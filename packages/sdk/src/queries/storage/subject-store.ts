@@ -2,7 +2,7 @@ import type { IdentityDocument } from "@quorate/receipt-check/questions";
 import type { JsonObject, SubjectKey } from "@quorate/wire";
 import { type Address, encodeAbiParameters, type Hex, keccak256 } from "viem";
 import * as z from "zod";
-import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../schemas.ts";
+import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../internal/schemas.ts";
 import { decodeWith } from "./record.ts";
 
 /** A record as the subject first saw or last accepted it, for detecting changes. */

@@ -10,7 +10,7 @@ import {
   subjectRequestHash,
 } from "@quorate/wire";
 import { isAddressEqual, zeroAddress } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { findKeyProblem } from "../asker/question-key.ts";
 import { type FetchedDataset, fetchDataset } from "../fetch-dataset.ts";

@@ -2,7 +2,7 @@ import { type Clock, FatalError, isQuorateError, type MarketDomain } from "@quor
 import type { IdentityDocument, KnownVerifiers, Subject } from "@quorate/proofs";
 import type { SubjectReply } from "@quorate/wire";
 import type { Hex } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import type { SubjectState } from "../storage/subject-store.ts";
 import type { SubjectChannel } from "./subject-channel.ts";
 

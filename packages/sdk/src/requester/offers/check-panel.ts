@@ -1,7 +1,7 @@
 import type { QuorumReadResult } from "@quorate/chain";
 import { FatalError, type SignedOffer } from "@quorate/core";
 import { checkOffers } from "../../actions/check-offers.ts";
-import type { RefusedOffer } from "../../errors.ts";
+import type { RefusedOffer } from "../../errors/errors.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { findBackingProblem, offerFaultReason } from "../../trust/judge-offer.ts";
 import type { RequesterContext } from "../context.ts";

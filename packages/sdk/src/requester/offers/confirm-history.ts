@@ -1,10 +1,10 @@
 import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
-import type { MarketClient } from "../../client.ts";
+import { findJobLog, findOpening } from "../../actions/job-logs.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { buildHistory, getProviderHistory } from "../../trust/history.ts";
 import type { RequesterContext } from "../context.ts";
-import { findJobLog, findOpening } from "../tracking/job-logs.ts";
 
 /** How many of an unknown provider's most recent jobs are looked up. */
 const MAX_JOBS = 16;

@@ -18,10 +18,10 @@ import {
 import { type Envelope, openOffer } from "@quorate/wire";
 import { checkOffers } from "../../actions/check-offers.ts";
 import { getAccount } from "../../actions/get-account.ts";
-import type { MarketClient } from "../../client.ts";
+import { verifySigner } from "../../actions/verify-signer.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { read } from "../../internal/reading/read.ts";
-import { verifySigner } from "../../internal/verify-signer.ts";
 import { getProviderHistory } from "../../trust/history.ts";
 import { judgeOffer, type OfferBacking, type OfferFacts, type OfferJudgement } from "../../trust/judge-offer.ts";
 import { explain, type RequesterContext } from "../context.ts";

@@ -1,3 +1,21 @@
+// Pays for a job exactly once, however often a call is repeated. What `open` does depends on what earlier calls left:
+//
+// 1. No request, or a published one: publish it if need be, collect offers, select a panel, and pay.
+// 2. The job is open on chain: return it, and send nothing.
+// 3. A payment was begun: wait for its journaled transaction. If none can be mined, pay for the stored panel.
+// 4. As in 3, but this call's trust policy or budget rules that panel out: wait for what was sent, and sign nothing new
+//    for it. If nothing can be mined, go on as in 1.
+// 5. The market refuses an offer: select another panel, up to `MAX_PANELS`.
+// 6. The request was canceled, or stopped before it was published: throw.
+//
+// Locks are taken in this order. Taking an earlier one while holding a later one can deadlock.
+//
+// 1. The run's lock (`jobs/engine/claim.ts`), so that one call drives a run.
+// 2. The job's lock (`jobs/runtime.ts`), so that paying and canceling exclude each other. The daily budget's lock is
+//    taken and released under it, before the next one.
+// 3. The payment queue's mutex (`payment-queue.ts`), so that a client sends one payment at a time.
+// 4. The front end's sending lock, if it has one, such as the command line's lock on its state folder.
+// 5. The account's nonce lock (`internal/sending/nonce-lock.ts`), so that no nonce or balance is used twice.
 import { getChainTimeouts } from "@quorate/chain";
 import {
   type Address,

@@ -4,7 +4,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import { FatalError, OfferFault } from "@quorate/core";
 import { assertCode } from "@quorate/testkit";
 import { encodeErrorResult } from "viem";
-import { decodeContractError } from "../../errors.ts";
+import { decodeContractError } from "../../errors/errors.ts";
 import { signPayment } from "../../testing/fake-chain.ts";
 import { ESCROW, JOB, Phase, PROVIDERS, setUpUnpaidJobs, toSelection } from "../../testing/unpaid-jobs.ts";
 import type { RequesterContract } from "../context.ts";

@@ -11,8 +11,8 @@ import {
 import type { Hex } from "viem";
 import { getJob } from "../../actions/get-job.ts";
 import { encodeOpenJob } from "../../actions/open-job.ts";
+import { type Funding, type Payment, payAndSend } from "../../actions/paying/pay-and-send.ts";
 import { findReceipt } from "../../internal/sending/find-receipt.ts";
-import { type Funding, type Payment, payAndSend } from "../../internal/sending/pay-and-send.ts";
 import { resolvePending } from "../../internal/sending/resolve-pending.ts";
 import { findRevertReason } from "../../internal/sending/revert-reason.ts";
 import { type JournaledSender, withProgress } from "../../internal/sending/send-journal.ts";

@@ -1,7 +1,7 @@
 import { isQuorateError } from "@quorate/core";
 import { type Hex, isAddressEqual } from "viem";
+import { type Payment, payAndSend } from "../../actions/paying/pay-and-send.ts";
 import { encodeMulticall } from "../../internal/sending/encode-multicall.ts";
-import { type Payment, payAndSend } from "../../internal/sending/pay-and-send.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 import type { RequesterContext } from "../context.ts";

@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
 import type { Address } from "viem";
-import { ContractRefused } from "../../errors.ts";
+import { ContractRefused } from "../../errors/errors.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 
 const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS"];

@@ -9,8 +9,8 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { bytesToBigInt, type Hex } from "viem";
+import type { PreparedPackage } from "../../programs/make-package.ts";
 import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "./job-options.ts";
-import type { PreparedPackage } from "./make-package.ts";
 
 /** Parameters of {@link buildRequest}. */
 export type BuildRequestParameters = {

@@ -9,7 +9,7 @@ import {
   type RunLimits,
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { type PackageRunner, previewPackage } from "./preview-package.ts";
+import { type PackageRunner, previewPackage } from "../../programs/preview-package.ts";
 
 /** What {@link measureLimits} found. */
 export type MeasuredLimits = {

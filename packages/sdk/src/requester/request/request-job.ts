@@ -12,6 +12,7 @@ import { type Address, bytesToBigInt, bytesToHex, type Hex, hexToBytes, isAddres
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { read } from "../../internal/reading/read.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
+import type { PreparedPackage } from "../../programs/make-package.ts";
 import type { RequesterContext } from "../context.ts";
 import { resolveVia } from "../payment/resolve-via.ts";
 import { deriveJobKeys, publicSecret } from "../storage/derive-job-keys.ts";
@@ -21,7 +22,6 @@ import { requireRecord } from "../tracking/recover-job.ts";
 import { shareRead } from "../tracking/shared-reads.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { JobOptions } from "./job-options.ts";
-import type { PreparedPackage } from "./make-package.ts";
 import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";
 
 /** Parameters of {@link requestJob}. */

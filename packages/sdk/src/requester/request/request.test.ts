@@ -14,12 +14,12 @@ import {
   signatureToCompactSignature,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { makePackage } from "../../programs/make-package.ts";
+import { previewPackage } from "../../programs/preview-package.ts";
 import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "../storage/derive-job-keys.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { JobOptions } from "./job-options.ts";
-import { makePackage } from "./make-package.ts";
-import { previewPackage } from "./preview-package.ts";
 
 fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
 

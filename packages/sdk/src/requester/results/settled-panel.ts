@@ -1,9 +1,9 @@
 import { Verdict } from "@quorate/core";
 import type { Address, Hex } from "viem";
+import { findJobLog } from "../../actions/job-logs.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 import type { JobUpdate } from "../tracking/job-feed.ts";
-import { findJobLog } from "../tracking/job-logs.ts";
 import type { SettledPanel } from "./deliveries.ts";
 
 /** `settledAt` is the block of the settlement. */

@@ -1,4 +1,4 @@
-import { browserRecords } from "../../internal/browser-records.ts";
+import { browserRecords } from "../../internal/storage/browser-records.ts";
 import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
 import { decodeJobRecord, encodeJobRecord } from "./record.ts";
 

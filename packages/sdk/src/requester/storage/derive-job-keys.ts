@@ -23,7 +23,7 @@ import {
   slice,
   stringToBytes,
 } from "viem";
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 
 /** Keys of one job. */

@@ -1,8 +1,8 @@
 import { FatalError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
-import { sealedFiles } from "../../internal/sealed-files.ts";
-import type { SealedRecords } from "../../internal/sealed-records.ts";
+import { sealedFiles } from "../../internal/storage/sealed-files.ts";
+import type { SealedRecords } from "../../internal/storage/sealed-records.ts";
 import { type RequesterKeyStore, sortRecords } from "./key-store.ts";
 import { decodeJobRecord, encodeJobRecord, type JobRecord } from "./record.ts";
 

@@ -9,11 +9,8 @@ import {
 import { requestSchema } from "@quorate/wire";
 import { type Address, type Hex, isAddress } from "viem";
 import * as z from "zod";
+import { hexSchema as hex, MAX_LABEL } from "../../internal/schemas.ts";
 import type { AskedBatch, SentTransaction as JournaledTransaction } from "../../internal/sending/send-journal.ts";
-import { hexSchema as hex } from "../../queries/schemas.ts";
-
-/** The maximum length of a job's label, in characters. */
-export const MAX_LABEL = 200;
 
 /** A job's transaction, as it's journaled before its broadcast. */
 export type SentTransaction = JournaledTransaction<"approve" | "deposit" | "open">;

@@ -8,11 +8,11 @@ import {
   type Requirements,
 } from "@quorate/core";
 import { type Address, bytesToHex, type Hex } from "viem";
+import { findOpening, findOpenings, type JobLog } from "../../actions/job-logs.ts";
 import { read } from "../../internal/reading/read.ts";
 import type { RequesterContext } from "../context.ts";
 import { deriveJobKeys, publicSecret } from "../storage/derive-job-keys.ts";
 import type { JobRecord } from "../storage/record.ts";
-import { findOpening, findOpenings, type JobLog } from "./job-logs.ts";
 
 /**
  * The loosest possible requirements. The chain only has a hash of the real ones, and fetching a result needs a size

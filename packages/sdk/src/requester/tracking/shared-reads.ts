@@ -1,4 +1,4 @@
-import type { MarketClient } from "../../client.ts";
+import type { MarketClient } from "../../client/market-client.ts";
 import { type BlockHead, getBlockHead } from "../../internal/reading/head.ts";
 import type { RequesterContext } from "../context.ts";
 

@@ -8,9 +8,9 @@ import { settleJob } from "../../actions/settle-job.ts";
 import { markObserved } from "../../internal/reading/observed.ts";
 import { explain, type KeeperFallback, type RequesterContext } from "../context.ts";
 import { rememberPanel } from "../results/settled-panel.ts";
+import { findJobBlock } from "./find-job-block.ts";
 import { followJob } from "./follow-job.ts";
 import type { JobUpdate } from "./job-feed.ts";
-import { findJobBlock } from "./job-logs.ts";
 import {
   addMessage,
   buildMessageView,

@@ -1,6 +1,6 @@
-import { type CheckHooks, createConnection, type JobSettings, type MarketConnection } from "@quorate/sdk/internal";
+import { type CheckHooks, createNetworkClients, type JobSettings, type NetworkClients } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
-import { openConnection } from "@quorate/sdk/internal/node";
+import { bindConnection } from "@quorate/sdk/internal/node";
 import type { Token } from "@quorate/sdk/node";
 import { openMarket } from "../directory/market.ts";
 import type { Context } from "../framework/context.ts";
@@ -18,23 +18,23 @@ type CommandSettings = {
 };
 
 /** Opens the SDK's connection with the selected network and account, and the state folder's stores. */
-export async function connect(
+export async function openCommandConnection(
   context: Context,
   { token, jobs, queries, checks }: CommandSettings = {},
-): Promise<ReturnType<typeof openConnection>> {
+): Promise<ReturnType<typeof bindConnection>> {
   const { home, sending, output } = context;
-  const signing = await context.signingConnection();
+  const signing = await context.signingClients();
   const market = await openMarket(context, jobs !== undefined);
-  const connection = withMarket(signing, market);
+  const clients = withMarket(signing, market);
 
   const stores = {
     directory: home,
     jobs: { keyStore: jobStore(context), runStore: getRunStore(home), sending },
     queries: queries ?? (await openQueryStores(context)),
   };
-  return openConnection({
+  return bindConnection({
     market,
-    connection,
+    clients,
     token,
     stores,
     jobs: jobs ?? {},
@@ -43,8 +43,8 @@ export async function connect(
   });
 }
 
-/** The same connection, with the servers that a market has from moment to moment. */
-export function withMarket(connection: MarketConnection, market: Market): MarketConnection {
-  const { network, getRelays } = createConnection(market.network, connection.jobs.public, connection.logger);
-  return { ...connection, network, getRelays };
+/** The same clients, with the servers that a market has from moment to moment. */
+export function withMarket(clients: NetworkClients, market: Market): NetworkClients {
+  const { network, getRelays } = createNetworkClients(market.network, clients.jobs.public, clients.logger);
+  return { ...clients, network, getRelays };
 }

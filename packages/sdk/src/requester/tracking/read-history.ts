@@ -1,13 +1,13 @@
 import type { Address } from "viem";
-import { getMarketDomain } from "../client.ts";
-import { readJobs } from "../requester/tracking/read-jobs.ts";
-import { buildHistory, type TrustedHistory } from "../trust/history.ts";
-import type { TrustPolicy } from "../trust/policy.ts";
-import type { MarketConnection } from "./connection.ts";
+import { getMarketDomain } from "../../client/market-client.ts";
+import type { NetworkClients } from "../../client/network-clients.ts";
+import { buildHistory, type TrustedHistory } from "../../trust/history.ts";
+import type { TrustPolicy } from "../../trust/policy.ts";
+import { readJobs } from "./read-jobs.ts";
 
 /** Reads the providers' track records from the chain. Empty if the policy doesn't go by them. */
 export async function readHistory(
-  { network, jobs, sources, logger }: MarketConnection,
+  { network, jobs, sources, logger }: NetworkClients,
   policy: TrustPolicy,
   requester: Address,
   signal?: AbortSignal,

@@ -3,7 +3,10 @@ import { type TestContext, test } from "node:test";
 import { FatalError, pause } from "@quorate/core";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { domainSeparator } from "viem";
-import { toContractError } from "../../errors.ts";
+import { toContractError } from "../../errors/errors.ts";
+import { drain, withBalanceLock } from "../../internal/sending/balance-lock.ts";
+import { type Spending, withNonceLock } from "../../internal/sending/nonce-lock.ts";
+import type { JournaledSender } from "../../internal/sending/send-journal.ts";
 import {
   CALL,
   createTestSender,
@@ -18,10 +21,7 @@ import {
   TOKEN,
 } from "../../testing/fake-chain.ts";
 import { skipWaits } from "../../testing/skip-waits.ts";
-import { drain, withBalanceLock } from "./balance-lock.ts";
-import { type Spending, withNonceLock } from "./nonce-lock.ts";
 import { type Funding, getApprovalCalls, payAndSend, sendJournaled } from "./pay-and-send.ts";
-import type { JournaledSender } from "./send-journal.ts";
 import { sendWithPermit, withPermit } from "./send-with-permit.ts";
 
 const IN_STEPS = ["approve", "deposit", "withdraw"];

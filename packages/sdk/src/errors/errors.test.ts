@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
 import { OfferFault } from "@quorate/core";
 import { encodeErrorResult, HttpRequestError, InvalidInputRpcError, RpcRequestError } from "viem";
+import { offerFaultReason } from "../trust/judge-offer.ts";
 import { contractErrors, tokenErrors } from "./contract-errors.ts";
 import { ContractRefused, decodeContractError, offerFaultName, toContractError } from "./errors.ts";
 import { queryContractErrors } from "./query-contract-errors.ts";
-import { offerFaultReason } from "./trust/judge-offer.ts";
 
 const errorNames = jobMarketAbi.flatMap((item) => (item.type === "error" ? [item.name as string] : []));
 const queryErrorNames = queryMarketAbi.flatMap((item) => (item.type === "error" ? [item.name as string] : []));

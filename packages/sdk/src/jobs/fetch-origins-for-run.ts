@@ -1,12 +1,12 @@
-import type { JobClient } from "../jobs/client.ts";
-import { hasPaid } from "../jobs/engine/claim.ts";
-import { getRunKey, hashForAccount } from "../jobs/engine/identity.ts";
-import { readOpenRuns } from "../jobs/storage/open-runs.ts";
-import { listUnclosedKeys } from "../jobs/storage/run-index.ts";
-import { parseRun } from "../jobs/storage/run-record.ts";
-import type { RunSnapshot } from "../jobs/types.ts";
-import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./fetch-origins.ts";
-import { type OriginRecipe, parseJobRecipes } from "./recipe.ts";
+import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "../origins/fetch-origins.ts";
+import { type OriginRecipe, parseJobRecipes } from "../origins/recipe.ts";
+import type { JobClient } from "./client.ts";
+import { hasPaid } from "./engine/claim.ts";
+import { getRunKey, hashForAccount } from "./engine/identity.ts";
+import { readOpenRuns } from "./storage/open-runs.ts";
+import { listUnclosedKeys } from "./storage/run-index.ts";
+import { parseRun } from "./storage/run-record.ts";
+import type { RunSnapshot } from "./types.ts";
 
 /** The data of a run. */
 export type RunOrigins = {

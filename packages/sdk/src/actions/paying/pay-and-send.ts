@@ -1,19 +1,12 @@
 import { isQuorateError, RetryableError } from "@quorate/core";
 import { type Address, erc20Abi, type Hex } from "viem";
-import { encodeApproveToken } from "../../actions/approve-token.ts";
-import { encodeDeposit, requireTokens } from "../../actions/deposit.ts";
-import { encodeDepositWithPermit } from "../../actions/deposit-with-permit.ts";
-import { getAccount } from "../../actions/get-account.ts";
-import type { EncodedCall, WriteResult } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
-import { describeAmount } from "../describe-amount.ts";
-import { read } from "../reading/read.ts";
-import { batchFailed, newBatchId, sendBatch } from "../wallets/send-batch.ts";
-import { canBatchCalls } from "../wallets/wallet-capabilities.ts";
-import { drain, withBalanceLock } from "./balance-lock.ts";
-import { encodeMulticall } from "./encode-multicall.ts";
-import type { NonceLock } from "./nonce-lock.ts";
-import { resolveBatch, walletUnresponsive } from "./resolve-pending.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { describeAmount } from "../../internal/describe-amount.ts";
+import { read } from "../../internal/reading/read.ts";
+import { drain, withBalanceLock } from "../../internal/sending/balance-lock.ts";
+import { encodeMulticall } from "../../internal/sending/encode-multicall.ts";
+import type { NonceLock } from "../../internal/sending/nonce-lock.ts";
+import { resolveBatch, walletUnresponsive } from "../../internal/sending/resolve-pending.ts";
 import {
   alreadyMined,
   type LaunchedCall,
@@ -21,8 +14,20 @@ import {
   requireAccount,
   type SendOptions,
   simulateCall,
-} from "./send-call.ts";
-import { appendTransaction, createNonceOptions, getWriteOptions, type JournaledSender } from "./send-journal.ts";
+} from "../../internal/sending/send-call.ts";
+import {
+  appendTransaction,
+  createNonceOptions,
+  getWriteOptions,
+  type JournaledSender,
+} from "../../internal/sending/send-journal.ts";
+import type { EncodedCall, WriteResult } from "../../internal/sending/types.ts";
+import { batchFailed, newBatchId, sendBatch } from "../../internal/wallets/send-batch.ts";
+import { canBatchCalls } from "../../internal/wallets/wallet-capabilities.ts";
+import { encodeApproveToken } from "../approve-token.ts";
+import { encodeDeposit, requireTokens } from "../deposit.ts";
+import { encodeDepositWithPermit } from "../deposit-with-permit.ts";
+import { getAccount } from "../get-account.ts";
 import { withPermit } from "./send-with-permit.ts";
 
 /** How a shortfall is deposited. */

@@ -1,12 +1,18 @@
 import { isQuorateError } from "@quorate/core";
 import type { Address } from "viem";
-import { type Permit, signPermit } from "../../actions/sign-permit.ts";
-import type { EncodedCall, WriteResult } from "../../actions/types.ts";
-import type { MarketClient } from "../../client.ts";
-import { read } from "../reading/read.ts";
-import { drain, withBalanceLock } from "./balance-lock.ts";
-import { acceptsPermit, permitUnsupported, readPermitNonce } from "./permits.ts";
-import { alreadyMined, launchCall, requireAccount, type SendOptions, sendCall } from "./send-call.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { read } from "../../internal/reading/read.ts";
+import { drain, withBalanceLock } from "../../internal/sending/balance-lock.ts";
+import { acceptsPermit, permitUnsupported, readPermitNonce } from "../../internal/sending/permits.ts";
+import {
+  alreadyMined,
+  launchCall,
+  requireAccount,
+  type SendOptions,
+  sendCall,
+} from "../../internal/sending/send-call.ts";
+import type { EncodedCall, WriteResult } from "../../internal/sending/types.ts";
+import { type Permit, signPermit } from "../sign-permit.ts";
 
 /** Errors of tokens that reject a transfer without mentioning the allowance. */
 const GENERIC_TOKEN_ERRORS: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];

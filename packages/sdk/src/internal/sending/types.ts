@@ -1,5 +1,5 @@
 import type { Address, Hex, TransactionReceipt } from "viem";
-import type { ContractRefused } from "../errors.ts";
+import type { ContractRefused } from "../../errors/errors.ts";
 
 /** A contract call that any account can send, as returned by the `encode…` functions. */
 export type EncodedCall = {

@@ -13,7 +13,7 @@ import {
   stringToBytes,
   toFunctionSelector,
 } from "viem";
-import type { EncodedCall } from "./actions/types.ts";
+import type { EncodedCall } from "../internal/sending/types.ts";
 
 /** One call in a {@link SafeBatch}. It has either `data`, or a method with its arguments, or neither for a transfer. */
 export type SafeBatchTransaction = {

@@ -16,14 +16,14 @@ import {
   type Transaction,
   toEventSelector,
 } from "viem";
-import { getAccount } from "../actions/get-account.ts";
-import { getAgentReserve } from "../actions/get-agent-reserve.ts";
-import { getAuthorization } from "../actions/get-authorization.ts";
-import { getMarketDomain, type MarketClient } from "../client.ts";
-import { toContractError } from "../errors.ts";
-import { findLog } from "./reading/find-log.ts";
-import { quorumRead } from "./reading/quorum-read.ts";
-import { read } from "./reading/read.ts";
+import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
+import { toContractError } from "../errors/errors.ts";
+import { findLog } from "../internal/reading/find-log.ts";
+import { quorumRead } from "../internal/reading/quorum-read.ts";
+import { read } from "../internal/reading/read.ts";
+import { getAccount } from "./get-account.ts";
+import { getAgentReserve } from "./get-agent-reserve.ts";
+import { getAuthorization } from "./get-authorization.ts";
 
 /** A provider's signature, to be verified by the market's rules. */
 export type ProviderSignature = {

@@ -3,7 +3,7 @@ import type { Account, Address, WalletClient } from "viem";
 import type { SendingStore } from "./sending-store.ts";
 import type { AnyPublicClient, AnyWalletClient } from "./viem-clients.ts";
 
-/** A connection to one market: a public client for reads and, for writes, a wallet client with an account. */
+/** The client of one market contract: a public client for reads and, for writes, a wallet client with an account. */
 export type MarketClient = {
   /** Used to read, simulate and broadcast. */
   readonly public: AnyPublicClient;

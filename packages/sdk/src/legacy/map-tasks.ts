@@ -1,16 +1,16 @@
 import type { Hex, TaskResult } from "@quorate/core";
-import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../tasks/job-tasks.ts";
-import type { MapTask } from "../../tasks/package-tasks.ts";
-import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../../tasks/trial.ts";
-import type { RequesterContext } from "../context.ts";
-import { toBatchError } from "../offers/choose-panel.ts";
-import { JobOpener, type JobToOpen } from "../payment/job-opener.ts";
-import { readPaymentStatus } from "../payment/unpaid.ts";
-import { fetchResult } from "../results/fetch-result.ts";
-import { watchJob } from "../tracking/watch-job.ts";
-import type { JobOptions } from "./job-options.ts";
-import type { MakePackageParameters } from "./make-package.ts";
-import { requestJob } from "./request-job.ts";
+import type { MakePackageParameters } from "../programs/make-package.ts";
+import type { RequesterContext } from "../requester/context.ts";
+import { toBatchError } from "../requester/offers/choose-panel.ts";
+import { JobOpener, type JobToOpen } from "../requester/payment/job-opener.ts";
+import { readPaymentStatus } from "../requester/payment/unpaid.ts";
+import type { JobOptions } from "../requester/request/job-options.ts";
+import { requestJob } from "../requester/request/request-job.ts";
+import { fetchResult } from "../requester/results/fetch-result.ts";
+import { watchJob } from "../requester/tracking/watch-job.ts";
+import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/job-tasks.ts";
+import type { MapTask } from "../tasks/package-tasks.ts";
+import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../tasks/trial.ts";
 
 /** Parameters of `Requester.map`. */
 export type MapParameters = Omit<MakePackageParameters, "packageKey"> & {

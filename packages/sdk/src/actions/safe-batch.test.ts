@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import { encodeAuthorizeAgent } from "./actions/authorize-agent.ts";
-import { encodeWithdraw } from "./actions/withdraw.ts";
+import { encodeAuthorizeAgent } from "./authorize-agent.ts";
 import { createSafeBatch } from "./safe-batch.ts";
+import { encodeWithdraw } from "./withdraw.ts";
 
 const [safe, market, token, agent] = [testAddress(1), testAddress(2), testAddress(3), testAddress(4)];
 const withdrawal = encodeWithdraw({ market, token, to: safe, amount: 2n ** 90n });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createPublicClient, createWalletClient, custom, type PublicClient, type WalletClient } from "viem";
 import { base, celo, mainnet, optimism, zksync } from "viem/chains";
-import type { MarketClient } from "./client.ts";
+import type { MarketClient } from "./market-client.ts";
 
 const transport = custom({ request: () => assert.fail("it made a request") });
 

@@ -1,15 +1,20 @@
 import { derivePackageKeys, deriveResultKey, FatalError, hex, RetryableError, readSharedFile } from "@quorate/core";
 import { getAddress, type Hex, hexToBytes } from "viem";
-import type { RequesterContext } from "../requester/context.ts";
-import { fetchRecordPackage, packageGone } from "../requester/results/fetch-package.ts";
-import { fetchResult } from "../requester/results/fetch-result.ts";
-import type { JobRecord } from "../requester/storage/record.ts";
-import { findJobLog } from "../requester/tracking/job-logs.ts";
-import { requireRecord } from "../requester/tracking/recover-job.ts";
-import { type Certificate, type CertificateShows, parseCertificateTitle, type ShownPackage } from "./certificate.ts";
+import { findJobLog } from "../../actions/job-logs.ts";
+import {
+  type Certificate,
+  type CertificateShows,
+  parseCertificateTitle,
+  type ShownPackage,
+} from "../../certificates/certificate.ts";
+import type { RequesterContext } from "../context.ts";
+import type { JobRecord } from "../storage/record.ts";
+import { requireRecord } from "../tracking/recover-job.ts";
+import { fetchRecordPackage, packageGone } from "./fetch-package.ts";
+import { fetchResult } from "./fetch-result.ts";
 
 // Loaded on demand, because it imports every ready program.
-const loadShowPackage = () => import("./show-package.ts");
+const loadShowPackage = () => import("../../certificates/show-package.ts");
 
 /** Options of `Requester.certify`. */
 export type CertifyOptions = {

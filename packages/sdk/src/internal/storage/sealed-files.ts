@@ -1,7 +1,7 @@
 import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { syncDirectory } from "@quorate/core/node";
-import { fileRunStore } from "../jobs/storage/file-run-store.ts";
+import { fileRunStore } from "./file-run-store.ts";
 import { type SealedRecords, type SealOptions, sealRecords } from "./sealed-records.ts";
 
 /** Stores each record as a file with mode 0600. A crash leaves either the old record or the new one. */

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { browserRecords } from "../../internal/browser-records.ts";
+import { browserRecords } from "./browser-records.ts";
 import { checkRunKey, type RunStore, type Unlock } from "./run-store.ts";
 
 type LockManager = {

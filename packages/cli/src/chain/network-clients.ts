@@ -1,15 +1,15 @@
-// Turns a command's flags and state folder into the SDK's connection.
+// Turns a command's flags and state folder into a network's clients.
 
 import type { Logger } from "@quorate/core";
 import type { MarketClient, SendingStore } from "@quorate/sdk";
-import { createConnection, type MarketConnection, withSigner } from "@quorate/sdk/internal";
+import { createNetworkClients, type NetworkClients, withSigner } from "@quorate/sdk/internal";
 import { openSendingStore } from "@quorate/sdk/internal/node";
 import type { LocalAccount } from "viem";
 import { readExternalAccount } from "../account/external-accounts.ts";
 import type { Output } from "../output/output.ts";
 import type { SendingWallet } from "../signer/sending-wallet.ts";
 import type { Network } from "../state/config.ts";
-import { connect, createWallet } from "./rpc-clients.ts";
+import { createWallet, openPublicClient } from "./rpc-clients.ts";
 
 /** Signs with a key file or an external signer, and records the account's pending transactions in the state folder. */
 export type SigningClient = MarketClient & {
@@ -19,32 +19,32 @@ export type SigningClient = MarketClient & {
   readonly sendingWallet?: SendingWallet;
 };
 
-/** A connection with one of the state folder's accounts. */
-export type SigningConnection = MarketConnection & { readonly jobs: SigningClient };
+/** A network's clients, with one of the state folder's accounts. */
+export type SigningClients = NetworkClients & { readonly jobs: SigningClient };
 
 /** What connecting needs from a command's context. */
-type Context = {
+type ClientSource = {
   readonly home: string;
   readonly output: Output;
   readonly logger: Logger;
   readonly signal: AbortSignal;
   network(): { readonly network: Network };
-  connection(): Promise<MarketConnection>;
+  clients(): Promise<NetworkClients>;
   messageSigner(name: string): Promise<LocalAccount>;
 };
 
 /** Connects to the selected network, and verifies its chain ID. */
-export async function openConnection(context: Context): Promise<MarketConnection> {
+export async function openClients(context: ClientSource): Promise<NetworkClients> {
   const { network } = context.network();
-  return createConnection(network, await connect(network, context), context.logger);
+  return createNetworkClients(network, await openPublicClient(network, context), context.logger);
 }
 
-/** Unlocks an account, and adds it to the command's connection. */
-export async function openSigningConnection(context: Context, name: string): Promise<SigningConnection> {
+/** Unlocks an account, and adds it to the command's clients. */
+export async function openSigningClients(context: ClientSource, name: string): Promise<SigningClients> {
   const { network } = context.network();
   const { chainId } = network;
   const account = await context.messageSigner(name);
-  const reader = await context.connection();
+  const reader = await context.clients();
 
   const external = readExternalAccount(context.home, name);
   let sendingWallet: SendingWallet | undefined;
@@ -55,6 +55,6 @@ export async function openSigningConnection(context: Context, name: string): Pro
 
   const wallet = sendingWallet?.client ?? createWallet(account, network, context);
   const sending = openSendingStore(context.home, { chainId, account: account.address });
-  const connection = withSigner(reader, { wallet, sending, hasExplicitNonces: sendingWallet !== undefined });
-  return { ...connection, jobs: { ...connection.jobs, account, sending, ...(sendingWallet && { sendingWallet }) } };
+  const clients = withSigner(reader, { wallet, sending, hasExplicitNonces: sendingWallet !== undefined });
+  return { ...clients, jobs: { ...clients.jobs, account, sending, ...(sendingWallet && { sendingWallet }) } };
 }

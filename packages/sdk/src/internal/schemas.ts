@@ -1,6 +1,9 @@
 import { type Address, getAddress, type Hex, isHex } from "viem";
 import * as z from "zod";
 
+/** The maximum length of a job's label, in characters. */
+export const MAX_LABEL = 200;
+
 /** Hex of the given number of bytes, or of any length. */
 export function hexSchema(bytes?: number): z.ZodType<Hex, unknown> {
   return z.custom<Hex>(

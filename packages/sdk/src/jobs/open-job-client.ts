@@ -1,15 +1,15 @@
-import { createJobClient, type JobClient, type JobClientOptions } from "../jobs/client.ts";
-import type { MarketConnection } from "./connection.ts";
+import type { NetworkClients } from "../client/network-clients.ts";
+import { createJobClient, type JobClient, type JobClientOptions } from "./client.ts";
 
-/** What a front end adds to a connection for jobs: trust, stores, and how programs run on its platform. */
+/** What a front end adds to a network's clients for jobs: trust, stores, and how programs run on its platform. */
 export type JobSettings = Omit<JobClientOptions, "client" | "relays" | "sources" | "confirmations" | "logger">;
 
-/** Creates a connection's client for the job workflows. Keep it, and don't copy it: its calls share one queue. */
-export function openJobClient(connection: MarketConnection, settings: JobSettings): JobClient {
-  const { network, jobs, sources, logger } = connection;
+/** Creates the client for the job workflows. Keep it, and don't copy it: its calls share one queue. */
+export function openJobClient(clients: NetworkClients, settings: JobSettings): JobClient {
+  const { network, jobs, sources, logger } = clients;
   const client = createJobClient({
     client: jobs,
-    relays: connection.getRelays(),
+    relays: clients.getRelays(),
     sources,
     roster: network,
     fromBlock: network.fromBlock,
@@ -30,7 +30,7 @@ function withRecovery(client: JobClient, certify: Certify): Certify {
     try {
       return await certify(jobId, options);
     } catch (error) {
-      const { getJobResult, isUndelivered } = await import("../jobs/get-job-result.ts");
+      const { getJobResult, isUndelivered } = await import("./get-job-result.ts");
       // Only a program that has run here before runs again unasked.
       if (!isUndelivered(error) || (await client.keyStore.get(jobId))?.localVote === undefined) throw error;
 

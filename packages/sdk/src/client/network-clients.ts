@@ -3,16 +3,16 @@ import { type BlockSource, viemBlockSource } from "@quorate/chain";
 import { type Logger, silentLogger } from "@quorate/core";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import type { PublicClient, WalletClient } from "viem";
-import type { MarketClient, Paymaster } from "../client.ts";
-import type { Network } from "../network.ts";
-import type { SendingStore } from "../sending-store.ts";
+import type { MarketClient, Paymaster } from "./market-client.ts";
+import type { Network } from "./network.ts";
+import type { SendingStore } from "./sending-store.ts";
 
-/** The settings of a network that a connection uses. */
-export type ConnectionSettings = Omit<Network, "tokens">;
+/** The settings of a network that its clients use. */
+export type NetworkSettings = Omit<Network, "tokens">;
 
 /** The clients of one network. They only read, until {@link withSigner} adds a wallet. */
-export type MarketConnection = {
-  readonly network: ConnectionSettings;
+export type NetworkClients = {
+  readonly network: NetworkSettings;
   /** The job market's client. */
   readonly jobs: MarketClient;
   /** The query market's client, if the network has one. */
@@ -24,7 +24,7 @@ export type MarketConnection = {
 };
 
 /** Who pays, and where their pending transactions are. */
-export type ConnectionSigner = {
+export type NetworkSigner = {
   /** Undefined while a page has no wallet. */
   readonly wallet: WalletClient | undefined;
   readonly sending: SendingStore;
@@ -36,11 +36,11 @@ export type ConnectionSigner = {
 };
 
 /** Creates a network's clients, without a request to it. */
-export function createConnection(
-  network: ConnectionSettings,
+export function createNetworkClients(
+  network: NetworkSettings,
   publicClient: PublicClient,
   logger: Logger = silentLogger,
-): MarketConnection {
+): NetworkClients {
   const { chainId, market, queryMarket, agreement, maxFeeGwei, rpc, rpcLimits: limits } = network;
   const jobs: MarketClient = {
     public: publicClient,
@@ -64,8 +64,8 @@ export function createConnection(
   return { network, jobs, queries: queryMarket && { ...jobs, market: queryMarket }, sources, logger, getRelays };
 }
 
-/** The same connection with a wallet. Both markets share the account's lock and journal. */
-export function withSigner(connection: MarketConnection, signer: ConnectionSigner): MarketConnection {
+/** The same clients with a wallet. Both markets share the account's lock and journal. */
+export function withSigner(clients: NetworkClients, signer: NetworkSigner): NetworkClients {
   const { wallet, sending, paymaster, maxFeePerGas, hasExplicitNonces } = signer;
   const signing = {
     sending,
@@ -75,12 +75,12 @@ export function withSigner(connection: MarketConnection, signer: ConnectionSigne
     ...(hasExplicitNonces && { hasExplicitNonces }),
   };
 
-  const { jobs, queries } = connection;
-  return { ...connection, jobs: { ...jobs, ...signing }, queries: queries && { ...queries, ...signing } };
+  const { jobs, queries } = clients;
+  return { ...clients, jobs: { ...jobs, ...signing }, queries: queries && { ...queries, ...signing } };
 }
 
 /** Creates the client of a network's relays, which needs no RPC endpoint. It follows changes of `network.relays`. */
-export function connectRelays(network: ConnectionSettings, logger: Logger): RelayClient {
+export function connectRelays(network: NetworkSettings, logger: Logger): RelayClient {
   const { relays, chainId, market } = network;
   return createRelayClient({ urls: relays, getUrls: () => network.relays, domain: { chainId, market }, logger });
 }

@@ -10,11 +10,13 @@ import {
   pad,
   toEventSelector,
 } from "viem";
-import { getJob } from "../../actions/get-job.ts";
-import type { MarketClient } from "../../client.ts";
-import { type FoundLog, findLog, findLogs } from "../../internal/reading/find-log.ts";
-import { getBlockHead } from "../../internal/reading/head.ts";
-import type { RequesterContext } from "../context.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { type FoundLog, findLog, findLogs } from "../internal/reading/find-log.ts";
+import { getBlockHead } from "../internal/reading/head.ts";
+import { getJob } from "./get-job.ts";
+
+/** A market, and the block before which it has no events. */
+type LogSource = { readonly client: MarketClient; readonly fromBlock: number };
 
 /** A job event and its block. */
 export type JobLog<Name extends MarketEvent["name"]> = {
@@ -32,7 +34,7 @@ const QUICK_SEARCH_REQUESTS = 24;
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
-  context: RequesterContext,
+  context: LogSource,
   jobId: Hex,
   name: Name,
   fromBlock: number,
@@ -47,7 +49,7 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function findOpening(
-  { client, fromBlock }: Pick<RequesterContext, "client" | "fromBlock">,
+  { client, fromBlock }: LogSource,
   jobId: Hex,
 ): Promise<JobLog<"JobOpened"> | undefined> {
   if ((await getJob(client, { jobId })).phase === "none") return undefined;
@@ -137,7 +139,7 @@ export async function findJobLogInBlock<Name extends "JobOpened" | "JobSettled">
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function* findOpenings(
-  context: RequesterContext,
+  context: LogSource,
   requester: Address,
   signal?: AbortSignal,
 ): AsyncGenerator<JobLog<"JobOpened">> {
@@ -161,18 +163,4 @@ function decode<Name extends "JobOpened" | "JobSettled">(
   const event = decodeMarketLog({ ...log, topics, address: market, transactionIndex: 0, logIndex: 0 });
   if (event?.name !== name) return undefined;
   return { blockNumber: log.blockNumber, args: event.args as JobLog<Name>["args"] };
-}
-
-/**
- * Finds a block before which the job has no events, from the key store or else from its `JobOpened` event. For an
- * unopened job, it's the latest block.
- *
- * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
- */
-export async function findJobBlock(context: RequesterContext, jobId: Hex): Promise<number> {
-  const record = await context.keyStore.get(jobId);
-  if (record !== undefined) return record.createdAtBlock;
-  // Read the head first, so that a job that opens between the two reads comes after it.
-  const head = await getBlockHead(context.client);
-  return (await findOpening(context, jobId))?.blockNumber ?? head.number;
 }

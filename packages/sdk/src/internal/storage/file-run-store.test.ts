@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Worker } from "node:worker_threads";
-import { loadState } from "../engine/saved-state.ts";
+import { loadState } from "../../jobs/engine/saved-state.ts";
+import { listRuns } from "../../jobs/storage/run-record.ts";
 import { fileRunStore } from "./file-run-store.ts";
-import { listRuns } from "./run-record.ts";
 
 async function createStore(t: TestContext) {
   const directory = await mkdtemp(join(tmpdir(), "quorate-runs-"));

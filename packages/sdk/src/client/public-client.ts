@@ -1,6 +1,6 @@
 import { chainOf, isLocalChain } from "@quorate/chain";
 import { type Chain, createPublicClient, defineChain, type PublicClient, type Transport } from "viem";
-import type { Network } from "../network.ts";
+import type { Network } from "./network.ts";
 
 /** A network's chain. Wallets show its `name`. */
 type ChainSettings = Pick<Network, "chainId" | "rpc"> & { readonly name?: string };
@@ -18,6 +18,6 @@ export function toViemChain({ chainId, rpc, name }: ChainSettings): Chain {
 }
 
 /** Creates a network's public client. */
-export function createNetworkClient(network: ChainSettings, transport: Transport, pollMs = 1_000): PublicClient {
+export function createChainClient(network: ChainSettings, transport: Transport, pollMs = 1_000): PublicClient {
   return createPublicClient({ chain: toViemChain(network), transport, pollingInterval: pollMs }) as PublicClient;
 }

@@ -1,0 +1,23 @@
+// Former names of `internal.ts`.
+import {
+  createNetworkClients,
+  type NetworkClients,
+  type NetworkSettings,
+  type NetworkSigner,
+} from "../client/network-clients.ts";
+import { createChainClient } from "../client/public-client.ts";
+
+/** @deprecated Use {@link NetworkClients}. */
+export type MarketConnection = NetworkClients;
+
+/** @deprecated Use {@link createNetworkClients}. */
+export const createConnection: typeof createNetworkClients = createNetworkClients;
+
+/** @deprecated Use {@link createChainClient}. */
+export const createNetworkClient: typeof createChainClient = createChainClient;
+
+/** @deprecated Use {@link NetworkSettings}. */
+export type ConnectionSettings = NetworkSettings;
+
+/** @deprecated Use {@link NetworkSigner}. */
+export type ConnectionSigner = NetworkSigner;

@@ -1,0 +1,11 @@
+import type { NetworkClients } from "../client/network-clients.ts";
+import { bindConnection, type Connection } from "../connect/connect.ts";
+import type { ConnectionContext } from "../connect/context.ts";
+import type { FrontEndCalls } from "../connect/front-end.ts";
+
+/** @deprecated Use {@link bindConnection}. */
+export function openConnection(
+  context: Omit<ConnectionContext, "clients"> & { readonly connection: NetworkClients },
+): FrontEndCalls & Connection {
+  return bindConnection({ ...context, clients: context.connection });
+}
