@@ -13,7 +13,7 @@ const server = { command: "npm", args: ["start", "--silent", "--prefix", process
 console.log(`The server pays from ${address}. Its key and limits are in .env.
 
 To fund it on the local market:
-  npx quorate --home .quorate/devnet/requester devnet fund ${address}
+  npx --no-install quorate --home .quorate/devnet/requester devnet fund ${address}
 
 Add this to your MCP client's configuration:
   ${JSON.stringify({ mcpServers: { quorate: server } })}`);

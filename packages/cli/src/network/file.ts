@@ -34,7 +34,9 @@ export async function loadWeb(): Promise<typeof import("@quorate/web")> {
     return await import("@quorate/web");
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw cause;
-    throw new FatalError("WEB_NOT_BUILT", "The web app is installed separately: npm install @quorate/web", { cause });
+    throw new FatalError("WEB_NOT_BUILT", "This installation lacks the web app. Install the release's full tarball.", {
+      cause,
+    });
   }
 }
 

@@ -26,8 +26,8 @@ export function explainMissingPackage(error: unknown, name: string): unknown {
   if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") return error;
   return new FatalError(
     "QUERIES_NOT_INSTALLED",
-    `Zero-knowledge queries need the package ${name}, which is under the GPL and installed separately: ` +
-      `npm install ${name}.`,
+    `Zero-knowledge queries need the package ${name}, which is under the GPL and isn't in this installation. ` +
+      "Install the release's full tarball.",
     { cause: error },
   );
 }

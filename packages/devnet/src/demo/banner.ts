@@ -16,7 +16,7 @@ export type Extras = {
 };
 
 /** A checkout has the CLI in node_modules. Elsewhere, `npx` might download an unrelated package with that name. */
-const command = existsSync(new URL("./package.json", import.meta.url)) ? "quorate" : "npx quorate";
+const command = existsSync(new URL("./package.json", import.meta.url)) ? "quorate" : "npx --no-install quorate";
 
 /** Prints how to use the running market. The web app's address comes last, where it's easiest to find. */
 export function printBanner(market: LocalMarket, { services, site, app }: Extras, narrator: DemoNarrator): void {

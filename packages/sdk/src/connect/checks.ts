@@ -42,7 +42,7 @@ function explainMissingProofs(cause: NodeJS.ErrnoException): never {
   if (cause.code !== "ERR_MODULE_NOT_FOUND") throw cause;
   throw new FatalError(
     "QUERIES_NOT_INSTALLED",
-    "Checks need the proof library, which is under the GPL. Install the full package quorate, or @quorate/proofs.",
+    "Checks need the proof library, which is under the GPL. Install the release's full tarball.",
     { cause },
   );
 }

@@ -87,7 +87,7 @@ async function loadInterpreter(
     throw new FatalError(
       "RUNTIMES_NOT_INSTALLED",
       `${program} isn't JavaScript or WebAssembly, and no interpreters are installed. ` +
-        "Install the full quorate package instead of the slim one, or add @quorate/runtimes.",
+        "Install the release's full tarball instead of the slim one.",
     );
   }
 
