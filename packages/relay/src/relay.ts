@@ -23,7 +23,7 @@ import { openStorage, type Storage } from "./storage.ts";
 import { createStreams, type Streams } from "./streams.ts";
 
 /** The version reported to clients. */
-const VERSION = "0.4.0";
+const VERSION = "0.5.0";
 
 /** How often expired data is removed. */
 const COLLECT_EVERY_MS = 60_000;
