@@ -7,18 +7,21 @@ import { unpackFile } from "./unpack-file.ts";
 /** Every interpreter that comes with this package. */
 export const runtimes: readonly Runtime[] = described;
 
+/** A script has to ask for an interpreter with a version in its name. */
+const defaults = runtimes.filter(({ name }) => !/\d/.test(name));
+
 /** One interpreter for each language, without those that only some scripts need. */
-export const languages: readonly Runtime[] = runtimes.filter(({ modules }) => modules === undefined);
+export const languages: readonly Runtime[] = defaults.filter(({ modules }) => modules === undefined);
 
 /**
- * Finds the interpreter for a script's file name, such as `analysis.py`.
+ * Finds the default interpreter for a script's file name, such as `analysis.py`.
  *
  * @param files The script and its other files. A script that mentions a module such as `pandas` gets the larger
  *   interpreter that has it.
  * @returns Undefined for programs that need no interpreter, and for unknown types.
  */
 export function runtimeOf(fileName: string, files: ReadonlyMap<string, Uint8Array> = new Map()): Runtime | undefined {
-  const fitting = runtimes.filter((runtime) => runs(runtime, fileName));
+  const fitting = defaults.filter((runtime) => runs(runtime, fileName));
   const scripts = [...files].filter(([name]) => fitting.some((runtime) => runs(runtime, name)));
   const text = scripts.map(([, bytes]) => new TextDecoder().decode(bytes)).join("\n");
   const isNamed = (module: string): boolean => new RegExp(`\\b${module}\\b`).test(text);
