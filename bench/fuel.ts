@@ -9,7 +9,7 @@ const USAGE = `usage: npm run bench -- fuel [--only <text>] [--json]
 
 Runs each call of the host, and each instruction that does more than one step, until its fuel is used up, and
 compares the processor time of a unit with that of a plain loop. No call may cost more than 10 times as much. Reads that wait
-for each other do: see docs/decisions/0021-metering-by-instrumentation.md.`;
+for each other do: see docs/decisions/sandbox.md (0021).`;
 
 /** CPU time per measurement, far above the variation in engine startup. */
 const MIN_SAMPLE_MS = 400;

@@ -7,7 +7,7 @@ pragma solidity 0.8.37;
 /// independent of the markets.
 /// @dev Clients expect the same address on every chain, which CREATE2 derives from this contract's creation code. Any
 /// change to the code would create a second registry, and so a second try for every name. See
-/// docs/decisions/0080-one-draw-registry.md.
+/// docs/decisions/contracts.md (0080).
 contract DrawRegistry {
     /// @notice An account's commitment to a draw, or zeros if there is none.
     /// @param digest hash of the list, the program, its settings and the source of the seed

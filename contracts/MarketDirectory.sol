@@ -6,7 +6,7 @@ pragma solidity 0.8.37;
 /// founders changes that. The directory has no owner, holds no funds, and has no rights in any market.
 /// @dev Clients expect the same address on every chain, which CREATE2 derives from this contract's creation code.
 /// Everything can be read with `eth_call`, because RPC endpoints limit and forget logs. See
-/// docs/decisions/0120-directory-on-chain.md.
+/// docs/decisions/contracts.md (0120).
 contract MarketDirectory {
     /// @notice A founding provider.
     /// @param name its organization. Of the accounts with one name, only the first votes

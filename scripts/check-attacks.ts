@@ -1,7 +1,7 @@
-// Generates docs/security/attacks.md from the attack tests and their patches, so that it can't go stale.
+// Checks that every attack test has its patch, and lists both for the documentation site.
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { checkMain, compareNames, keepFiles } from "./lib/check.ts";
+import { checkMain, compareNames } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
 import { ATTACKS, type Attack, getPatchPath, listAttacks } from "./verify/attacks.ts";
 
@@ -61,8 +61,6 @@ ${rows.join("")}`;
   });
   return `# Attack tests
 
-<!-- Written by node scripts/check-attacks.ts --write from the tests and patches. Do not edit. -->
-
 Each of these ${attacks.length} attacks on the smart contracts has a test, \`test_attack_<name>\`, and a small patch
 that weakens the contract. \`npm test\` runs the tests. \`node scripts/verify/attacks.ts\` also applies each patch, and
 requires the test to fail.
@@ -72,15 +70,18 @@ and \`test/integration/attacks\` (agents, relays).
 ${themes.join("")}`;
 }
 
-function checkAttacks(write: boolean): readonly string[] {
-  const read = <T>(pattern: string, extension: string, take: (text: string) => T): ReadonlyMap<string, T> =>
-    new Map(
-      globSync(`${ATTACKS}/${pattern}${extension}`, { cwd: root })
-        .sort()
-        .map((file) => [basename(file, extension), take(readFileSync(join(root, file), "utf8"))]),
-    );
-  const attacks = listAttacks();
-  const patches = read("patches/*", ".patch", parsePatch);
+function read<T>(pattern: string, extension: string, take: (text: string) => T): ReadonlyMap<string, T> {
+  return new Map(
+    globSync(`${ATTACKS}/${pattern}${extension}`, { cwd: root })
+      .sort()
+      .map((file) => [basename(file, extension), take(readFileSync(join(root, file), "utf8"))]),
+  );
+}
+
+const readPatches = (): Patches => read("patches/*", ".patch", parsePatch);
+
+/** The site's index of the attack tests. */
+export function renderAttackIndex(): string {
   // The `@notice` of its contract.
   const headings = read("*", ".t.sol", (source) => {
     const notice = /((?:^\/\/\/.*\n)+)contract \w+Attacks /m.exec(source)?.[1] ?? "";
@@ -89,8 +90,9 @@ function checkAttacks(write: boolean): readonly string[] {
       .replaceAll(/\s+/g, " ")
       .trim();
   });
-  const page = renderPage(attacks, patches, headings);
-  return [...findGaps(attacks, patches), ...keepFiles({ "docs/security/attacks.md": page }, write)];
+  return renderPage(listAttacks(), readPatches(), headings);
 }
 
-await checkMain(import.meta.url, "Checks that every attack has its test, its patch and its row.", checkAttacks);
+await checkMain(import.meta.url, "Checks that every attack has its test and its patch.", () =>
+  findGaps(listAttacks(), readPatches()),
+);

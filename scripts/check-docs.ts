@@ -1,8 +1,7 @@
 // Checks that every export is documented, every link resolves, and no working notes are left behind.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type ts from "typescript";
-import { CALLS_PAGE, compareCalls } from "./docs/calls.ts";
 import { slugify } from "./docs/markdown.ts";
 import { findStaleQuotes } from "./docs/quotes.ts";
 import { checkMain } from "./lib/check.ts";
@@ -15,7 +14,6 @@ const FORBIDDEN: readonly { readonly pattern: RegExp; readonly what: string }[] 
   { pattern: /\b(TO[D]O|FIX[M]E|HA[C]K|XX[X])\b/, what: "an unfinished note" },
   { pattern: /(^|[\s"'`(=])\/(root|home\/[a-z]+)\/[\w.]/, what: "a path in someone's home directory" },
 ];
-const DECISIONS = "docs/decisions";
 const TEXT = /\.(md|ts|tsx|mjs|js|sol|json|jsonc|sh|yml|yaml|html|css|svg|circom)$/;
 /** Third-party output and data files. */
 const UNCHECKED = /(^|\/)(package-lock\.json|generated\/|test\/vectors\/.*\.json|packages\/abi\/src\/)/;
@@ -78,26 +76,6 @@ export function findDeadLinks(file: string, at: string): readonly string[] {
   });
 }
 
-/** The decision records of the repository `at` that its index doesn't link to under their title. */
-export function findUnlistedDecisions(at: string): readonly string[] {
-  const read = (file: string): string => readFileSync(join(at, DECISIONS, file), "utf8");
-  const index = read("README.md");
-
-  return readdirSync(join(at, DECISIONS))
-    .filter((file) => /^\d+-.*\.md$/.test(file))
-    .map((file) => `[${/^# (.*)/.exec(read(file))?.[1]}](${file})`)
-    .filter((link) => !index.includes(link))
-    .map((link) => `${DECISIONS}/README.md: add ${link}`);
-}
-
-function checkCalls(program: ts.Program): readonly string[] {
-  const connect = exportsOf(program, join(root, "packages/sdk/src/connect/index.ts")).find(
-    ({ name }) => name === "connect",
-  );
-  if (connect === undefined) return ["the SDK doesn't export connect"];
-  return compareCalls(readFileSync(join(root, CALLS_PAGE), "utf8"), program.getTypeChecker(), connect.symbol);
-}
-
 /** Exported names without a doc comment. */
 export function findUndocumented(program: ts.Program, files: readonly string[]): readonly string[] {
   const checker = program.getTypeChecker();
@@ -115,7 +93,7 @@ export function findUndocumented(program: ts.Program, files: readonly string[]):
   });
 }
 
-/** Reports undocumented exports, broken links, stale quotes and calls, unlisted decisions and forbidden text. */
+/** Reports undocumented exports, broken links, stale quotes and forbidden text. */
 export function checkDocs(): readonly string[] {
   const entries = publicEntries().map(({ file }) => file);
   const files = repositoryFiles().filter((file) => TEXT.test(file) && !UNCHECKED.test(file));
@@ -124,8 +102,6 @@ export function checkDocs(): readonly string[] {
 
   return [
     ...findUndocumented(program, entries),
-    ...checkCalls(program),
-    ...findUnlistedDecisions(root),
     ...files.flatMap((file) => findForbidden(file, readFileSync(join(root, file), "utf8"))),
     ...pages.flatMap((file) => findDeadLinks(file, root)),
     ...pages.flatMap((file) => findStaleQuotes(file, readFileSync(join(root, file), "utf8"), root)),

@@ -178,7 +178,7 @@ export function renderPage(uses: readonly ErrorUse[], current: string): string {
 message. The message has the specifics, \`details\` has them as plain values, and \`cause\` is the underlying error.
 *Retry* says whether the same call may succeed later, as it may after a \`RetryableError\`.`,
     `The CLI and the web app show anything else as \`UNEXPECTED\`. That's a bug, so please report it. The reasons why a
-provider makes no offer aren't errors, and are listed in [the agent's rules](agent.md#why-the-agent-makes-no-offer).`,
+provider makes no offer aren't errors, and are listed in [the provider policy](../operate/agent-policy.md#why-the-agent-makes-no-offer).`,
     "## Codes",
     ...sections,
     "## Contract reverts",

@@ -14,7 +14,7 @@ export const compareTree = (page: string, tree: string, source: string): readonl
 
 function checkTrees(): readonly string[] {
   const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "");
-  // Attacks and invariants have pages instead, see check-attacks.ts and check-claims.ts.
+  // Attacks and invariants have their own checks, see check-attacks.ts and check-claims.ts.
   const files = globSync("test/contracts/**/*.t.sol", { cwd: root });
   return files
     .filter((file) => !/\/(invariants|attacks)\//.test(file))

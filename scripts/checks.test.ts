@@ -8,14 +8,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attacks.ts";
 import { compareInvariants, compareProperties } from "./check-claims.ts";
-import {
-  findDeadDocsPaths,
-  findDeadLinks,
-  findForbidden,
-  findUndocumented,
-  findUnlistedDecisions,
-  listAnchors,
-} from "./check-docs.ts";
+import { findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented, listAnchors } from "./check-docs.ts";
 import { dropGuarded, findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, findUnknownCodes, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
@@ -523,15 +516,6 @@ describe("texts", () => {
       findForbidden("f.ts", lines.join("\n")).map((finding) => finding.split(":")[1]),
       ["1", "2", "3"],
     );
-  });
-
-  it("reports a decision that the index lacks, or lists under another title", () => {
-    for (const name of ["1-a", "2-b", "3-c"]) put(`docs/decisions/${name}.md`, `# Title ${name}\n`);
-    put("docs/decisions/README.md", "- [Title 1-a](1-a.md)\n- [Old title](2-b.md)\n");
-    assert.deepEqual(findUnlistedDecisions(repository), [
-      "docs/decisions/README.md: add [Title 2-b](2-b.md)",
-      "docs/decisions/README.md: add [Title 3-c](3-c.md)",
-    ]);
   });
 
   it("shows the recorded figures", () => {

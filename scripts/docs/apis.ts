@@ -151,7 +151,7 @@ the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`
 providers.
 ${CONVENTIONS}`,
     links:
-      "`createRelayClient` of `quorate/wire` is a typed client. To run a relay, read [its guide](../operate/relay.md).",
+      "`createRelayClient` of `quorate/wire` is a typed client. To run a relay, read [its guide](../operate/servers.md).",
     routes: wire.routes,
     operations,
     pathParameters: {

@@ -1,97 +1,148 @@
-// Compares the hand-written page of the SDK's main calls with their types.
+// docs/reference/sdk-calls.md: `connect` and each method of its connection, from their types and doc comments.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import ts from "typescript";
+import { exportsOf, loadProgram, publicEntries } from "../lib/program.ts";
+import { root } from "../lib/workspace.ts";
+import { banner, code, inline, joinBlocks, slugify, table } from "./markdown.ts";
+import { formatComment } from "./schema.ts";
 
-/** The page that describes `connect` and each method of its connection. */
-export const CALLS_PAGE = "docs/reference/sdk-calls.md";
+/** The pages whose code supplies each call's example. */
+const GUIDES = ["docs/integrate/sdk.md", "docs/integrate/checks.md"];
 
-/** A row's member, whether it's marked as optional, and its type if that's written as code. */
-const ROW = /^\| `(\w+)(\??)` \| (?:`([^`]+)`|[^|]+) \|/gm;
-/** A table's subject, which is a parameter's name or `Returns`, and its rows. */
-const TABLE = /^\| `?(\w+)`? \| Type \| Meaning \|\n\|[-|]+\n((?:\|.*\n)*)/gm;
+type PrintedTable = { readonly call: string; readonly names: readonly string[] };
 
-/** Reports calls that the page lacks, and signatures, members and types that differ from those of `connect`. */
-export function compareCalls(page: string, checker: ts.TypeChecker, connect: ts.Symbol): readonly string[] {
-  const calls = listCalls(checker, connect);
-  const sections = new Map(
-    page
-      .split(/^## /m)
-      .slice(1)
-      .map((section) => [section.slice(0, section.indexOf("\n")), section]),
-  );
+type Page = {
+  readonly checker: ts.TypeChecker;
+  readonly guides: string;
+  /** The table in which each row was first printed. */
+  readonly tables: Map<string, PrintedTable>;
+};
 
-  const unknown = [...sections.keys()].filter((name) => !calls.has(name)).map((name) => `${name} isn't a call`);
-  const differences = [...calls].flatMap(([name, signature]) => {
-    const section = sections.get(name);
-    if (section === undefined) return `${name} has no section`;
-    return compareSection(section, name, checker, signature);
-  });
-  return [...unknown, ...differences].map((finding) => `${CALLS_PAGE}: ${finding}`);
-}
+const getComment = ({ checker }: Page, symbol: ts.Symbol): string =>
+  formatComment(symbol.getDocumentationComment(checker));
 
-function listCalls(checker: ts.TypeChecker, connect: ts.Symbol): ReadonlyMap<string, ts.Signature> {
-  const getSignatures = (symbol: ts.Symbol) => checker.getTypeOfSymbol(symbol).getCallSignatures();
-  const members = getSignatures(connect).flatMap((signature) => getResult(checker, signature).getProperties());
-  return new Map([connect, ...members].flatMap((symbol) => getSignatures(symbol).map((each) => [symbol.name, each])));
-}
+const getSignature = ({ checker }: Page, symbol: ts.Symbol): ts.Signature | undefined =>
+  checker.getTypeOfSymbol(symbol).getNonNullableType().getCallSignatures()[0];
 
-function getResult(checker: ts.TypeChecker, signature: ts.Signature): ts.Type {
+function getResult({ checker }: Page, signature: ts.Signature): ts.Type {
   const type = signature.getReturnType();
-  return (checker.getAwaitedType(type) ?? type).getNonNullableType();
+  return checker.getAwaitedType(type) ?? type;
 }
 
-function compareSection(section: string, name: string, checker: ts.TypeChecker, signature: ts.Signature): string[] {
-  const findings: string[] = [];
-
-  const parameters = signature.getDeclaration().parameters.map((parameter) => {
-    const mark = checker.isOptionalParameter(parameter) ? "?" : "";
-    return parameter.name.getText() + mark;
-  });
-  const usage = `\`${name}(${parameters.join(", ")})\``;
-  if (!section.includes(usage)) findings.push(`${name} doesn't show ${usage}`);
-
-  for (const [, subject = "", rows = ""] of section.matchAll(TABLE)) {
-    const parameter = signature.parameters.find((each) => each.name === subject);
-    if (parameter === undefined && subject !== "Returns") {
-      findings.push(`${name} has no parameter ${subject}`);
-      continue;
-    }
-
-    const type = parameter ? checker.getTypeOfSymbol(parameter).getNonNullableType() : getResult(checker, signature);
-    // Callers may ignore a result's members, but can't leave out a required one of a parameter.
-    const omitted = parameter ? findOmitted(rows, type) : [];
-    for (const finding of [...compareRows(rows, type), ...omitted]) findings.push(`${name}, ${subject}: ${finding}`);
-  }
-  return findings;
-}
-
-const isOptional = (member: ts.Symbol): boolean => Boolean(member.flags & ts.SymbolFlags.Optional);
-
-function findOmitted(rows: string, type: ts.Type): string[] {
-  const listed = Array.from(rows.matchAll(ROW), ([, name]) => name);
-  return type
+/** The current members of an object, or of a list's items. Strings and other built-in types have none. */
+function listMembers(type: ts.Type): readonly ts.Symbol[] {
+  const defined = type.getNonNullableType();
+  return (defined.getNumberIndexType() ?? defined)
     .getProperties()
-    .filter((member) => !isOptional(member) && !listed.includes(member.name))
-    .map(({ name }) => `${name} is required, but has no row`);
+    .filter(({ declarations }) => !declarations?.[0]?.getSourceFile().isDeclarationFile)
+    .filter((member) => !member.getJsDocTags().some(({ name }) => name === "deprecated"));
 }
 
-function compareRows(rows: string, type: ts.Type): string[] {
-  return Array.from(rows.matchAll(ROW)).flatMap(([, name = "", mark, written]) => {
-    const member = type.getProperty(name);
-    if (member === undefined) return `${name} doesn't exist`;
-    if (isOptional(member) !== (mark === "?")) return `${name} is ${isOptional(member) ? "optional" : "required"}`;
+/** A member's type as the source spells it, without `readonly` and `undefined`. */
+function formatType(page: Page, member: ts.Symbol): string {
+  if (getSignature(page, member)) return "function";
 
-    const declared = listDeclaredTypes(member);
-    const isRight = written === undefined || declared.includes(written.replaceAll("\\|", "|"));
-    return isRight ? [] : `${name} has the type ${declared.join(" or ")}`;
-  });
-}
-
-/** A member's types as the source spells them, without `readonly` and `undefined`. A union can declare several. */
-function listDeclaredTypes(member: ts.Symbol): readonly string[] {
-  return (member.declarations ?? []).filter(ts.isPropertySignature).map(({ type }) =>
+  const spellings = (member.declarations ?? []).filter(ts.isPropertySignature).map(({ type }) =>
     (type?.getText() ?? "")
       .replace(/ \| undefined$/, "")
       .replace(/^Readonly<(.*)>$/, "$1")
       .replaceAll("readonly ", ""),
+  );
+  const text = [...new Set(spellings)].filter((each) => !/^(undefined|never)$/.test(each)).join(" | ");
+  return text === "" || text.includes("\n") ? "object" : code(text);
+}
+
+const isOptional = (member: ts.Symbol): boolean => Boolean(member.flags & ts.SymbolFlags.Optional);
+
+/** The compiler's own order depends on which types it has seen before. */
+const compareMembers = (a: ts.Symbol, b: ts.Symbol): number =>
+  Number(isOptional(a)) - Number(isOptional(b)) || a.name.localeCompare(b.name, "en");
+
+/** Names the members that an earlier table describes, or those that are missing if they're fewer. */
+function renderShared(heading: string, { call, names }: PrintedTable, shared: readonly string[]): string {
+  const lead = `${heading}, as for [${code(call)}](#${slugify(call)})`;
+  const missing = names.filter((name) => !shared.includes(name));
+
+  if (missing.length >= shared.length) return `${lead}: ${shared.join(", ")}.`;
+  return missing.length === 0 ? `${lead}.` : `${lead}, except ${missing.join(", ")}.`;
+}
+
+function renderMembers(page: Page, call: string, heading: string, members: readonly ts.Symbol[]): string {
+  const rows = members.toSorted(compareMembers).map((member) => {
+    const name = code(isOptional(member) ? `${member.name}?` : member.name);
+    return [name, formatType(page, member), getComment(page, member)] as const;
+  });
+
+  const printed: PrintedTable = { call, names: rows.map(([name]) => name) };
+  const byTable = Map.groupBy(rows, (row) => page.tables.get(row.join()) ?? printed);
+  const own = byTable.get(printed) ?? [];
+  for (const row of own) page.tables.set(row.join(), printed);
+  byTable.delete(printed);
+
+  const shared = Array.from(byTable, ([other, same]) =>
+    renderShared(
+      heading,
+      other,
+      same.map(([name]) => name),
+    ),
+  );
+  return joinBlocks(table([heading, "Type", "Meaning"], own), ...shared);
+}
+
+/** The first statement in the guides that makes a call. */
+function renderExample({ guides }: Page, name: string): string {
+  const statement = new RegExp(`^(?:const|await|if|console)\\b.*[ .]${name}\\([^]*?\\);(?= //|$)`, "m").exec(guides);
+  return statement === null ? "" : `\`\`\`js\n${statement[0]}\n\`\`\``;
+}
+
+function renderCall(page: Page, symbol: ts.Symbol): string {
+  const signature = getSignature(page, symbol);
+  if (signature === undefined) return "";
+
+  const { checker } = page;
+  const { name } = symbol;
+  const parameters = signature
+    .getDeclaration()
+    .parameters.map((each) => each.name.getText() + (checker.isOptionalParameter(each) ? "?" : ""));
+  const returned = listMembers(getResult(page, signature)).filter((member) => !getSignature(page, member));
+
+  return joinBlocks(
+    `## ${name}`,
+    code(`${name}(${parameters.join(", ")})`),
+    inline(getComment(page, symbol)),
+    renderExample(page, name),
+    ...signature.parameters.map((each) =>
+      renderMembers(page, name, code(each.name), listMembers(checker.getTypeOfSymbol(each))),
+    ),
+    renderMembers(page, name, "Returns", returned),
+  );
+}
+
+/** A section for `connect`, and one for each method of what it returns. */
+export function renderCalls(checker: ts.TypeChecker, connect: ts.Symbol, guides: string): string {
+  const page: Page = { checker, guides, tables: new Map() };
+  const signature = getSignature(page, connect);
+  if (signature === undefined) throw new Error("connect isn't a function");
+
+  // Other calls share most of runJob's options, which readers look for under its name.
+  const rank = ({ name }: ts.Symbol): number => (name === "runJob" ? 0 : 1);
+  const methods = listMembers(getResult(page, signature)).toSorted((a, b) => rank(a) - rank(b));
+  return joinBlocks(...[connect, ...methods].map((symbol) => renderCall(page, symbol)));
+}
+
+/** The reference of the SDK's main calls. */
+export function renderSdkCalls(): string {
+  const program = loadProgram(publicEntries().map(({ file }) => file));
+  const connect = exportsOf(program, join(root, "packages/sdk/src/index.ts")).find(({ name }) => name === "connect");
+  if (connect === undefined) throw new Error("The SDK doesn't export connect");
+
+  const guides = GUIDES.map((file) => readFileSync(join(root, file), "utf8")).join("\n");
+  return joinBlocks(
+    `${banner("the SDK's types and doc comments")}\n# SDK calls`,
+    `\`connect\` returns a connection, and everything else here is one of its methods. \`?\` marks an optional member.
+An \`Amount\` is a decimal string in tokens, such as \`"12.5"\`, or a bigint of base units. Start with
+[the SDK guide](../integrate/sdk.md). For every other export, see *API* on the documentation site.`,
+    renderCalls(program.getTypeChecker(), connect.symbol, guides),
   );
 }

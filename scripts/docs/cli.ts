@@ -26,26 +26,40 @@ function renderOption(command: Command, option: Option): readonly string[] {
   return [code(option.flags), option.mandatory ? `(required) ${description}` : description];
 }
 
-/** One table for each group of the help, with the group's name as its first heading. */
-function renderOptions(command: Command): readonly string[] {
+/** The command under which each option's row was first printed. */
+type PrintedUnder = Map<string, string>;
+
+/** One table for each group of the help. Options that another command describes are only named. */
+function renderOptions(command: Command, printedUnder: PrintedUnder): readonly string[] {
+  const name = getName(command);
+  const getRow = (option: Option): readonly string[] => renderOption(command, option);
+
+  const byCommand = Map.groupBy(command.options, (option) => printedUnder.get(getRow(option).join()) ?? name);
+  const own = byCommand.get(name) ?? [];
+  for (const option of own) printedUnder.set(getRow(option).join(), name);
+  byCommand.delete(name);
+
   const hasGroups = command.options.some(({ helpGroupHeading }) => helpGroupHeading !== undefined);
   const fallback = hasGroups ? "Deprecated" : "Option";
-  const groups = Map.groupBy(command.options, ({ helpGroupHeading }) => helpGroupHeading?.slice(0, -1) ?? fallback);
-  return Array.from(groups, ([heading, options]) =>
-    table(
-      [heading, "Description"],
-      options.map((option) => renderOption(command, option)),
-    ),
-  );
+  const groups = Map.groupBy(own, ({ helpGroupHeading }) => helpGroupHeading?.slice(0, -1) ?? fallback);
+  const tables = Array.from(groups, ([heading, options]) => table([heading, "Description"], options.map(getRow)));
+
+  const shared = Array.from(byCommand, ([other, options]) => {
+    const names = options.map(({ flags }) => code(flags)).join(", ");
+    return `As for [${code(other)}](#${slugify(other)}): ${names}.`;
+  });
+  return [...tables, ...shared];
 }
 
-function renderCommand(command: Command, depth: number): string {
+function renderCommand(command: Command, depth: number, printedUnder: PrintedUnder): string {
   const help = command.createHelp();
   const name = getName(command);
   const parent = command.parent === null ? "" : `${getName(command.parent)} `;
   const aliases = command.aliases().map((alias) => code(parent + alias));
   const [, example] = /^Example:\n +(.*)$/m.exec(command.helpInformation()) ?? [];
   const epilog = getEpilog(command);
+  const children = command.commands.map((child) => `[${code(child.name())}](#${slugify(getName(child))})`);
+
   return joinBlocks(
     `${"#".repeat(Math.max(depth + 1, 2))} ${name}`,
     inline(sentence(quoteFlags(command.description()))),
@@ -58,26 +72,27 @@ function renderCommand(command: Command, depth: number): string {
         .map((argument) => [code(argument.name()), quoteFlags(help.argumentDescription(argument))])
         .filter(([, description]) => description !== ""),
     ),
-    ...renderOptions(command),
-    table(
-      ["Command", "Description"],
-      command.commands.map((child) => [
-        `[${code(child.name())}](#${slugify(getName(child))})`,
-        quoteFlags(child.description()),
-      ]),
-    ),
+    ...renderOptions(command, printedUnder),
+    children.length === 0 ? "" : `Commands: ${children.join(", ")}.`,
     epilog === "" ? "" : `\`\`\`text\n${epilog}\n\`\`\``,
-    ...command.commands.map((child) => renderCommand(child, depth + 1)),
+    ...command.commands.map((child) => renderCommand(child, depth + 1, printedUnder)),
   );
 }
 
 /** The reference of a command and all its subcommands. */
 export function renderCli(program: Command): string {
+  // Readers look for a job's options under `job run`, so it claims them first.
+  const printedUnder: PrintedUnder = new Map();
+  const jobRun = program.commands
+    .flatMap(({ commands }) => commands)
+    .find((each) => getName(each).endsWith(" job run"));
+  if (jobRun !== undefined) renderOptions(jobRun, printedUnder);
+
   return joinBlocks(
     `${banner("the command tree of packages/cli")}\n# CLI reference`,
     `Every command and option of \`quorate\`. \`--help\` prints the same for one command, and
 \`--help --all\` also lists the less common commands. The options of \`quorate\`
-itself work with every command. To install the CLI and learn the usual steps, read [the guide](../use/cli.md).`,
-    renderCommand(program, 0),
+itself work with every command. For the usual steps, read [the guide](../use/cli.md).`,
+    renderCommand(program, 0, printedUnder),
   );
 }

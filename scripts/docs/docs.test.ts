@@ -54,6 +54,7 @@ describe("references", () => {
       .requiredOption("--price <amount>", "a | b, unlike --fee")
       .addOption(new Option("--fee <amount>", "old price").hideHelp())
       .addHelpText("after", "\nAn example.");
+    program.command("map").description("run many").requiredOption("--price <amount>", "a | b, unlike --fee");
     const page = renderCli(program);
     for (const line of [
       "### tool job run",
@@ -62,6 +63,7 @@ describe("references", () => {
       "| `--price <amount>` | (required) a \\| b, unlike `--fee` |",
       "| `--fee <amount>` | (deprecated) old price |",
       "An example.",
+      "As for [`tool job run`](#tool-job-run): `--price <amount>`.",
     ])
       assert.ok(page.split("\n").includes(line), line);
   });

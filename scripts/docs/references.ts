@@ -3,10 +3,10 @@ import { Validator } from "@seriousme/openapi-schema-validator";
 import { createProgram } from "../../packages/cli/src/program.ts";
 import { keepFiles, prettyJson } from "../lib/check.ts";
 import { describeDataProviderApi, describeRelayApi } from "./apis.ts";
+import { renderSdkCalls } from "./calls.ts";
 import { renderCli } from "./cli.ts";
 import { readContracts, renderContracts } from "./contracts.ts";
 import { renderApi, toOpenApi } from "./http.ts";
-import { renderSdkIndex } from "./sdk.ts";
 import { renderSettings } from "./settings.ts";
 
 /** Reports the references that are out of date or invalid. With `write`, it updates them first. */
@@ -15,7 +15,7 @@ export async function checkReferences(write: boolean): Promise<readonly string[]
   const files: Record<string, string> = {
     "docs/reference/cli.md": renderCli(await createProgram(() => {})),
     "docs/reference/contracts.md": renderContracts(readContracts()),
-    "docs/reference/sdk.md": renderSdkIndex(),
+    "docs/reference/sdk-calls.md": renderSdkCalls(),
     "docs/reference/settings.md": renderSettings(),
   };
   for (const api of [describeRelayApi(), describeDataProviderApi()]) {

@@ -35,7 +35,7 @@ const getProgram = (): ts.Program => loadProgram(publicEntries().map(({ file }) 
 const copyAsJson = (value: unknown): unknown => JSON.parse(prettyJson(value));
 
 /** The doc comment of a symbol as Markdown. */
-export function getDocComment(symbol: ts.Symbol): string {
+function getDocComment(symbol: ts.Symbol): string {
   return formatComment(symbol.getDocumentationComment(getProgram().getTypeChecker()));
 }
 

@@ -54,7 +54,7 @@ folder, \`~/.quorate\` by default.`,
     renderMembers(listSettings(toJsonSchema(policySchema, ["agent", "Policy"]))),
     "## Relay",
     `Pass these in a file to \`quorate relay start --config\`, or to \`startRelay\` of \`@quorate/relay\`. See
-[the relay's guide](../operate/relay.md).`,
+[the relay's guide](../operate/servers.md#run-a-relay).`,
     renderMembers(listSettings(toJsonSchema(relayConfigSchema, ["relay", "RelayConfig"]))),
     "## Data provider",
     `The configuration that \`runDomain\` of \`@quorate/domain\` takes. The CLI builds it from your network and

@@ -17,7 +17,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   Security: "{security/*,project/security}.md",
   Contribute: "{contribute/*,project/contributing}.md",
   Reference: "{reference/*,figures}.md",
-  Releases: "{upgrading*,project/changelog}.md",
+  Releases: "{upgrading,project/changelog}.md",
   Packages: "packages/*.md",
   "Design decisions": "decisions/*.md",
 };
@@ -30,9 +30,7 @@ const searchOptions = {
   boost: { title: 4, titles: 2, text: 1 },
   // Guides come before internals, and before long lists that contain most words.
   boostDocument: (id: string) =>
-    /^\/(decisions|packages|contribute|security\/attacks|reference\/(sdk(?!-calls)|settings|contracts))/.test(id)
-      ? 0.4
-      : 1,
+    /^\/(decisions|packages|contribute|security\/attacks|reference\/(settings|contracts))/.test(id) ? 0.4 : 1,
 };
 
 export function createSidebar(source: string): DefaultTheme.SidebarItem[] {
@@ -73,6 +71,8 @@ export function createConfig(source: string): UserConfig<DefaultTheme.Config> {
         { text: "Get started", link: "/start/first-job" },
         { text: "CLI", link: "/reference/cli" },
         { text: "SDK", link: "/reference/sdk-calls" },
+        // With a target, VitePress's router leaves the link to the browser.
+        { text: "API", link: "/api/index.html", target: "_self" },
         { text: "Changelog", link: "/project/changelog" },
       ],
       sidebar: createSidebar(source),

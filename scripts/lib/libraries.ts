@@ -1,5 +1,5 @@
 // The libraries inside the package `quorate`: what is `@quorate/sdk/node` on its own is `quorate/sdk/node` there.
-// See docs/decisions/0070-one-package.md.
+// See docs/decisions/clients.md (0070).
 import { cpSync, existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
 import { addLicenseAndScript, compiledEntry, compileImports, compilePackage, writeFiles } from "./emit.ts";

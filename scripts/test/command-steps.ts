@@ -75,7 +75,7 @@ export const CHECK_STEPS: readonly Step[] = [
       script("licenses are those allowed", "scripts/check-licenses.ts"),
       script("figures in the documentation are those on record", "scripts/check-figures.ts"),
       script("branch trees name the Solidity tests", "scripts/check-trees.ts"),
-      script("every attack has its test, patch and row", "scripts/check-attacks.ts"),
+      script("every attack has its test and patch", "scripts/check-attacks.ts"),
       script("invariants and fuzz properties are those on record", "scripts/check-claims.ts"),
       script("every test has a tier, and the tiers fit their budgets", "scripts/check-tiers.ts"),
     ),

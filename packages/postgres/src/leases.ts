@@ -119,6 +119,6 @@ function lockLost(): RetryableError {
     "LOCK_LOST",
     "This process was paused or cut off from PostgreSQL, and another one took over its work. " +
       "This call paid nothing more. Repeat it with the same id.",
-    { docsPath: "integrate/replicas.md#failures" },
+    { docsPath: "integrate/sdk.md#failures" },
   );
 }

@@ -152,6 +152,6 @@ export function parseRelayConfig(input: unknown): RelayConfig {
   if (parsed.success) return parsed.data;
   const issues = parsed.error.issues.map(({ path, message }) => `${path.join(".") || "config"}: ${message}`).join("; ");
   throw new FatalError("RELAY_CONFIG_INVALID", `The settings of the relay cannot be used: ${issues}.`, {
-    docsPath: "operate/relay.md",
+    docsPath: "operate/servers.md#run-a-relay",
   });
 }

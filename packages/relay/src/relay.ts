@@ -146,7 +146,7 @@ async function listen(
     port: config.port,
     connections,
     ...(config.trustProxy === 0 ? { connectionsPerSource } : {}),
-    docsPath: "operate/relay.md",
+    docsPath: "operate/servers.md#run-a-relay",
   });
   const { url } = server;
 

@@ -1,7 +1,7 @@
 // Every requester command has to run with the installed package, in the tutorials' test or in the acceptance test.
 import assert from "node:assert/strict";
 import { createProgram, getRequiredPart } from "../../../packages/cli/src/program.ts";
-import { readExample, readTutorial } from "../support/examples.ts";
+import { readExample, readQuerySteps, readTutorial } from "../support/examples.ts";
 import type { User } from "../support/user.ts";
 import { readHistory } from "./terminal.ts";
 
@@ -31,7 +31,7 @@ function listRequesterCommands(command: Command, path: readonly string[] = []): 
 }
 
 function getSuite(command: string): Suite {
-  const pages = [readTutorial("first-job"), readTutorial("query-steps"), readExample("job"), readExample("question")];
+  const pages = [readTutorial("first-job"), readQuerySteps(), readExample("job"), readExample("question")];
   const isShown = new RegExp(`quorate ${command}(?![\\w-])`).test(pages.join(""));
   return isShown || TUTORIAL_EXTRAS.includes(command) ? "tutorials" : "acceptance";
 }

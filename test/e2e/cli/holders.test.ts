@@ -1,4 +1,4 @@
-// docs/integrate/holder-rewards.md on a local market: from a token's events to the last claim.
+// docs/integrate/rewards.md on a local market: from a token's events to the last claim.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -18,7 +18,6 @@ export function readExample(name: "job" | "question"): string {
 const TUTORIALS = {
   "first-job": "start/first-job",
   "first-query": "start/first-query",
-  "query-steps": "use/query-steps",
   orders: "integrate/orders",
 };
 
@@ -29,6 +28,11 @@ export function readTutorial(name: Tutorial): string {
   return readShellBlocks(`docs/${TUTORIALS[name]}.md`)
     .filter((code) => !code.includes("quorate devnet start"))
     .join("");
+}
+
+/** The commands of a query that exchanges files, as outlined in docs/use/queries.md. */
+export function readQuerySteps(): string {
+  return readFileSync(new URL("query-steps.sh", import.meta.url), "utf8");
 }
 
 /** The arguments with which the first tutorial starts the local market. */

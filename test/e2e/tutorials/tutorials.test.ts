@@ -6,7 +6,7 @@ import { FormBrowser } from "../../../packages/domain/src/testing/form-browser.t
 import { assertCommandsRan } from "../acceptance/commands.ts";
 import { installAndStartMarket } from "../acceptance/install.ts";
 import { openTerminal, type Terminal } from "../acceptance/terminal.ts";
-import { readExample, readTutorial } from "../support/examples.ts";
+import { readExample, readQuerySteps, readTutorial } from "../support/examples.ts";
 
 const VERIFIED_ANSWER =
   /^(True|False): (annual income is at least 100[^\n]*)\n.*^\1\nThe receipt is good(?:\. Yes:|, and its answer is no\. No: it is not true that) \2\. As registered by/ms;
@@ -36,7 +36,7 @@ async function followQueryGuides({ run }: Terminal): Promise<void> {
   assert.match(await run(`! quorate query cancel ${id} ${home} 2>&1`), /^CHECK_ALREADY_PAID/m);
   assert.match(await run(`quorate query erase ${id} ${home} --yes`), /is erased/);
 
-  const tutorial = readTutorial("query-steps");
+  const tutorial = readQuerySteps();
   const [enroll] = /^quorate subject enroll .*\n/m.exec(tutorial) ?? assert.fail(tutorial);
   const more = 'quorate query status\nquorate subject audit\nquorate subject key "$(visitor provider)"';
   assert.match(await run(tutorial + more), VERIFIED_ANSWER);

@@ -9,7 +9,7 @@ const readReference = (checkout: string, file: string): string =>
 export function listCommands(checkout: string): Readonly<Record<string, readonly string[]>> {
   const [, ...sections] = readReference(checkout, "cli.md").split(/^#{2,} (?=quorate)/m);
   return Object.fromEntries(
-    sections.map((section) => [section.split("\n", 1)[0], section.match(/(?<=^\| `)-[^`]+/gm) ?? []]),
+    sections.map((section) => [section.split("\n", 1)[0], section.match(/(?<=^\| `|^As for .* `)-[^`]+/gm) ?? []]),
   );
 }
 

@@ -84,12 +84,12 @@ test("an error shows its code, message, causes and documentation link", () => {
 
 test("finds the guides that relays and data providers name in their errors", () => {
   for (const [docsPath, page] of [
-    [RELAY_DOCS_PATH, "relay.md"],
+    [RELAY_DOCS_PATH, "servers.md#run-a-relay"],
     [DOMAIN_DOCS_PATH, "data-provider.md"],
   ] as const) {
     const { output, err } = streams(false);
     output.failure(new FatalError("REFUSED", "No.", { docsPath }));
-    const guide = fileURLToPath(new URL(`../../../../docs/operate/${page}`, import.meta.url));
+    const guide = fileURLToPath(new URL("../../../../docs/operate/", import.meta.url)) + page;
     assert.equal(err.join(""), `REFUSED: No.\n  see: ${guide}\n`);
   }
 });

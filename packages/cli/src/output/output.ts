@@ -169,7 +169,7 @@ function formatForTerminal(bytes: Uint8Array): string {
 
 /** Where the pages that servers name in their errors are in the manual. */
 const SERVER_PAGES = new Map([
-  ["guides/relay.md", "operate/relay.md"],
+  ["guides/relay.md", "operate/servers.md#run-a-relay"],
   ["guides/domain.md", "operate/data-provider.md"],
 ]);
 

@@ -41,7 +41,7 @@ async function findCircuitFiles(circuit: Circuit, folder: string): Promise<Circu
       "ARTIFACTS_MISSING",
       `The proving key and witness calculator for ${circuit} aren't in ${folder}. ` +
         "Install the package again, or name their folder with artifactsDir.",
-      { cause, docsPath: "integrate/proofs.md#artifacts" },
+      { cause, docsPath: "integrate/sdk-steps.md#artifacts" },
     );
   }
   const published = await readPublished(join(folder, `${circuit}.json`));
@@ -51,7 +51,7 @@ async function findCircuitFiles(circuit: Circuit, folder: string): Promise<Circu
       "ARTIFACTS_STALE",
       `The proving key ${files.zkey} doesn't belong to its verification key, so its proofs would be refused. ` +
         "Install the package again, or name the folder of the right one with artifactsDir.",
-      { docsPath: "integrate/proofs.md#artifacts" },
+      { docsPath: "integrate/sdk-steps.md#artifacts" },
     );
   }
   return published === undefined ? files : { ...files, verificationKey: published };

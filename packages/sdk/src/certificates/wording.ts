@@ -1,5 +1,5 @@
 // What a check says of an accepted certificate. The web app's build translates this file, so it imports no logic.
-// docs/reference/certificates.md says what has to be true for each sentence.
+// docs/use/certificates.md says what has to be true for each sentence.
 
 import type { OriginWording } from "../origins/wording.ts";
 import type { RulesWording } from "../rules/wording.ts";

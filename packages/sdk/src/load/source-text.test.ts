@@ -4,7 +4,7 @@ import { newestEngine, runPackage } from "@quorate/sandbox";
 import { withAbiHelpers } from "../orders/abi/with-abi-helpers.ts";
 import { loadProgram } from "./load-program.ts";
 
-/** What the searches in docs/reference/runtimes.md look for. */
+/** What the loader's searches of a script's text look for. */
 const MENTIONS =
   'process.stdin __dirname require("stream") import.meta.main import.meta.url pandas format="mixed" resample("ME") ' +
   'quorate_abi "./quorate-abi.js" eval(data) :month';

@@ -37,7 +37,7 @@ const CALL_GAS = numberToHex(10_000_000);
 export const CALLS_AT_ONCE = 4;
 
 /**
- * Builds the CSV file that an origin defines. docs/protocol/origins.md has the format.
+ * Builds the CSV file that an origin defines. docs/use/origins.md has the format.
  *
  * @param maxLength - Reading stops after the line that makes the text longer.
  * @returns `confirmed` is true if two endpoints gave this answer.

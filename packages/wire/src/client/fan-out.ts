@@ -267,7 +267,7 @@ function publishFailed(what: string, failed: PublishReport["failed"]): QuorateEr
   const why = errors.map((error) => error.message).join(" ");
   return new Class("RELAY_PUBLISH_FAILED", `${what} wasn't accepted by any relay. ${why}`, {
     cause: new AggregateError(errors),
-    docsPath: "operate/relay.md",
+    docsPath: "operate/servers.md#run-a-relay",
     details: { codes: errors.map((error) => error.code).join(",") },
   });
 }

@@ -200,7 +200,7 @@ export function noneAnswered(what: string, errors: readonly Error[]): RetryableE
   const why = errors.map((error) => error.message).join(" ");
   return new RetryableError("RELAYS_UNREACHABLE", `${what}: no relay could be read. ${why}`, {
     cause: new AggregateError(errors),
-    docsPath: "operate/relay.md",
+    docsPath: "operate/servers.md#run-a-relay",
     details: { relays: errors.length },
   });
 }

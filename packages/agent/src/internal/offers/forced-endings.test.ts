@@ -1,4 +1,4 @@
-// The endings of docs/reference/agent.md, with the contract's measured gas and its settlement rules.
+// The endings of docs/operate/agent-policy.md, with the contract's measured gas and its settlement rules.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

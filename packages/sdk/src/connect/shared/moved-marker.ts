@@ -59,6 +59,6 @@ function folderMoved(folder: Folder, where: string): FatalError {
     "FOLDER_MOVED",
     `${folder.path} has moved into ${where}, so it doesn't know what was paid since. Connect with that store. ` +
       `If it's gone for good, delete ${toPath(folder)}.`,
-    { docsPath: "integrate/replicas.md#move-a-folder-in" },
+    { docsPath: "integrate/sdk.md#move-a-folder-in" },
   );
 }

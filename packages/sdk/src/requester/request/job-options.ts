@@ -132,7 +132,7 @@ export function getQuorumBounds(seats: number): Bounds {
 const MIN_SET_COMMIT_WINDOW = 300;
 
 /**
- * Whether set votes put nobody at more risk than separate votes. docs/decisions/0004-set-votes-by-default.md has the
+ * Whether set votes put nobody at more risk than separate votes. docs/decisions/contracts.md (0004) has the
  * reasons.
  */
 function areSetVotesSafe(terms: Omit<ResolvedJobOptions, "setVotes">): boolean {
