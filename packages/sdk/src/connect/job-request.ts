@@ -45,6 +45,7 @@ export type EstimateRequest = Omit<JobRequest, "maxPrice"> & { readonly maxPrice
 /** A program with many inputs. `maxPrice` is per provider and job, and `maxTotal` is for the whole batch. */
 export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | "via" | "id" | "localRun"> &
   Pick<BatchParameters, "id" | "sampleRate" | "retry"> & {
+    /** Each task's `args`, `stdin` and `files`. */
     readonly tasks: readonly Partial<MapTask>[];
     /** Tasks in one job, which share its limits. Default: as many as fit by the local run, up to 100. */
     readonly perJob?: number | undefined;
@@ -70,7 +71,10 @@ export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
 };
 
 /** What was also passed to `onWarning`, before anything was paid. */
-export type WithWarnings = { readonly warnings: readonly string[] };
+export type WithWarnings = {
+  /** What was guessed, ignored or renamed. Show them with the result. */
+  readonly warnings: readonly string[];
+};
 
 /** How a table was read. */
 export type TableReading = FileReport & {
@@ -81,4 +85,7 @@ export type TableReading = FileReport & {
 };
 
 /** How each table was read. `estimateJob` tells before anything is paid. */
-export type WithTables = { readonly tables: readonly TableReading[] };
+export type WithTables = {
+  /** How each table was read. If one is `unconfirmed`, check its `mapping`, and pass that from then on. */
+  readonly tables: readonly TableReading[];
+};

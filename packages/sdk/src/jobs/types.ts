@@ -52,6 +52,7 @@ export type RunParameters = {
   readonly label?: string | undefined;
   /** Lets everyone read the program, data and result. Default false. */
   readonly public?: boolean | undefined;
+  /** Where the request is published. Default: on relays, or on chain for a smart account. */
   readonly via?: PublishVia | undefined;
   /** From `fetchOriginsForRun`, if the package has its files. */
   readonly snapshot?: RunSnapshot | undefined;
@@ -181,6 +182,7 @@ export type RunOutput = {
 export type RunOptions = {
   /** Stops this call, but not a job that is already paid for. Repeat the call to resume. */
   readonly signal?: AbortSignal | undefined;
+  /** Gets each step, with a `type` such as `requested`, `opened`, `settled` or `secondPanel`. */
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
   /** Told what a settled job's result is waiting for, and about how long. Not called with `deliveryTimeoutMs`. */
   readonly onWait?: ((wait: ChainWait) => void) | undefined;

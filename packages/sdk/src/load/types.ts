@@ -24,14 +24,17 @@ export type ProgramSource = {
   readonly localFiles?: boolean | undefined;
   /** The path of a file for standard input, or a key of `files`. */
   readonly stdin?: string | undefined;
+  /** The program's command-line arguments. */
   readonly args?: readonly string[] | undefined;
+  /** The program's environment variables. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Such as `python`, `js` or `wasi`. Default: by the program's extension. */
   readonly runtime?: string | undefined;
+  /** Any of `wallTimeMs`, `memoryBytes`, `outputBytes` and `fuel`. A limit that you set is never raised. */
   readonly limits?: LimitOptions | undefined;
   /** A ready program's settings. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
-  /** How to read a table where the file leaves it open: sheet, encoding, decimal mark, columns and so on. */
+  /** How to read a table: its `mapping`, a filter in `where`, or options such as `sheet` and `decimal`. */
   readonly table?: TableOptions | undefined;
 };
 

@@ -114,5 +114,6 @@ export type BatchOptions = Pick<
 export type BatchOutput = BatchProgress & {
   /** One for each task, in their order. Undefined for the tasks of a job in `problems`. */
   readonly results: readonly (TaskResult | undefined)[];
+  /** The jobs that gave no results, with their errors. */
   readonly problems: readonly BatchProblem[];
 };

@@ -25,6 +25,7 @@ import { type PeriodPorts, runPeriod } from "./run-period.ts";
 export type SeriesParameters = {
   /** Calls with the same one continue the same series. */
   readonly id: string;
+  /** `month`, `week` or `day`. */
   readonly every: PeriodLength;
   /** A day in the first period, as in `2027-01-31`. It only counts in the first call. Default: today. */
   readonly from?: string | undefined;
@@ -60,7 +61,12 @@ export type SeriesOptions = Omit<RunOptions, "onEvent" | "onResult"> & {
 };
 
 /** The periods that one call certified, and those that have no data. */
-export type SeriesOutput = { readonly done: readonly string[]; readonly missing: readonly string[] };
+export type SeriesOutput = {
+  /** The periods that this call certified. */
+  readonly done: readonly string[];
+  /** The periods without data. */
+  readonly missing: readonly string[];
+};
 
 /** How far an RPC endpoint may be behind the one that told the time. A timer can wait that long to be sure. */
 const MAX_LAG_S = 600;
