@@ -45,7 +45,7 @@ import {OrderTermsLib} from "./types/OrderTermsLib.sol";
 contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
     using OrderTermsLib for OrderTerms;
 
-    /// @dev The shortest commit window with set votes. See docs/decisions/0004-set-votes-by-default.md.
+    /// @dev The shortest commit window with set votes. See docs/decisions/contracts.md (0004).
     uint256 private constant MIN_SET_COMMIT_WINDOW = 5 minutes;
 
     /// @inheritdoc IWindows

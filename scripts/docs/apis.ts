@@ -151,7 +151,7 @@ the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`
 providers.
 ${CONVENTIONS}`,
     links:
-      "`createRelayClient` of `quorate/wire` is a typed client. To run a relay, read [its guide](../operate/servers.md).",
+      "`createRelayClient` of `quorate/wire` is a typed client. To run a relay, read [its guide](../operate/servers.md#run-a-relay).",
     routes: wire.routes,
     operations,
     pathParameters: {

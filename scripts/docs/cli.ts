@@ -26,6 +26,9 @@ function renderOption(command: Command, option: Option): readonly string[] {
   return [code(option.flags), option.mandatory ? `(required) ${description}` : description];
 }
 
+/** Fewer options than this are repeated, because they aren't worth following a link. */
+const MIN_SHARED = 4;
+
 /** The command under which each option's row was first printed. */
 type PrintedUnder = Map<string, string>;
 
@@ -35,16 +38,16 @@ function renderOptions(command: Command, printedUnder: PrintedUnder): readonly s
   const getRow = (option: Option): readonly string[] => renderOption(command, option);
 
   const byCommand = Map.groupBy(command.options, (option) => printedUnder.get(getRow(option).join()) ?? name);
-  const own = byCommand.get(name) ?? [];
-  for (const option of own) printedUnder.set(getRow(option).join(), name);
-  byCommand.delete(name);
+  const elsewhere = [...byCommand].filter(([other, options]) => other !== name && options.length >= MIN_SHARED);
+  const own = command.options.filter((option) => !elsewhere.some(([, options]) => options.includes(option)));
+  for (const option of byCommand.get(name) ?? []) printedUnder.set(getRow(option).join(), name);
 
   const hasGroups = command.options.some(({ helpGroupHeading }) => helpGroupHeading !== undefined);
   const fallback = hasGroups ? "Deprecated" : "Option";
   const groups = Map.groupBy(own, ({ helpGroupHeading }) => helpGroupHeading?.slice(0, -1) ?? fallback);
   const tables = Array.from(groups, ([heading, options]) => table([heading, "Description"], options.map(getRow)));
 
-  const shared = Array.from(byCommand, ([other, options]) => {
+  const shared = elsewhere.map(([other, options]) => {
     const names = options.map(({ flags }) => code(flags)).join(", ");
     return `As for [${code(other)}](#${slugify(other)}): ${names}.`;
   });

@@ -54,7 +54,6 @@ describe("references", () => {
       .requiredOption("--price <amount>", "a | b, unlike --fee")
       .addOption(new Option("--fee <amount>", "old price").hideHelp())
       .addHelpText("after", "\nAn example.");
-    program.command("map").description("run many").requiredOption("--price <amount>", "a | b, unlike --fee");
     const page = renderCli(program);
     for (const line of [
       "### tool job run",
@@ -63,9 +62,20 @@ describe("references", () => {
       "| `--price <amount>` | (required) a \\| b, unlike `--fee` |",
       "| `--fee <amount>` | (deprecated) old price |",
       "An example.",
-      "As for [`tool job run`](#tool-job-run): `--price <amount>`.",
     ])
       assert.ok(page.split("\n").includes(line), line);
+  });
+
+  it("describe a set of shared options once, but repeat a single one", () => {
+    const program = new Command("tool");
+    for (const [name, letters] of Object.entries({ first: "abcd", second: "abcd", third: "a" })) {
+      const command = program.command(name);
+      for (const letter of letters) command.option(`--${letter}`, "a switch");
+    }
+
+    const page = renderCli(program);
+    assert.deepEqual(page.match(/(?<=^\| `--)\w/gm), ["a", "b", "c", "d", "a"]);
+    assert.ok(page.includes("As for [`tool first`](#tool-first): `--a`, `--b`, `--c`, `--d`."));
   });
 
   it("show each setting's type and default, and refuse one without a description", () => {

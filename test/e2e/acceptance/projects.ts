@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { testPeople } from "@quorate/sdk/testing";
 import { startPostgres } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
+import { readSdkExample } from "../support/examples.ts";
 import { getForge } from "../support/foundry.ts";
 import { freePorts } from "../support/free-ports.ts";
 import type { Running, User } from "../support/user.ts";
@@ -103,6 +104,7 @@ export async function runLender(user: User): Promise<void> {
   const decision = await (await decide()).text();
   assert.match(decision, /"approved":true/, (await stop()).log + decision);
 
+  assert.match(await run(`node --input-type=module --eval '${readSdkExample()}'`), /^42, for [\d.]+ tUSD$/m);
   await checkGuideImports(run);
 }
 

@@ -15,6 +15,12 @@ export function readExample(name: "job" | "question"): string {
     .join("");
 }
 
+/** The README's program for the SDK. */
+export function readSdkExample(): string {
+  const [, code] = /^```js\n(.*?)^```/ms.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
+  return code ?? assert.fail("README.md doesn't show the SDK");
+}
+
 const TUTORIALS = {
   "first-job": "start/first-job",
   "first-query": "start/first-query",

@@ -51,12 +51,12 @@ function writeUserConfig(folder: string): string {
 }
 
 for (const major of [10, 11, 12] as const) {
-  for (const [guide, place] of [
-    ["use/cli.md", { bin: "bin", modules: "lib/node_modules" }],
-    ["integrate/sdk.md", { bin: "node_modules/.bin", modules: "node_modules" }],
+  for (const [scope, place] of [
+    ["global", { bin: "bin", modules: "lib/node_modules" }],
+    ["project", { bin: "node_modules/.bin", modules: "node_modules" }],
   ] as const) {
-    test(`npm ${major} builds and installs from git with the line in ${guide}, readable for every user`, async () => {
-      const flags = readInstallFlags(guide);
+    test(`npm ${major} builds and installs from git with the manual's ${scope} line, readable for every user`, async () => {
+      const flags = readInstallFlags(scope);
       const inputs = digestOf([...REAL_FILES, "test/integration/pack/{git.test,install}.ts"]);
       const digest = createHash("sha256")
         .update([inputs, NPM_VERSIONS[major], ...flags].join())
@@ -74,7 +74,7 @@ for (const major of [10, 11, 12] as const) {
           rmSync(folder, { recursive: true, force: true });
         }
       };
-      const prefix = await buildOnce(`npm-${major}-${guide.replaceAll(/^.*\/|\.md$/g, "")}`, install, digest);
+      const prefix = await buildOnce(`npm-${major}-${scope}`, install, digest);
       assert.equal(run(join(prefix, place.bin, "quorate"), [], prefix), "built\n");
       const installed = join(prefix, place.modules, "quorate");
       assert.deepEqual(listFiles(installed), ["package.json", "packages/cli/bin/quorate.mjs"]);
@@ -84,11 +84,6 @@ for (const major of [10, 11, 12] as const) {
     });
   }
 }
-
-test("every page gives the same flags for installing from git", () => {
-  assert.deepEqual(readInstallFlags("start/first-job.md"), readInstallFlags("use/cli.md"));
-  assert.deepEqual(readInstallFlags("integrate/contracts.md"), readInstallFlags("integrate/sdk.md"));
-});
 
 test("prepare.mjs leaves a checkout as it is", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "git-clone"));

@@ -70,26 +70,27 @@ function installPacked(project: string, packed: Readonly<Record<string, string>>
 /** The oldest Node that a package runs on by its `engines`. */
 const oldestNode = (name: string): string => getOldestNode(join(root, "packages", name));
 
-/** Packages that a guide tells people to install. */
-function installedBy(guide: string): readonly string[] {
-  const [, names] = /dist\/quorate-\{(.*?)\}/.exec(readFileSync(join(root, "docs", guide), "utf8")) ?? [];
-  return names?.split(",") ?? assert.fail(`${guide} installs nothing`);
+/** The separate packages that the manual installs for a library. */
+function listInstalled(library: string): readonly string[] {
+  const page = readFileSync(join(root, "docs/start/install.md"), "utf8");
+  const [, names] = new RegExp(`dist/quorate-\\{(.*?)\\}.* # ${library}$`, "m").exec(page) ?? [];
+  return names?.split(",") ?? assert.fail(`the manual doesn't install ${library}`);
 }
 
-test("guides list every required package", () => {
-  for (const guide of ["integrate/sdk.md", "integrate/receipts.md", "integrate/contracts.md"]) {
-    const names = installedBy(guide);
+test("the manual lists every required package", () => {
+  for (const library of ["sdk", "receipt-check", "devnet"]) {
+    const names = listInstalled(library);
     const needed = names.flatMap((name) => Object.keys(readManifest(join(root, "packages", name)).dependencies ?? {}));
     const missing = needed.filter(
       (name) => name.startsWith("@quorate/") && !names.includes(name.replace("@quorate/", "")),
     );
-    assert.deepEqual(missing, [], guide);
+    assert.deepEqual(missing, [], library);
   }
 });
 
 test("the guide's example runs with the packages that the SDK needs, and the oldest Node of its engines", async (t) => {
   const packed = Object.entries(await packOnce());
-  const wanted = installedBy("integrate/sdk.md").map((name) => `@quorate/${name}`);
+  const wanted = listInstalled("sdk").map((name) => `@quorate/${name}`);
   // Outside of the repository, so that nothing resolves to the workspace by accident.
   const project = mkdtempSync(join(tmpdir(), "quorate-pack-"));
   t.after(() => rmSync(project, { recursive: true, force: true }));

@@ -58,10 +58,11 @@ export async function packOnce(): Promise<Readonly<Record<string, string>>> {
   );
 }
 
-/** The flags of the line in a guide that installs from git. */
-export function readInstallFlags(guide: string): readonly string[] {
-  const [, flags] = /^npm install (.*) git\+file:/m.exec(readFileSync(join(root, "docs", guide), "utf8")) ?? [];
-  return flags?.split(" ") ?? assert.fail(`${guide} doesn't install from git`);
+/** The flags with which the manual installs from git. */
+export function readInstallFlags(scope: "global" | "project"): readonly string[] {
+  const page = readFileSync(join(root, "docs/start/install.md"), "utf8");
+  const lines = Array.from(page.matchAll(/^npm install (.*) git\+file:/gm), ([, flags = ""]) => flags.split(" "));
+  return lines.find((flags) => flags.includes("-g") === (scope === "global")) ?? assert.fail(`no ${scope} install`);
 }
 
 /** Commits the files in a folder to a new repository, and returns its URL for npm. */
@@ -86,7 +87,7 @@ function installFromGit(copy: string): void {
     const files = run("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], root).split("\0");
     for (const file of files.filter((name) => name !== "" && existsSync(join(root, name))))
       cpSync(join(root, file), join(repository, file));
-    installWithNpm(10, [...readInstallFlags("use/cli.md"), "--prefix", prefix, commitAll(repository)], folder);
+    installWithNpm(10, [...readInstallFlags("global"), "--prefix", prefix, commitAll(repository)], folder);
     cpSync(prefix, copy, { recursive: true, verbatimSymlinks: true });
   } finally {
     rmSync(folder, { recursive: true, force: true });

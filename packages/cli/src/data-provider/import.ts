@@ -205,7 +205,7 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     const anew =
       own === undefined && attribute !== undefined ? `, or repeat with --attribute ${attribute} for a new mapping` : "";
     throw new FatalError("MAPPING_INVALID", `${error.message} Change the column's name in ${file}${anew}.`, {
-      docsPath: "operate/data-provider.md#mappings",
+      docsPath: "operate/import.md#mappings",
       details: error.details,
     });
   };
@@ -327,7 +327,7 @@ function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
       ? "Scorecards need a mapping you write yourself. Name it with --mapping."
       : `Say what these records are about with --attribute: ${[name, ...others].join(", ")}. ` +
           "To import several at once, use --mapping.",
-    { docsPath: "operate/data-provider.md#mappings" },
+    { docsPath: "operate/import.md#mappings" },
   );
 }
 

@@ -168,7 +168,7 @@ export function parseImportMapping(input: unknown): ImportMapping {
   if (parsed.success) return parsed.data;
   const issues = parsed.error.issues.map(({ path, message }) => `${path.join(".") || "mapping"}: ${message}`);
   throw new FatalError("MAPPING_INVALID", `The mapping cannot be used: ${issues.join("; ")}.`, {
-    docsPath: "operate/data-provider.md#import",
+    docsPath: "operate/import.md",
   });
 }
 

@@ -87,7 +87,7 @@ export function applyRegistration(state: State, command: RegisterCommand): Regis
       throw new FatalError(
         "SUBJECT_SIMILAR",
         `Nobody has the reference "${reference}", but somebody has "${near.reference}". Use that one, or add --new if this is another person.`,
-        { docsPath: "operate/data-provider.md#subjects" },
+        { docsPath: "operate/import.md#matching-people" },
       );
     const found = subjects.upsert(reference, papers, { correct, respell: correct });
     const { subject, isNew, hasNewIdentity } = found;
@@ -135,7 +135,7 @@ export function applyRename(state: State, command: RenameCommand): void {
         "SUBJECT_SIMILAR",
         `"${to}" already belongs to someone with their own records. Nothing was changed. ` +
           "If both are one person, keep both references, and import their rows with --add-up.",
-        { docsPath: "operate/data-provider.md#subjects" },
+        { docsPath: "operate/import.md#matching-people" },
       );
     subjects.rename(subject, to);
   });
@@ -188,7 +188,7 @@ function requireSubject(subjects: Subjects, reference: string): StoredSubject {
   const subject = subjects.byReference(reference);
   if (subject !== undefined) return subject;
   throw new FatalError("SUBJECT_UNKNOWN", `Nobody has the reference "${reference}". Check it.`, {
-    docsPath: "operate/data-provider.md#subjects",
+    docsPath: "operate/import.md#matching-people",
   });
 }
 
@@ -196,7 +196,7 @@ function getReference(typed: string): string {
   const reference = typed.trim().normalize("NFC");
   if (reference !== "" && reference.length <= 200) return reference;
   throw new FatalError("SUBJECT_MISSING", "A reference has 1 to 200 characters. Use the one from your records.", {
-    docsPath: "operate/data-provider.md#subjects",
+    docsPath: "operate/import.md#matching-people",
   });
 }
 

@@ -4,7 +4,7 @@ import * as z from "zod";
 /**
  * Everything a provider decides beforehand. Every section has a default but the tokens, the requesters served and the
  * version: an agent must be told for whom it works and for how much.
- * An annotated example is in `docs/operate/agent-policy.md`.
+ * An example is in `docs/operate/agent-policy.md`.
  */
 export type Policy = Omit<ProviderTerms, "tokens"> & {
   /** Accepted ERC-20 tokens, by lowercase address. */

@@ -290,37 +290,16 @@ describe("the generated example policy", () => {
   });
 });
 
-describe("the guide's annotated example", () => {
-  const guide = readFileSync(new URL("../../../../../docs/operate/agent-policy.md", import.meta.url), "utf8");
+describe("the guide's example", () => {
+  it("offers for a stranger's three-seat job, on every engine", () => {
+    const guide = readFileSync(new URL("../../../../../docs/operate/agent-policy.md", import.meta.url), "utf8");
+    const policy = policySchema.parse(JSON.parse(/```json\n(.*?)```/s.exec(guide)?.[1] ?? ""));
+    const token = Object.keys(policy.tokens)[0] as Address;
+    const job = request({ token, seats: 3, quorum: 2, spares: 1, priceCeiling: 1_250_000n, bond: 1_250_000n });
 
-  it("is a valid policy", () => {
-    const example = JSON.parse(/```json\n(.*?)```/s.exec(guide)?.[1] ?? "");
-    assert.equal(policySchema.parse(example).panel.known.length, 2);
-    // Every member that the schema knows is shown.
-    assert.deepEqual(
-      Object.keys(policySchema.parse(minimal)).sort(),
-      Object.keys(example)
-        .filter((name) => name !== "engines")
-        .sort(),
-    );
-  });
-
-  it("shows the defaults", () => {
-    const example = policySchema.parse(JSON.parse(/```json\n(.*?)```/s.exec(guide)?.[1] ?? ""));
-    const defaults = policySchema.parse(minimal);
-    for (const name of [
-      "leastCalloutBps",
-      "windows",
-      "limits",
-      "maxConcurrentJobs",
-      "maxLiveOffers",
-      "offer",
-      "carrying",
-      "retentionSeconds",
-      "confirmations",
-      "finality",
-      "treasury",
-    ] as const)
-      assert.deepEqual(example[name], defaults[name], name);
+    const judgement = judgeRequest(policy, job, requirements, facts);
+    assert(judgement.takes);
+    assert.equal(judgement.price, 1_000_000n);
+    assert.equal(policy.engines, undefined);
   });
 });

@@ -15,7 +15,7 @@ const MIDNIGHT = /T00:00:00.*$/;
 
 /** Creates the error for a rejected row. The message must not contain any of the row's values. */
 export function rowError(code: string, message: string): FatalError {
-  return new FatalError(code, message, { docsPath: "operate/data-provider.md#import" });
+  return new FatalError(code, message, { docsPath: "operate/import.md" });
 }
 
 /** Reads a cell as text. Returns undefined if it's empty. */

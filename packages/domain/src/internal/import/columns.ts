@@ -158,7 +158,7 @@ function isLike(column: string, name: string): boolean {
 /** The error for a source that isn't what its mapping was made for. */
 export function mappingError(why: string, details?: { readonly column: string }): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`, {
-    docsPath: "operate/data-provider.md#import",
+    docsPath: "operate/import.md",
     ...(details === undefined ? {} : { details }),
   });
 }

@@ -37,6 +37,6 @@ export function describeLookalike(reference: string, known: Lookalike): FatalErr
   return new FatalError(
     "SUBJECT_SIMILAR",
     `"${reference}" is new, but ${why}. If they're one person, correct the file, or the earlier reference with quorate data-provider rename. If not, or if both references are right, repeat with --new and this reference. --leave-out and this reference stores the others meanwhile (\`leaveOut\`).`,
-    { docsPath: "operate/data-provider.md#import" },
+    { docsPath: "operate/import.md" },
   );
 }

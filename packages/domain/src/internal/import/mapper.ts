@@ -293,6 +293,6 @@ function readBudget(row: Row, from: FromColumn | number): number {
 
 function invalid(why: string): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}.`, {
-    docsPath: "operate/data-provider.md#import",
+    docsPath: "operate/import.md",
   });
 }

@@ -155,7 +155,7 @@ export function assertSameMeasures(
         : `Set a multiplier in the mapping: "value": { "column": "${column}", "times": ${factor} }`;
     const advice = `${fix}. If its numbers are right, add --confirm-amounts ${shellWord(column)}`;
     throw new FatalError("MAPPING_INVALID", `The mapping does not fit: the column "${column}" ${why}. ${advice}.`, {
-      docsPath: "operate/data-provider.md#import",
+      docsPath: "operate/import.md",
     });
   }
 }

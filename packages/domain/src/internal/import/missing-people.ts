@@ -123,7 +123,7 @@ function requireUsualCount(missing: readonly Missing[], staying: number, allowed
       `${listReferences(missing)}. Check that the export is complete. If they have left, repeat with ` +
       `--allow-ending ${ending}. If this file covers only some people, or the past, repeat with --lists changes. ` +
       "A mapping keeps the first --lists that it's given, so import a complete file with --lists everyone before that.",
-    { docsPath: "operate/data-provider.md#leavers", details: { ending } },
+    { docsPath: "operate/import.md#leavers", details: { ending } },
   );
 }
 

@@ -223,7 +223,7 @@ export function proposeMapping(
         `${listColumns(columns, false)}. Rename the right one to ` +
         `"${subject === undefined ? names.subject[0] : input.attribute}", or write a mapping and name it with ` +
         "--mapping.",
-      { docsPath: "operate/data-provider.md#mappings" },
+      { docsPath: "operate/import.md#mappings" },
     );
   const [first, last, born] = [names.first, names.last, anyOf("born")].map(findLike);
   const document = findLike(anyOf("document")) ?? findLike(TAX_NUMBERS);
@@ -238,7 +238,7 @@ export function proposeMapping(
     throw new FatalError(
       "MAPPING_INVALID",
       `The column "${value.column}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are.`,
-      { docsPath: "operate/data-provider.md#import" },
+      { docsPath: "operate/import.md" },
     );
   const record = {
     attribute,

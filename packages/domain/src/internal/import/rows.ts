@@ -126,6 +126,6 @@ function unreadable(source: ImportSource, error: unknown): FatalError {
   else if (source.format === "sqlite") why = message ?? "SQLite cannot read it";
   else why = error instanceof RangeError ? "it is nested too deep" : "it is not well-formed";
   return new FatalError("SOURCE_UNREADABLE", `Records cannot be read from ${where}: ${why}.`, {
-    docsPath: "operate/data-provider.md#import",
+    docsPath: "operate/import.md",
   });
 }

@@ -68,7 +68,7 @@ export class ImportError extends FatalError {
     super(
       "IMPORT_REFUSED",
       `Nothing was imported because of ${total === 1 ? "1 problem" : `${total} problems`}:\n${lines.join("\n")}`,
-      { docsPath: "operate/data-provider.md#import", details: { problems: total } },
+      { docsPath: "operate/import.md", details: { problems: total } },
     );
     this.problems = problems;
   }
@@ -446,7 +446,7 @@ function commitStaged(input: Import, rows: number): ImportReport {
       throw new FatalError(
         "VALIDITY_OVERLAPS",
         "This person has a record for the same time already. Repeat with --correct to replace it, or change the dates.",
-        { docsPath: "operate/data-provider.md#import" },
+        { docsPath: "operate/import.md" },
       );
     // The old records end in the same tree in which the new one begins, so every root has exactly one version.
     for (const record of stored) {
@@ -553,14 +553,14 @@ function commitStaged(input: Import, rows: number): ImportReport {
     if (sums !== undefined) return sums;
     if (bodies.some((one) => isSame(one, body)))
       throw new FatalError("VALIDITY_OVERLAPS", "An earlier row says the same about the same person. Leave one out.", {
-        docsPath: "operate/data-provider.md#import",
+        docsPath: "operate/import.md",
       });
     throw new FatalError(
       "VALIDITY_OVERLAPS",
       "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if " +
         "both count, as for two contracts. If they're for different years, add --pay-year COLUMN or --where instead. " +
         "Scorecards can't be added, and a sum has to be in range.",
-      { docsPath: "operate/data-provider.md#import" },
+      { docsPath: "operate/import.md" },
     );
   }
 }

@@ -280,7 +280,7 @@ export function createSubjects({ db, vault }: State): Subjects {
         throw new FatalError(
           "PAPERS_DIFFER",
           `${describeDifference(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct.`,
-          { docsPath: "operate/data-provider.md#subjects" },
+          { docsPath: "operate/import.md#matching-people" },
         );
 
       const isKnown = differing !== undefined && differing.length <= 1;
@@ -290,7 +290,7 @@ export function createSubjects({ db, vault }: State): Subjects {
         throw new FatalError(
           "PAPERS_DIFFER",
           `"${reference}" would become somebody else. ${describeDifference(differing)} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference. To store the others meanwhile, use --leave-out.`,
-          { docsPath: "operate/data-provider.md#import" },
+          { docsPath: "operate/import.md" },
         );
 
       const isCutOff =

@@ -73,7 +73,7 @@ test("an option that the sandbox can't honor is refused", async () => {
   assert.equal(await runScript(printEach(calls), { files }), expected);
 });
 
-// docs/use/programs.md lists these. When one is fixed, remove it there too.
+// docs/reference/script-differences.md lists these. When one is fixed, remove it there too.
 test("the documented differences from Node still exist", async () => {
   const differences = [
     ['new Date("2026-03-05\\r").getTime()', "null"],
