@@ -1,4 +1,4 @@
-import type { ChainProfile } from "@quorate/chain";
+import { type ChainProfile, isLocalChain } from "@quorate/chain";
 import { type Address, getBackoffMs, type Logger, type MarketDomain, pause } from "@quorate/core";
 import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk/actions";
 import type { Outbox } from "@quorate/service";
@@ -9,6 +9,8 @@ import type { ChainReader } from "./chain-reader.ts";
 
 /** Nothing here is urgent. */
 const POLL_MS = 20_000;
+/** On a local chain, someone may be watching for a bond to come back. */
+const PROBATION_POLL_MS = 2_000;
 /** Used where RPC calls cost money. */
 const SLOW_POLL_MS = 900_000;
 /** Maximum delay between two attempts at a claim. */
@@ -39,7 +41,7 @@ export function createTreasury(input: {
 }): Treasury {
   const { provider, domain, policy, reader, outbox, logger } = input;
   const { market } = domain;
-  const pollMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
+  let pollMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
 
   /** Polls to skip before a failed claim is retried, by its first key. */
   const pauses = new Map<string, number>();
@@ -67,6 +69,8 @@ export function createTreasury(input: {
 
   const claim = async (): Promise<void> => {
     const latest = await reader.probation(provider);
+    if (latest > 0 && isLocalChain(domain.chainId)) pollMs = PROBATION_POLL_MS;
+
     for (let probation = 1; probation <= latest; probation++) {
       for (const token of Object.keys(policy.tokens) as Address[]) {
         const first = `treasury/claim/${token}/${probation}`;
