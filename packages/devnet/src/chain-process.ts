@@ -19,7 +19,8 @@ const config: Parameters<typeof createHardhatRuntimeEnvironment>[0] = {
       chainId: 31337,
       accounts: { mnemonic: "test test test test test test test test test test test junk", count: 2 },
       mining: { auto: false, interval: Number(intervalMs) },
-      allowBlocksWithSameTimestamp: false,
+      // Setup mines many blocks a second, which would otherwise put the chain's clock ahead.
+      allowBlocksWithSameTimestamp: true,
       // As on a real chain. By default, Hardhat refuses to estimate a settlement whose callback runs out of gas.
       gasEstimationMode: "topLevelSuccess",
     },

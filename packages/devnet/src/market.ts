@@ -9,6 +9,7 @@ import { depositOrderFunds } from "@quorate/sdk/orders";
 import type { KeyAccount } from "@quorate/service";
 import { encodeProfile, signProfile } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
+import { awaitBoth } from "./await-both.ts";
 import { type Deployment, deployMarket } from "./deploy.ts";
 import { createFaucet } from "./faucet.ts";
 import { createKey, createSigningClient } from "./keys.ts";
@@ -105,7 +106,19 @@ const PROFILE_LIFETIME_S = 30 * 86_400;
  *
  * @throws FatalError `DEVNET_RUNNING` if another market uses the folder, `PORT_IN_USE`, `ACTOR_NOT_READY`
  */
-export async function startLocalMarket(options: LocalMarketOptions): Promise<LocalMarket> {
+export function startLocalMarket(options: LocalMarketOptions): Promise<LocalMarket> {
+  return startMarketWith(options, async () => {});
+}
+
+/**
+ * Like {@link startLocalMarket}, with more setup that runs while the agents start.
+ *
+ * @param setUpMore Has the faucet's account to itself. It has ended by the time this returns or throws.
+ */
+export async function startMarketWith(
+  options: LocalMarketOptions,
+  setUpMore: (site: Site) => Promise<void>,
+): Promise<LocalMarket> {
   const { folder, port, rig, signal } = options;
   const onStep = (text: string): void => {
     signal?.throwIfAborted();
@@ -123,26 +136,35 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     const rpc = await waitForServer(chain, "listening ", port, START_TIMEOUT_MS);
     const client = createPublicClient({ transport: http(rpc), pollingInterval: 250 }) as PublicClient;
 
+    // Setup doesn't wait for blocks, except on a rig's chain, which keeps its own pace.
+    const setAutomine = async (isOn: boolean): Promise<void> => {
+      if (rig?.chain === undefined) await client.request({ method: "evm_setAutomine", params: [isOn] } as never);
+    };
+    await setAutomine(true);
+
     onStep("deploying the job market and a test token");
     const deployment = await deployMarket(rpc, join(folder, "ignition"));
     writeJson(join(folder, "deployment.json"), deployment);
 
     onStep("starting two relays");
-    const relays = await startRelays(options, restartable, rpc, deployment);
-    const site = { rpc, client, deployment, relays };
-
     onStep("five providers create keys, deposit test dollars for bonds and start their agents");
     const requesterHome = join(folder, "requester");
     const requesterKeys = await createKey(requesterHome, "requester");
     const keys = await createProviderKeys(folder);
-    await fundAccounts(site, requesterKeys, keys);
-    const providers = await startProviders(options, restartable, site, keys);
+    const [relays] = await awaitBoth(
+      startRelays(options, restartable, rpc, deployment),
+      fundAccounts({ rpc, client, deployment }, requesterKeys, keys),
+    );
+
+    const site = { folder, rpc, client, deployment, relays };
+    const [providers] = await awaitBoth(startProviders(options, restartable, site, keys), setUpMore(site));
+    await setAutomine(false);
 
     onStep("starting the requester");
     const foundingProviders = providers
       .filter(({ corruptRuns }) => options.isEverybodyHonest === true || corruptRuns === 0)
       .map(({ provider, name }) => ({ provider, name }));
-    writeRequesterFiles({ ...site, folder, providers, foundingProviders }, requesterHome);
+    writeRequesterFiles({ ...site, providers, foundingProviders }, requesterHome);
     const requester = start("requester", siblingModule("requester-process"), [join(folder, "requester.json")]);
 
     const names = new Map<string, string>([
@@ -174,7 +196,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
 }
 
 /** The chain and the relays, which all participants share. */
-type Site = Pick<LocalMarket, "rpc" | "client" | "deployment" | "relays">;
+export type Site = Pick<LocalMarket, "folder" | "rpc" | "client" | "deployment" | "relays">;
 
 type ProviderKeys = {
   readonly organization: Organization;
@@ -256,7 +278,7 @@ function createProviderKeys(folder: string): Promise<readonly ProviderKeys[]> {
 
 /** Hands out ether and test tokens, makes the deposits, and authorizes the agents. */
 async function fundAccounts(
-  { rpc, client, deployment }: Site,
+  { rpc, client, deployment }: Omit<Site, "folder" | "relays">,
   requesterKeys: KeyAccount,
   keys: readonly ProviderKeys[],
 ): Promise<void> {
@@ -358,7 +380,7 @@ async function startProviders(
 
 /** Writes the network file, and the settings of the requester's process and state folder. */
 function writeRequesterFiles(
-  localMarket: Site & Pick<LocalMarket, "folder" | "providers" | "foundingProviders">,
+  localMarket: Site & Pick<LocalMarket, "providers" | "foundingProviders">,
   requesterHome: string,
 ): void {
   const { folder, rpc, deployment, relays, providers, foundingProviders } = localMarket;

@@ -5,11 +5,11 @@ import type { Network } from "@quorate/sdk";
 import { testWallet } from "@quorate/sdk/testing";
 import { printBanner } from "./demo/banner.ts";
 import { createDemoNarrator } from "./demo/brief-narrator.ts";
-import { bufferOutput, type OutputStream } from "./demo/buffer-output.ts";
 import { createDemoClock } from "./demo/demo-clock.ts";
+import { type OutputStream, orderOutput } from "./demo/ordered-output.ts";
 import { runJobScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
 import { createFaucet } from "./faucet.ts";
-import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
+import { type LocalMarket, type MarketRig, type Site, startMarketWith } from "./market.ts";
 import { dollars } from "./organizations.ts";
 import type { CrashedActor } from "./processes.ts";
 import type { LenderSetup } from "./queries/actors.ts";
@@ -47,7 +47,7 @@ export type RunDevnetOptions = {
  * processes are always stopped.
  *
  * @returns The scenarios' summary, or undefined without scenarios.
- * @throws What {@link startLocalMarket} and {@link runJobScenarios} throw. If the market stays up, a scenario's failure is
+ * @throws What {@link startMarketWith} and {@link runJobScenarios} throw. If the market stays up, a scenario's failure is
  *   thrown at the end.
  */
 export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal): Promise<DevnetSummary | undefined> {
@@ -69,28 +69,33 @@ async function runMarket(
   signal: AbortSignal,
 ): Promise<DevnetSummary | undefined> {
   const narrator = createDemoNarrator(options.out, (account) => account, options.verbose ?? false);
-  // Corrupted results are only for the scenarios. Users' own jobs get honest providers.
-  const market = await startLocalMarket({
-    ...options,
-    isEverybodyHonest: !options.withStories,
-    signal,
-    onStep: narrator.step,
-  });
+  const queries = await loadQueries();
 
+  let started: LocalMarket | undefined;
   let services: QueryServices | undefined;
+  let lender: LenderSetup | undefined;
   let web: WebApp | undefined;
-  try {
-    const queries = await loadQueries();
+
+  const setUpQueries = async (site: Site): Promise<void> => {
     if (queries === undefined) {
       narrator.step("skipping queries: the packages @quorate/domain and @quorate/proofs aren't installed");
-    } else {
-      const port = options.port + FIRST_DATA_PROVIDER_PORT;
-      services = await queries.startQueryServices(market, port, PEOPLE, abortable(narrator.step, signal));
-      extendNetwork(market, { queryMarket: services.site.market });
+      return;
     }
-    // Before the web app, whose test wallets use the faucet.
-    const lender =
-      options.withStories && services !== undefined ? await queries?.setUpLender(market, services) : undefined;
+
+    const port = options.port + FIRST_DATA_PROVIDER_PORT;
+    services = await queries.startQueryServices(site, port, PEOPLE, abortable(narrator.step, signal));
+    if (options.withStories) lender = await queries.setUpLender(site, services);
+  };
+
+  try {
+    // Corrupted results are only for the scenarios. Users' own jobs get honest providers.
+    const isEverybodyHonest = !options.withStories;
+    const market = await startMarketWith(
+      { ...options, isEverybodyHonest, signal, onStep: narrator.step },
+      setUpQueries,
+    );
+    started = market;
+    if (services !== undefined) extendNetwork(market, { queryMarket: services.site.market });
 
     if (!options.once) {
       await webBuild;
@@ -119,10 +124,10 @@ async function runMarket(
     if (demo?.failure !== undefined) throw demo.failure;
     return demo?.summary;
   } finally {
-    narrator.step("stopping everything");
+    if (started !== undefined) narrator.step("stopping everything");
     await web?.stop();
     await services?.stop();
-    await market.stop();
+    await started?.stop();
   }
 }
 
@@ -139,10 +144,10 @@ async function runDemo(
   { out, once, verbose = false }: RunDevnetOptions,
   signal: AbortSignal,
 ): Promise<{ readonly summary: DevnetSummary | undefined; readonly failure: unknown }> {
-  // Jobs mostly wait for blocks, so the queries run meanwhile and are printed afterward.
-  const later = bufferOutput(out);
-  const jobNarrator = createDemoNarrator(out, market.nameOf, verbose);
-  const queryNarrator = createDemoNarrator(later.out, market.nameOf, verbose);
+  // Jobs mostly wait for blocks, so the queries run meanwhile.
+  const output = orderOutput(out);
+  const jobNarrator = createDemoNarrator(output.jobs.out, market.nameOf, verbose);
+  const queryNarrator = createDemoNarrator(output.queries.out, market.nameOf, verbose);
   const clock = createDemoClock(market.client);
 
   let failure: unknown;
@@ -157,16 +162,18 @@ async function runDemo(
     if (services === undefined || lender === undefined) return undefined;
     const { startQueryActors, runQueryScenarios } = await import("./queries/index.ts");
     const actors = await startQueryActors(market, services, lender, end);
-    return runQueryScenarios({ ...services, ...actors, clock }, queryNarrator, end).catch(keepFailure);
+    return runQueryScenarios({ ...services, ...actors, clock }, queryNarrator, end, output.queries.endFirst).catch(
+      keepFailure,
+    );
   };
 
   if (!verbose) jobNarrator.step("the demo takes a few minutes. --no-demo skips it, and --verbose shows every step");
   const [jobs, queries] = await runBoth(signal, (end) => [
     clock
-      .track(runJobScenarios(market, clock, jobNarrator, end))
+      .track(runJobScenarios(market, clock, jobNarrator, end, output.jobs.endFirst))
       .catch(keepFailure)
-      .finally(later.release),
-    clock.track(runQueries(end)),
+      .finally(output.jobs.end),
+    clock.track(runQueries(end)).finally(output.queries.end),
   ]);
   return { summary: jobs && { ...jobs, ...queries }, failure };
 }

@@ -197,6 +197,10 @@ test("the narrative is about a hundred lines, in the manual's terms, and counts 
   assert.match(narrative, new RegExp(`${paid.length} paid queries, and ${answered.length} encrypted answers`));
 });
 
+test("the first job and the first query come before the other scenarios", () => {
+  assert.deepEqual(narrative.match(/^(Job|Query) [12]\b/gm), ["Job 1", "Query 1", "Job 2", "Query 2"]);
+});
+
 function jobNamed(name: string): Job {
   const job = summary.jobs.find((candidate) => candidate.name === name);
   assert.ok(job, `there is a job called ${name}`);

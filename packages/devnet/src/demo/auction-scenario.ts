@@ -47,8 +47,8 @@ const BIDS = [
   { name: "Bob", quantity: 50, amount: 550, wins: true },
   { name: "Carol", quantity: 50, amount: 500, wins: true },
 ] as const;
-/** Bidding runs alongside the first two jobs, which take about as long. */
-const BIDDING_S = 90;
+/** Bidding runs alongside the second job, whose commit window is as long. */
+const BIDDING_S = 60;
 /** If the first keeper fails, the next one's turn comes after five minutes. */
 const TIMEOUT_MS = 480_000;
 const POLL_MS = 500;
@@ -59,7 +59,7 @@ export async function startAuction(market: LocalMarket, signal: AbortSignal): Pr
   const { chainId, token } = deployment;
   const jobOrders = deployment.jobOrders as Address;
   const wallet = createWalletClient({ transport: http(market.rpc) });
-  // The first unlocked account is busy deploying the query market.
+  // The first unlocked account is the faucet.
   const seller: Account = { address: (await wallet.getAddresses()).at(-1) as Address, type: "json-rpc" };
   const mined = (sent: Promise<Hex>): Promise<TransactionReceipt> => waitForSuccess(market, sent, signal);
   const from = (account: Account) => ({ account, chain: null, address: token, abi: testTokenAbi }) as const;

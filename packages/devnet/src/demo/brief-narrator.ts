@@ -1,8 +1,8 @@
 import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/core";
 import { getBondFate } from "@quorate/sdk/jobs";
 import { getMoneyFlow, type ObservedJob } from "../observer.ts";
-import type { OutputStream } from "./buffer-output.ts";
 import { createNarrator, describeBond, formatGas, formatMoney, type Narrator, sumGas } from "./narrator.ts";
+import type { OutputStream } from "./ordered-output.ts";
 import { scenarios } from "./scenarios.ts";
 
 /** A narrator that also takes lines for `--verbose`. */

@@ -5,7 +5,7 @@ import { formatUnits } from "viem";
 import { getMoneyFlow, type MoneyFlow, type ObservedJob } from "../observer.ts";
 import { DECIMALS } from "../organizations.ts";
 import type { RequesterEvent } from "../requester-events.ts";
-import type { OutputStream } from "./buffer-output.ts";
+import type { OutputStream } from "./ordered-output.ts";
 import type { Scenario } from "./scenarios.ts";
 
 /** Prints what happens on the local market. */

@@ -1,5 +1,6 @@
 import { FatalError, type Hex, isQuorateError, nameOf, pause, Verdict } from "@quorate/core";
 import { getQuarantine, getStanding } from "@quorate/sdk/actions";
+import { createRelayClient } from "@quorate/wire";
 import { listenToRequester, type RequesterEventQueue } from "../event-queue.ts";
 import type { LocalMarket, Provider } from "../market.ts";
 import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "../observer.ts";
@@ -43,15 +44,19 @@ export async function runJobScenarios(
   clock: DemoClock,
   narrator: Narrator,
   signal: AbortSignal,
+  onFirstEnded?: () => void,
 ): Promise<ScenariosSummary> {
   const { client, deployment } = market;
   const requester = listenToRequester(market);
   await requester.until("ready", 60_000, signal);
 
+  // Publishing the auction's interpreter would slow down the first job.
+  const firstEnded = Promise.withResolvers<void>();
+  const bidding = firstEnded.promise.then(() => clock.track(startAuction(market, signal)));
   // A provider that is down might be the auction's keeper, so it closes once all are back.
   const allRunning = Promise.withResolvers<void>();
   const lastOutage = scenarios.findLast(({ mishap }) => mishap?.kind === "goes-silent");
-  const closing = Promise.all([clock.track(startAuction(market, signal)), allRunning.promise])
+  const closing = Promise.all([bidding, allRunning.promise])
     .then(([auction]) => closeAuction(market, auction, signal))
     .catch((error: unknown) => {
       if (!isQuorateError(error, "RUNTIMES_NOT_INSTALLED")) throw error;
@@ -71,6 +76,11 @@ export async function runJobScenarios(
     checkScenario(market, scenario, job);
     summaries.push(summarizeJob(scenario.name, job));
     await clock.allowSkip();
+
+    if (index === 0) {
+      onFirstEnded?.();
+      firstEnded.resolve();
+    }
   }
 
   await expectReinstated(market, narrator, signal);
@@ -134,13 +144,25 @@ async function passCommitDeadline(
   jobId: Hex,
   signal: AbortSignal,
 ): Promise<void> {
-  for (; ; await pause(POLL_MS, signal)) {
-    const { committed, openedAt, terms } = (await observe(market, jobId)).facts;
-    const deadline = openedAt + terms.commitWindow;
+  const { openedAt, terms } = (await observe(market, jobId)).facts;
+  const deadline = openedAt + terms.commitWindow;
+  const getTime = async (): Promise<number> => Number((await market.client.getBlock()).timestamp);
+  const waitForSeats = async (count: () => Promise<number>): Promise<void> => {
+    while ((await count()) < terms.seats - 1 && (await getTime()) <= deadline) await pause(POLL_MS, signal);
+  };
 
-    if (committed.length >= terms.seats - 1) return clock.passDeadline(deadline, signal);
-    if ((await market.client.getBlock()).timestamp > deadline) return;
-  }
+  // An agent publishes its commitment on the relays, and gives the others half the remaining time before it commits.
+  const { chainId, market: address } = market.deployment;
+  const relays = createRelayClient({ urls: market.relays.map(({ url }) => url), domain: { chainId, market: address } });
+  await waitForSeats(async () => {
+    const messages = await relays.list(jobId, { signal });
+    const places = messages.flatMap((message) => (message.kind === "commitment" ? message.body.place : []));
+    return new Set(places).size;
+  });
+  await clock.passDeadline(Math.floor(((await getTime()) + deadline) / 2), signal);
+
+  await waitForSeats(async () => (await observe(market, jobId)).facts.committed.length);
+  await clock.passDeadline(deadline, signal);
 }
 
 async function observe({ client, deployment }: LocalMarket, jobId: Hex): Promise<ObservedJob> {

@@ -10,7 +10,7 @@ import { deployDesk } from "../deploy.ts";
 import { type EventQueue, listenTo } from "../event-queue.ts";
 import { createFaucet } from "../faucet.ts";
 import { createKey, createSigningClient } from "../keys.ts";
-import type { LocalMarket } from "../market.ts";
+import type { Site } from "../market.ts";
 import { dollars } from "../organizations.ts";
 import type {
   ApplicantCommand,
@@ -21,7 +21,7 @@ import type {
   LenderEvent,
 } from "./messages.ts";
 import { getIdentityDocument, type Person } from "./people.ts";
-import { type DataProviderSlug, datasets, enrollments, MIN_INCOME } from "./scenarios.ts";
+import { type DataProviderSlug, datasets, enrollments, MIN_INCOME, queryScenarios } from "./scenarios.ts";
 import { GAS_ETHER, type QueryServices, START_TIMEOUT_MS, writePrivate } from "./services.ts";
 
 /** The events from an applicant's process. */
@@ -45,6 +45,8 @@ export type QueryActors = {
   readonly desk: Address;
   readonly deskDeployment: readonly Hex[];
   readonly cast: Readonly<Record<string, Applicant>>;
+  /** Starts and enrolls the applicants that the first query doesn't need. */
+  enrollOthers(): Promise<void>;
 };
 
 /** The lender's folder and contract. */
@@ -54,7 +56,7 @@ export type LenderSetup = Pick<QueryActors, "desk" | "deskDeployment"> & { reado
  * Creates and funds the lender's key, and deploys its contract. Nobody may use the faucet meanwhile, because the
  * deployment counts on that account's nonces.
  */
-export async function setUpLender(market: LocalMarket, services: QueryServices): Promise<LenderSetup> {
+export async function setUpLender(market: Site, services: QueryServices): Promise<LenderSetup> {
   const { client, rpc, deployment, folder } = market;
   const { site } = services;
 
@@ -84,13 +86,12 @@ export async function setUpLender(market: LocalMarket, services: QueryServices):
 }
 
 /**
- * Starts the lender and the applicants as separate processes, and enrolls the applicants. They stop with the query
- * services.
+ * Starts the lender and the first applicant as separate processes. They stop with the query services.
  *
  * @throws FatalError `ACTOR_NOT_READY`
  */
 export async function startQueryActors(
-  { folder }: LocalMarket,
+  { folder }: Site,
   services: QueryServices,
   { lenderHome, desk, deskDeployment }: LenderSetup,
   signal: AbortSignal,
@@ -104,45 +105,43 @@ export async function startQueryActors(
     services.start("lender", "lender-process", [lenderFile]),
     "The lender",
   );
-  await lender.until("ready", START_TIMEOUT_MS, signal);
 
   const wallets = Object.fromEntries(Object.keys(players).map((slug) => [slug, generatePrivateKey()]));
   const applicants: Record<string, ApplicantEventQueue> = {};
-  const subjectKeys: Record<string, PublicKey[]> = {};
-  for (const [at, slugs] of Object.entries(enrollments) as [DataProviderSlug, readonly string[]][]) {
-    await Promise.all(
-      slugs.map(async (slug) => {
-        const person = players[slug] as Person;
-        const home = join(folder, "applicants", slug);
-        const eventQueue = startApplicant(services, home, slug, person, wallets[slug] as Hex);
-        applicants[slug] = eventQueue;
-        const { codes, address, url } = services.providers[at];
-        const known = { provider: address, url };
-        await eventQueue.until("ready", START_TIMEOUT_MS, signal);
-        eventQueue.send({ type: "enrol", at: known, code: codes.get(person) as string });
-        const { subjectKey } = await eventQueue.until("enrolled", START_TIMEOUT_MS, signal);
-        subjectKeys[slug] = [subjectKey];
-      }),
-    );
+  const cast: Record<string, Applicant> = {};
+  for (const [slug, person] of Object.entries(players)) {
+    const wallet = keyAccountFrom(wallets[slug] as Hex).address;
+    cast[slug] = { person, identity: getIdentityDocument(person), subjectKeys: [], wallet };
   }
 
-  return {
-    lender,
-    applicants,
-    desk,
-    deskDeployment,
-    cast: Object.fromEntries(
-      Object.entries(players).map(([slug, person]) => [
-        slug,
-        {
-          person,
-          identity: getIdentityDocument(person),
-          subjectKeys: subjectKeys[slug] ?? [],
-          wallet: keyAccountFrom(wallets[slug] as Hex).address,
-        },
-      ]),
-    ),
+  const enroll = async ({ at, slug }: Enrollment): Promise<void> => {
+    const applicant = cast[slug] as Applicant;
+    const home = join(folder, "applicants", slug);
+    const eventQueue = startApplicant(services, home, slug, applicant.person, wallets[slug] as Hex);
+    applicants[slug] = eventQueue;
+    await eventQueue.until("ready", START_TIMEOUT_MS, signal);
+
+    const { codes, address, url } = services.providers[at];
+    eventQueue.send({ type: "enrol", at: { provider: address, url }, code: codes.get(applicant.person) as string });
+    const { subjectKey } = await eventQueue.until("enrolled", START_TIMEOUT_MS, signal);
+    cast[slug] = { ...applicant, subjectKeys: [subjectKey] };
   };
+
+  const all = listEnrollments();
+  const first = all.filter(({ slug }) => slug === queryScenarios[0]?.applicant);
+  await Promise.all([lender.until("ready", START_TIMEOUT_MS, signal), ...first.map(enroll)]);
+
+  const enrollOthers = async (): Promise<void> => {
+    await Promise.all(all.filter((each) => !first.includes(each)).map(enroll));
+  };
+  return { lender, applicants, desk, deskDeployment, cast, enrollOthers };
+}
+
+type Enrollment = { readonly at: DataProviderSlug; readonly slug: string };
+
+function listEnrollments(): readonly Enrollment[] {
+  const providers = Object.keys(enrollments) as DataProviderSlug[];
+  return providers.flatMap((at) => enrollments[at].map((slug) => ({ at, slug })));
 }
 
 function startApplicant(

@@ -40,10 +40,10 @@ export async function checkPrivacy(
 
   // Positive control: the threshold and the person were sent to the contract, so the search must find them.
   const canaries = listCanaries(services, observed);
-  const disclosed = findLeaks(all.filter(isOnPurpose), canaries);
+  const disclosed = await findLeaks(all.filter(isOnPurpose), canaries);
   expect(disclosed.length > 0, "leaks", `the search does not find what ${desk} was told`);
 
-  const found = findLeaks([...onChain, ...relayed], canaries);
+  const found = await findLeaks([...onChain, ...relayed], canaries);
   for (const { canary, form, where } of found) narrator.item("LEAK", `${canary} as ${form} in ${where}`);
   narrator.item(
     "searched",

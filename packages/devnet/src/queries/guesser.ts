@@ -38,7 +38,9 @@ export function guess(
     candidates.add(number);
     if (words.has(number)) hits.push({ what, word: number });
   };
-  const { persons, subjects, topics, params, values, metas } = knowledge;
+  const { persons, subjects, params, values, metas } = knowledge;
+  const topics = new Set(knowledge.topics);
+  const zeroKeyHash = hash(0n);
   for (const person of persons) {
     attempt("a person", person);
     attempt("the hash of a person", hash(person));
@@ -48,6 +50,7 @@ export function guess(
   const contexts = [0n, ...questions.map(({ query }) => query)];
   for (const { key, person } of subjects) {
     const subjectId = hash(...key, person);
+    const subjectRef = hash(subjectId, 0n);
     attempt("a public key", key[0]);
     attempt("a public key", key[1]);
     attempt("a subject", subjectId);
@@ -61,7 +64,7 @@ export function guess(
       }
       for (const number of params.slice(0, 4)) {
         for (const context of contexts.slice(0, 2)) {
-          attempt("a query", hash(context, hash(subjectId, 0n), person, topic, number, hash(0n)));
+          attempt("a query", hash(context, subjectRef, person, topic, number, zeroKeyHash));
         }
       }
     }

@@ -13,29 +13,40 @@ const input = (...parts: readonly `0x${string}`[]): PublicBytes => ({
 });
 const text = (value: string): PublicBytes => ({ where: "relay", bytes: new TextEncoder().encode(value) });
 
-test("finds a number as a word, even unaligned, and in decimal and hex", () => {
+test("finds a number as a word, even unaligned, and in decimal and hex", async () => {
   const canaries = [{ name: "income", value: 120_205n }];
-  const forms = (...all: readonly PublicBytes[]): readonly string[] => findLeaks(all, canaries).map(({ form }) => form);
-  assert.deepEqual(forms(input(word(1n), word(120_205n))), ["word"]);
-  assert.deepEqual(forms(input("0xff", word(120_205n))), ["word"]);
-  assert.deepEqual(forms(text('{"income":120205}')), ["decimal"]);
-  assert.deepEqual(forms(text(`"${word(120_205n)}"`)), ["hex word"]);
+  const forms = async (...all: readonly PublicBytes[]) => (await findLeaks(all, canaries)).map(({ form }) => form);
+  assert.deepEqual(await forms(input(word(1n), word(120_205n))), ["word"]);
+  assert.deepEqual(await forms(input("0xff", word(120_205n))), ["word"]);
+  assert.deepEqual(await forms(text('{"income":120205}')), ["decimal"]);
+  assert.deepEqual(await forms(text(`"${word(120_205n)}"`)), ["hex word"]);
 });
 
-test("ignores short numbers, and numbers inside longer ones", () => {
-  assert.deepEqual(findLeaks([text("1120205"), text("1202050")], [{ name: "income", value: 120_205n }]), []);
-  assert.deepEqual(findLeaks([text("score 720")], [{ name: "score", value: 720n }]), []);
+test("ignores short numbers, and numbers inside longer ones", async () => {
+  assert.deepEqual(await findLeaks([text("1120205"), text("1202050")], [{ name: "income", value: 120_205n }]), []);
+  assert.deepEqual(await findLeaks([text("score 720")], [{ name: "score", value: 720n }]), []);
   const hash = "9c1f120205be7704a1d2c3b4a5968778695a4b3c2d1e0f9a8b7c6d5e4f3a2b1c";
   const income = [{ name: "income", value: 120_205n }];
-  assert.deepEqual(findLeaks([text(`{"hash":"0x${hash}"}`), text(hash.toUpperCase())], income), []);
-  assert.equal(findLeaks([text("EUR120205EUR"), text("120205")], income).length, 2);
+  assert.deepEqual(await findLeaks([text(`{"hash":"0x${hash}"}`), text(hash.toUpperCase())], income), []);
+  assert.equal((await findLeaks([text("EUR120205EUR"), text("120205")], income)).length, 2);
 });
 
-test("finds text as is, in hex and in base64", () => {
+test("finds text as is, in hex and in base64", async () => {
   const canaries = [{ name: "name", value: "NADIA PARK" }];
-  assert.deepEqual(findLeaks([text('"NADIA PARK"')], canaries), [{ canary: "name", form: "text", where: "relay" }]);
-  assert.equal(findLeaks([text(Buffer.from("NADIA PARK").toString("hex"))], canaries)[0]?.form, "hex");
-  assert.equal(findLeaks([text(Buffer.from("NADIA PARK!").toString("base64"))], canaries)[0]?.form, "base64");
+  assert.deepEqual(await findLeaks([text('"NADIA PARK"')], canaries), [
+    { canary: "name", form: "text", where: "relay" },
+  ]);
+  assert.equal((await findLeaks([text(Buffer.from("NADIA PARK").toString("hex"))], canaries))[0]?.form, "hex");
+  assert.equal((await findLeaks([text(Buffer.from("NADIA PARK!").toString("base64"))], canaries))[0]?.form, "base64");
+});
+
+test("reports each copy of a file", async () => {
+  const copies = ["relay 1", "relay 2"].map((where) => ({ ...text("120205"), where }));
+  const leaks = await findLeaks(copies, [{ name: "income", value: 120_205n }]);
+  assert.deepEqual(
+    leaks.map(({ where }) => where),
+    ["relay 1", "relay 2"],
+  );
 });
 
 test("splits calldata into words after the selector, and logs from their start", () => {
@@ -43,20 +54,20 @@ test("splits calldata into words after the selector, and logs from their start",
   assert.deepEqual([...splitIntoWords([input(word(5n), word(6n)), log])], [5n, 6n, 7n, 8n]);
 });
 
-test("reads every file in a folder, recursively", () => {
+test("reads every file in a folder, recursively", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bytes-"));
   try {
     writeFileSync(join(folder, "messages.db"), "secret income 120205");
-    assert.equal(findLeaks(readFolderBytes(folder), [{ name: "income", value: 120_205n }]).length, 1);
+    assert.equal((await findLeaks(readFolderBytes(folder), [{ name: "income", value: 120_205n }])).length, 1);
   } finally {
     rmSync(folder, { recursive: true });
   }
 });
 
-test("matches a whole word, not just its end", () => {
+test("matches a whole word, not just its end", async () => {
   const search = (hex: string) =>
     findLeaks([{ where: "here", bytes: Buffer.from(hex, "hex") }], [{ name: "income", value: 0x01d4c0n }]);
-  assert.deepEqual(search(`${"00".repeat(29)}01d4c0`), [{ canary: "income", form: "word", where: "here" }]);
-  assert.deepEqual(search(`ff${"00".repeat(28)}01d4c0`), []);
-  assert.deepEqual(search(`${"00".repeat(28)}01d4c0`), []);
+  assert.deepEqual(await search(`${"00".repeat(29)}01d4c0`), [{ canary: "income", form: "word", where: "here" }]);
+  assert.deepEqual(await search(`ff${"00".repeat(28)}01d4c0`), []);
+  assert.deepEqual(await search(`${"00".repeat(28)}01d4c0`), []);
 });

@@ -1,5 +1,7 @@
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { bytesToHex, concatHex, hexToBytes, type PublicClient } from "viem";
 
 /** Publicly visible bytes, and their location. */
@@ -64,14 +66,21 @@ export function splitIntoWords(all: readonly PublicBytes[]): ReadonlySet<bigint>
  * Searches for canaries: numbers as 32-byte words at any offset, in decimal and in hex, and text as UTF-8, hex and
  * base64. Returns one leak per canary, location and encoding.
  */
-export function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary[]): readonly Leak[] {
+export async function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary[]): Promise<readonly Leak[]> {
   const leaks: Leak[] = [];
   const forms = canaries.flatMap(({ name, value }) => listEncodings(value).map((form) => ({ canary: name, ...form })));
+  // The relays hold the same files, which are searched once.
+  const matchesByHash = new Map<string, typeof forms>();
+
   for (const { where, bytes } of all) {
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    for (const { canary, form, needle, isDigits } of forms) {
-      if (occurs(buffer, needle, isDigits)) leaks.push({ canary, form, where });
-    }
+    const key = createHash("sha256").update(buffer).digest("hex");
+    const matches = matchesByHash.get(key) ?? forms.filter(({ needle, isDigits }) => occurs(buffer, needle, isDigits));
+    matchesByHash.set(key, matches);
+    for (const { canary, form } of matches) leaks.push({ canary, form, where });
+
+    // The job scenarios run in this thread too.
+    await setImmediate();
   }
   return leaks;
 }

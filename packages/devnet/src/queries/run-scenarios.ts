@@ -45,6 +45,7 @@ export async function runQueryScenarios(
   services: ScenarioEnvironment,
   narrator: DemoNarrator,
   signal: AbortSignal,
+  onFirstEnded: () => void,
 ): Promise<QueriesSummary> {
   const { client, site } = services;
   const observed: ObservedQuery[] = [];
@@ -56,6 +57,11 @@ export async function runQueryScenarios(
     expect(outcome === scenario.outcome, scenario.name, `it ended as ${outcome}, expected ${scenario.outcome}`);
     expect(answer === scenario.expected, scenario.name, `the answer is ${answer}, expected ${scenario.expected}`);
     observed.push(result);
+
+    if (index === 0) {
+      onFirstEnded();
+      await services.enrollOthers();
+    }
     await services.clock.allowSkip();
   }
 

@@ -6,11 +6,12 @@ import { authorizeAgent, depositWithPermit, registerDataset } from "@quorate/sdk
 import type { KeyAccount } from "@quorate/service";
 import type { DemoPerson } from "@quorate/web";
 import { bytesToHex, keccak256, type PublicClient } from "viem";
+import { awaitBoth } from "../await-both.ts";
 import { serializeSettings } from "../channel.ts";
 import { deployQueryMarket, type QueryDeployment } from "../deploy.ts";
 import { createFaucet } from "../faucet.ts";
 import { createKey, createSigningClient } from "../keys.ts";
-import type { LocalMarket } from "../market.ts";
+import type { Site } from "../market.ts";
 import { dollars } from "../organizations.ts";
 import {
   type Actor,
@@ -98,7 +99,7 @@ const CREDIT_FILES = 2_000;
  * @throws FatalError `ACTOR_NOT_READY`
  */
 export async function startQueryServices(
-  market: LocalMarket,
+  market: Site,
   port: number,
   count: number,
   onStep: (text: string) => void,
@@ -220,7 +221,7 @@ export async function startQueryServices(
         },
       };
     };
-    const [payroll, credit] = await Promise.all([startProvider("payroll", 0), startProvider("credit", 1)]);
+    const [payroll, credit] = await awaitBoth(startProvider("payroll", 0), startProvider("credit", 1));
     const providers = { payroll, credit };
 
     const demo = players[DEMO_PERSON] as Person;
