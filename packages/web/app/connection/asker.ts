@@ -14,10 +14,10 @@ export function useAsker(): Asker | undefined {
   return useMemo(() => client && getAsker(client), [client]);
 }
 
-/** A question of this browser: its record, and where it stands by record and chain. */
+/** A question that this browser asked: its stored record and its current status. */
 export type OwnQuestion = { readonly record: QueryRecord; readonly view: QueryView };
 
-/** Counts changes of the records of questions, in all tabs. */
+/** A counter that rises whenever any tab changes a stored question. */
 function useQuestionChanges(): number {
   const [changes, setChanges] = useState(0);
   useEffect(
@@ -30,7 +30,7 @@ function useQuestionChanges(): number {
   return changes;
 }
 
-/** Questions of this browser on this network, newest first; read anew with each block and each change. */
+/** This browser's questions on this network, newest first. They're reread after each block and each change. */
 export function useOwnQuestions(): {
   readonly questions: readonly OwnQuestion[] | undefined;
   readonly error: unknown;
@@ -58,7 +58,7 @@ export function useOwnQuestions(): {
 
 /** One question of this browser. */
 export function useOwnQuestion(queryId: Hex): {
-  /** Undefined until it was read, and when this browser has none of this id. */
+  /** Undefined while loading, or if this browser has no question with this ID. */
   readonly question: OwnQuestion | undefined;
   readonly isLoaded: boolean;
   readonly error: unknown;

@@ -26,7 +26,7 @@ const GAS_ETHER = "10";
 const TOKENS = 5_000n;
 
 /**
- * Key of this browser's burner wallet; made on first use. For local chains only: it lies unprotected in the browser.
+ * Returns the burner wallet's key, and creates it on first use. It's stored unencrypted, so it's only for local chains.
  */
 export async function burnerKey(): Promise<Hex> {
   const stored = await readSetting<Hex>(BURNER_KEY_SETTING);

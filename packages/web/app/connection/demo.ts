@@ -7,10 +7,10 @@ import { subjectStore } from "../data/query-stores.ts";
 import { useSession } from "./session-provider.tsx";
 import { knownVerifiers } from "./verifiers.ts";
 
-/** Somebody who doesn't exist, with the client that answers in their place. */
+/** A fictional person, with the client that consents for them. */
 export type Demo = {
   readonly person: DemoPerson;
-  /** Binds their records to their key in this browser, once; then it's as if they sat here. */
+  /** Returns their client, and enrolls them in this browser on first use. */
   readonly subject: () => Promise<SubjectClient>;
   /** Whether a question is about them. */
   readonly isAbout: (key: SubjectKey) => boolean;

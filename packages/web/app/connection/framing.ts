@@ -3,7 +3,7 @@ import type { SiteConfig } from "../../src/config.ts";
 import { getFrameSources } from "../../src/serve/policy.ts";
 
 /**
- * Applies what depends on the configuration, which the built page can't know and a static host may not send.
+ * Enforces the configuration's rules on frames, since a static host may not send them as headers.
  *
  * @throws FatalError `SITE_FRAME_REFUSED` in a frame of a page that the operator didn't name.
  */

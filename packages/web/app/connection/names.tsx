@@ -19,12 +19,12 @@ export type KnownDomain = {
   readonly url: string;
   /** What it says about itself; undefined while it does not answer. */
   readonly info: DomainInfo | undefined;
-  /** Its name by a profile that its account signed; undefined where it has none that counts. */
+  /** The name in its signed profile. Undefined without a valid profile. */
   readonly signedName: string | undefined;
   readonly error: unknown;
 };
 
-/** Asks a data provider what it is, and whether its account says the same. */
+/** Fetches a data provider's description, and verifies its signed name. */
 async function askDomain(url: string, signal: AbortSignal): Promise<Pick<KnownDomain, "info" | "signedName">> {
   const info = await createDomainClient({ url, signal, timeoutMs: 10_000 }).info();
   return { info, signedName: await verifySignedName(info, Date.now() / 1_000) };
@@ -49,7 +49,7 @@ export function useProfiles(): {
   return { profiles, isLoaded: query.isFetched, error: query.error };
 }
 
-/** Data providers of the network's configuration, asked for what they sell. */
+/** Fetches the description and offers of each configured data provider. */
 export function useDomains(): readonly KnownDomain[] {
   const { network, networkKey } = useSession();
   return useQueries({
@@ -74,7 +74,7 @@ export function useDomains(): readonly KnownDomain[] {
   });
 }
 
-/** What an address is called, and by whose word. */
+/** An address's name, and where that name comes from. */
 export type AddressLabel = {
   readonly name: string | undefined;
   /** `signed`: the account signed a profile with this name. `claimed`: its agent says so. */
@@ -141,7 +141,7 @@ export function AddressName({
   isLinked = true,
 }: {
   readonly address: Address;
-  /** Leads to the provider's page, where the account has a profile. Else the address stands here, to copy. */
+  /** Links to the provider's page if the account has a profile. Otherwise the address is shown, for copying. */
   readonly isLinked?: boolean;
 }): ReactNode {
   const { name, proof, isTrusted } = useNames()(address);

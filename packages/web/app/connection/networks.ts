@@ -12,7 +12,7 @@ export type Networks = {
   /** Keys of those that the visitor added. */
   readonly own: readonly string[];
   readonly selected: NetworkConfig;
-  /** The site's, on every network. */
+  /** The site's WalletConnect settings, which apply to every network. */
   readonly walletConnect: SiteConfig["walletConnect"];
   readonly createConnectors: CreateConnectors;
   /** Chooses by {@link networkKey}. */
@@ -23,7 +23,7 @@ export type Networks = {
   readonly remove: (key: string) => Promise<void>;
 };
 
-/** What tells one network of this browser from another: its chain and markets. */
+/** A network's unique key, made of its chain and market addresses. */
 export function networkKey(network: Pick<NetworkConfig, "chainId" | "market" | "queryMarket">): string {
   return [network.chainId, network.market, network.queryMarket ?? ""].join("-").toLowerCase();
 }
@@ -88,7 +88,7 @@ export function useNetworks(): { readonly networks: Networks | undefined; readon
   };
 }
 
-/** What an older version of the app had stored and this one does not read is left out. */
+/** Leaves out stored networks that this version can't parse. */
 function readable(json: unknown): NetworkConfig[] {
   try {
     return [parseNetwork(json)];

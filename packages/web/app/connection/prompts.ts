@@ -1,7 +1,7 @@
 import type { ConnectedAccount } from "./session-provider.tsx";
 
 /**
- * How often a wallet asks until a call is sent that has to be paid for, in words.
+ * Says how many wallet prompts a payment takes.
  *
  * @param missing - Base units missing from the account's market balance.
  * @param act - What is paid for, after "to".

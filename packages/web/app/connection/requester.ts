@@ -15,11 +15,11 @@ import { useTrust } from "./trust.ts";
 export type RequesterChoice = {
   /** Whether the keys of a new job are random although the wallet's secret was unlocked. */
   readonly hasRandomKeys?: boolean;
-  /** Another account that asks and pays, by a key of this browser. */
+  /** An account that requests and pays instead of the wallet, with a key stored in this browser. */
   readonly payer?: MarketClient | undefined;
-  /** In place of the visitor's own. */
+  /** Replaces the visitor's trust policy. */
   readonly trustPolicy?: TrustPolicy;
-  /** Whether the wallet sends what others are late with. Default: only one that signs without a prompt. */
+  /** Whether the wallet sends transactions that providers are late with. Default: only if it signs without a prompt. */
   readonly isHelping?: boolean | undefined;
 };
 

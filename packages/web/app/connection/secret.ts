@@ -4,7 +4,7 @@ import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { useSyncExternalStore } from "react";
 import { useSession } from "./session-provider.tsx";
 
-/** Secrets of requesters that were unlocked on this page, that of new jobs first; they end with it. */
+/** Unlocked requester secrets, kept in memory only. New jobs use the first. */
 const secrets = new Map<string, readonly Uint8Array[]>();
 const listeners = new Set<() => void>();
 
@@ -18,7 +18,7 @@ function subscribe(listener: () => void): () => void {
 }
 
 /**
- * The secrets that keys of jobs may follow from, once {@link unlockSecret} was called on this page; undefined before.
+ * The secrets that job keys may be derived from. Undefined until {@link unlockSecret} is called.
  *
  * @returns That of new jobs, then those of jobs that an earlier version requested.
  */
@@ -33,7 +33,7 @@ export function useSecret(): Uint8Array | undefined {
 }
 
 /**
- * Derives the secret from the wallet: it signs the same words twice, and must sign them alike.
+ * Derives the secret from a wallet signature. The wallet signs twice, to show that its signatures are deterministic.
  *
  * @throws FatalError `SIGNATURE_NOT_PRIVATE`, `WALLET_NOT_DETERMINISTIC`, `WALLET_MISSING`.
  */

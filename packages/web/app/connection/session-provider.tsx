@@ -60,7 +60,7 @@ export type ConnectedAccount = {
 export type Session = {
   readonly networks: Networks;
   readonly network: NetworkConfig;
-  /** Reads a listed market's news now. */
+  /** Rereads the market's directory now. */
   readonly refreshNetwork: () => Promise<NetworkConfig>;
   readonly networkKey: string;
   readonly isLocal: boolean;

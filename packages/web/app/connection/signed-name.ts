@@ -2,7 +2,7 @@ import { type DomainInfo, verifyProfile } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 
 /**
- * Name of a data provider by a profile that its account signed.
+ * Returns the name in a data provider's profile, if its account signed that profile.
  *
  * @param now - This computer's Unix time in seconds.
  * @returns Undefined where it has no profile, or one that does not count: of another account or market, expired, wrongly signed.

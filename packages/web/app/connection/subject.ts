@@ -10,7 +10,7 @@ import { useDomains } from "./names.tsx";
 import { useSession } from "./session-provider.tsx";
 import { knownVerifiers } from "./verifiers.ts";
 
-/** Secrets of subjects that were unlocked on this page, by account and provider; they end with it. */
+/** Unlocked subject secrets, by account and data provider. They're kept in memory only. */
 const secrets = new Map<string, Uint8Array>();
 const listeners = new Set<() => void>();
 
@@ -115,7 +115,7 @@ export function useSubject(domain: SubjectDomain, dataset?: Hex): SubjectAtProvi
 /** Data providers that a person may have records at. */
 export function useSubjectDomains(): {
   readonly domains: readonly SubjectDomain[];
-  /** A provider of the configuration has not said yet who it is. */
+  /** A configured data provider hasn't responded yet. */
   readonly isWaiting: boolean;
   /** Remembers a provider by the address and URL that the person trusts. */
   readonly remember: (domain: SubjectDomain) => Promise<void>;

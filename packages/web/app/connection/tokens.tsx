@@ -6,7 +6,7 @@ import { formatAmount, type Unit } from "../lib/format.ts";
 import { useEachBlock, useMarketIs } from "../market/index.ts";
 import { useSession } from "./session-provider.tsx";
 
-/** A token's unit. What its contract says is its own word: a stranger's token may call itself anything. */
+/** A token's symbol and decimals. They're unverified if they come from its contract, which can claim any name. */
 export type TokenUnit = Unit & {
   /** Named by the app's configuration. */
   readonly isConfigured: boolean;

@@ -11,7 +11,7 @@ import { useSession } from "./session-provider.tsx";
 export type Trust = {
   readonly isLoaded: boolean;
   readonly policy: TrustPolicy;
-  /** What is known of providers by jobs that count. */
+  /** The providers' track records, from the jobs that the policy counts. */
   readonly history: TrustedHistory;
   /** Replaces the policy; refuses one that cannot be used. */
   readonly save: (policy: unknown) => Promise<void>;
@@ -88,7 +88,7 @@ export type ChosenProvider = { readonly provider: Address; readonly organization
 const chosenFor = (jobId: Hex): string => `chosen/${jobId.toLowerCase()}`;
 
 /**
- * Keeps who may compute a job, whatever the trust list says.
+ * Saves the providers chosen for one job, which override the trust list.
  *
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */

@@ -1,7 +1,7 @@
 import { type KnownVerifiers, parseVerificationKeys, type VerificationKeys } from "@quorate/proofs";
 import type { NetworkConfig } from "../../src/config.ts";
 
-/** Code hashes of the verifiers whose word is taken on a network, by circuit. */
+/** Code hashes of a network's trusted verifiers, by circuit. */
 export function knownVerifiers(network: Pick<NetworkConfig, "verifiers">): KnownVerifiers {
   return {
     "sealed-answer": network.verifiers?.["sealed-answer"] ?? [],
@@ -9,7 +9,7 @@ export function knownVerifiers(network: Pick<NetworkConfig, "verifiers">): Known
   };
 }
 
-/** Published keys that proofs are held against on a network. */
+/** A network's published verification keys. */
 export function knownKeys(network: Pick<NetworkConfig, "verificationKeys">): VerificationKeys {
   return parseVerificationKeys(network.verificationKeys);
 }

@@ -25,7 +25,7 @@ const METHODS = [
   "wallet_getCallsStatus",
 ];
 
-/** One for all networks: two would both answer each message. */
+/** All networks share one instance, because two would both answer each message. */
 let shared: Promise<Universal> | undefined;
 
 async function start({ projectId, relayUrl }: WalletConnectConfig): Promise<Universal> {

@@ -7,7 +7,7 @@ const VERSION = 1;
 /** As OWASP advises for PBKDF2 with SHA-256. */
 const ITERATIONS = 600_000;
 const MAX_ITERATIONS = 10_000_000;
-/** Largest file that is opened: ten thousands of records. */
+/** The maximum size of a backup file, enough for tens of thousands of records. */
 const MOST_BYTES = 256 * 1_048_576;
 
 async function keyOf(passphrase: string, salt: Uint8Array<ArrayBuffer>, iterations: number): Promise<CryptoKey> {
@@ -71,7 +71,7 @@ export async function openBackup(file: Blob, passphrase: string): Promise<Record
   return readContent(new Uint8Array(plain));
 }
 
-/** What a backup holds; each record is looked at when it is compared with what is here. */
+/** Parses a backup's content. Its records are validated later, when the import is planned. */
 function readContent(plain: Uint8Array): Records {
   let records: unknown;
   try {

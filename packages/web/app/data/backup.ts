@@ -6,19 +6,19 @@ import { decodePayingKey, readPayingKeyRecords, writePayingKeyRecord } from "./p
 import { decodeRecoveryRecord, readRecoveryRecords, writeRecoveryRecord } from "./recovery-keys.ts";
 import { runStore } from "./stores.ts";
 
-/** Stores whose loss costs something. */
+/** The stores that a backup includes. */
 export const backedUp = ["jobs", "runs", "queries", "subjects", "purses", "recoveryKeys"] as const;
 
 /** One of {@link backedUp}. */
 export type BackedUp = (typeof backedUp)[number];
 
-/** Records of this browser by store and key, as text of the SDK. */
+/** Serialized records, by store and key. */
 export type Records = Readonly<Record<BackedUp, Readonly<Record<string, string>>>>;
 
-/** Shorter passphrases are guessed. */
+/** Shorter passphrases are too easy to guess. */
 export const MIN_PASSPHRASE_LENGTH = 10;
 
-/** Reads a record, and tells under which key it lies. */
+/** Parses a record, and returns its storage key. */
 const getId: Readonly<Record<BackedUp, (text: string, key: string) => string | undefined>> = {
   runs: (text, key) => (key.startsWith(RUN_PREFIX) ? parseRun(text, checkRunKey(key))?.key : undefined),
   jobs: (text) => decodeJobRecord(text).jobId,
@@ -73,9 +73,9 @@ function isReadable(store: BackedUp, key: string, text: unknown): text is string
 /** What a backup would change here. */
 export type ImportPlan = {
   readonly add: readonly ImportEntry[];
-  /** The same is here already, or a run that has come further. */
+  /** Records that are already stored, and runs that are further along in this browser. */
   readonly same: readonly ImportEntry[];
-  /** Here is another state of the same record; nothing is replaced unless somebody chooses it. */
+  /** Records that are stored with other content. They're replaced only if the user chooses that. */
   readonly differs: readonly ImportEntry[];
   /** Cannot be read, and is left out. */
   readonly damaged: readonly ImportEntry[];
@@ -84,7 +84,7 @@ export type ImportPlan = {
 /** One record of a backup. */
 export type ImportEntry = { readonly store: BackedUp; readonly key: string; readonly text: string };
 
-/** Compares a backup with what is here. */
+/** Compares a backup with the stored records. */
 export function planImport(backup: Records, here: Records): ImportPlan {
   const plan = {
     add: [] as ImportEntry[],
@@ -112,7 +112,7 @@ function countSteps(text: string, key: string): number {
 }
 
 /**
- * Writes records of a backup, durable when the promise resolves: the keys all or none, then the runs, which need them.
+ * Durably writes a backup's records: first the keys, atomically, and then the runs that need them.
  *
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */

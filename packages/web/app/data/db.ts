@@ -5,11 +5,11 @@ import type { StoredLog } from "./log.ts";
 
 /** Everything that the app keeps in this browser. */
 export interface QuorateSchema extends DBSchema {
-  /** Records of the requester, as text of the SDK. */
+  /** Job records, serialized by the SDK. */
   jobs: { key: string; value: string };
-  /** Records of the asker, as text of the SDK. */
+  /** Query records, serialized by the SDK. */
   queries: { key: string; value: string };
-  /** States of the subject, as text of the SDK. */
+  /** Subject states, serialized by the SDK. */
   subjects: { key: string; value: string };
   /** Forms that are being filled in. */
   drafts: { key: string; value: unknown };
@@ -30,7 +30,7 @@ const VERSION = 1;
 let opened: Promise<Database> | undefined;
 
 /**
- * Opens the database of this origin, once a page.
+ * Opens this origin's database, once per page load.
  *
  * @throws FatalError `STORAGE_UNAVAILABLE` when the browser keeps nothing: private windows of some browsers, a full disk.
  */
@@ -71,7 +71,7 @@ export function hasStorage(): Promise<boolean> {
   );
 }
 
-/** What is thrown when something could not be kept. */
+/** The error for a failed write. */
 export function unavailable(cause: unknown): FatalError {
   return new FatalError(
     "STORAGE_UNAVAILABLE",
@@ -139,7 +139,7 @@ export function notify(store: Change["store"], key: string): void {
 }
 
 /**
- * Hears of changes of this tab and of all others.
+ * Subscribes to changes from any tab, including this one.
  *
  * @returns Ends the listening.
  */

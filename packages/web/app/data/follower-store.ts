@@ -85,7 +85,7 @@ export async function logsAbove(network: string, block: number): Promise<readonl
   return await (await openDatabase()).getAll("logs", rangeAbove(network, block));
 }
 
-/** Where history came from that this browser did not read from the chain itself. */
+/** The source of history that was imported instead of read from the chain. */
 export type HistoryOrigin = {
   readonly host: string;
   /** Its last block. */
@@ -98,7 +98,7 @@ export type HistoryOrigin = {
 export const historySetting = (network: string): string => `history/${network}`;
 
 /**
- * Takes over history that was read elsewhere, with the cursor from which a follower goes on: all of it or nothing.
+ * Atomically stores imported history, with the cursor from which the follower continues.
  *
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */
@@ -125,7 +125,7 @@ export async function adoptHistory(
   notify("settings", historySetting(network));
 }
 
-/** Forgets what was read of a chain; keys stay. */
+/** Deletes a chain's indexed logs, but no keys. */
 export async function forgetIndex(network: string): Promise<void> {
   const transaction = (await openDatabase()).transaction(["logs", "cursors", "settings"], "readwrite");
   await transaction.objectStore("logs").delete(rangeAbove(network, -1));

@@ -1,7 +1,7 @@
 import type { SendingStore } from "@quorate/sdk";
 import { readSetting, writeSetting } from "./settings.ts";
 
-/** Payments of one account take turns in all tabs of this browser, and none counts money that another one is spending. */
+/** A sending store that all tabs share, so that no nonce or balance is used twice. */
 export const sendingStore: SendingStore = {
   alone: async (account, task, signal) =>
     await navigator.locks.request(`quorate/send/${account}`, signal === undefined ? {} : { signal }, task),

@@ -3,7 +3,9 @@ import { hasStorage, onChange, openDatabase, putDurably } from "./db.ts";
 
 type Entry = { value: unknown; isLoaded: boolean; loading?: Promise<void> | undefined };
 
-/** What checking a certificate or receipt needs. Without storage these last as long as the page. Keys never may. */
+/**
+ * The settings needed to check a certificate or receipt. Without storage they're kept in memory, which keys never are.
+ */
 const DISPOSABLE = /^(theme$|networks?$|check\/|listing\/)/;
 
 const entries = new Map<string, Entry>();

@@ -2,10 +2,7 @@ import { browserRunStore, type RunStore } from "@quorate/sdk/jobs";
 import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk/steps";
 import { notify, openDatabase, putDurably } from "./db.ts";
 
-/**
- * The requester's key store in IndexedDB. Records of damaged entries are left out of lists and named by
- * `damagedRecords` of backup.ts: one of them must not hide the others.
- */
+/** The requester's key store in IndexedDB. Lists skip damaged records, which `damagedRecords` reports. */
 export const jobStore: RequesterKeyStore = {
   async put(record) {
     await putDurably("jobs", record.jobId.toLowerCase(), encodeJobRecord(record));

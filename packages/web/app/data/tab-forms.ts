@@ -3,7 +3,7 @@ import { openDatabase } from "./db.ts";
 /** What a form is for; also the key of the first one in the store of drafts. */
 export type FormKind = "request" | "ask";
 
-/** Long enough for the page before this one to go, milliseconds. */
+/** How long to wait for the previous page to unload and release its form. */
 const LEAVING_MS = 2_000;
 const REMEMBERED = { request: "quorate/form", ask: "quorate/ask-form" } as const;
 
@@ -38,7 +38,7 @@ async function takeForm(kind: FormKind): Promise<string> {
   return kind;
 }
 
-/** Holds a form until the page is gone. */
+/** Locks a form until the page unloads. */
 function lock(form: string, options: LockOptions): Promise<boolean> {
   return new Promise((settle) => {
     navigator.locks

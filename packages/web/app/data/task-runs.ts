@@ -14,13 +14,13 @@ export type TaskRun = {
   readonly label: string;
   /** Unix ms. */
   readonly createdAt: number;
-  /** Whose money it is. */
+  /** The account that funds the batch. */
   readonly owner: Hex;
-  /** Key of an account of its own that got this money, to ask and pay without prompts; the owner does it if absent. */
+  /** The key of the batch's paying account, which signs without prompts. If absent, the owner pays directly. */
   readonly purse?: Hex | undefined;
   /** Absent where an earlier release derived that key, from a signature that others may have seen. */
   readonly isPursePrivate?: boolean | undefined;
-  /** `full` while the money is there, `empty` once what was left is back. */
+  /** `full` while the paying account is funded, and `empty` once the remainder is returned. */
   readonly purseState?: "full" | "empty" | undefined;
   /** Tasks. */
   readonly count: number;
@@ -31,17 +31,17 @@ export type TaskRun = {
   readonly secondPanel?: boolean | undefined;
   /** Absent until `runBatch` has worked on it. */
   readonly progress?: Pick<BatchProgress, "checked" | "dishonest" | "isFinished" | "lost"> | undefined;
-  /** Jobs by their number; each is here before anything is paid for it. */
+  /** Jobs by index. Each is saved before it's paid for. */
   readonly jobs: Readonly<Record<number, Hex>>;
   /** Every job that was requested, including those that were replaced. Absent where an earlier release began the batch. */
   readonly requested?: readonly Hex[] | undefined;
-  /** Numbers of those that are open: they go on without this browser. */
+  /** Indexes of the open jobs, which continue without this browser. */
   readonly opened: readonly number[];
-  /** What each job took whose results are here, base units. */
+  /** The cost of each job whose results are stored, in base units. */
   readonly costs: Readonly<Record<number, bigint>>;
-  /** Numbers of tasks that would end their whole job. */
+  /** Indexes of tasks that are skipped because they'd make their whole job fail. */
   readonly leftOut?: readonly number[] | undefined;
-  /** An earlier one whose tasks of these numbers are tried again. */
+  /** The earlier batch that this one retries, and the indexes of the retried tasks. */
   readonly again?: { readonly id: string; readonly numbers: readonly number[] } | undefined;
 };
 
@@ -49,10 +49,10 @@ export type TaskRun = {
 export type TaskWork = {
   readonly manifest: Manifest;
   readonly files: ReadonlyMap<string, Uint8Array>;
-  /** What people know the tasks by. */
+  /** The rows that identify the tasks to the user. */
   readonly rows: readonly Readonly<Record<string, string>>[];
   readonly tasks: readonly MapTask[];
-  /** The form that it was asked for with. */
+  /** The form that created the batch. */
   readonly form: unknown;
 };
 
@@ -101,7 +101,7 @@ export async function readRun(network: string, id: string): Promise<TaskRun | un
 }
 
 /**
- * Changes what is known of a run.
+ * Updates a stored batch.
  *
  * @throws FatalError `STORAGE_UNAVAILABLE`.
  */

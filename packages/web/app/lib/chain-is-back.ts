@@ -6,7 +6,7 @@ export function tellChainIsBack(): void {
 }
 
 /**
- * Hears of the end of each outage.
+ * Calls a listener whenever an outage ends.
  *
  * @returns What ends it.
  */

@@ -1,7 +1,7 @@
 import { pause, RetryableError } from "@quorate/core";
 
 /**
- * Follows something for as long as a page shows it: after a lost connection, it starts over by itself.
+ * Runs a task, and restarts it after a lost connection.
  *
  * @param follow - Must be safe to start again.
  * @param onProblem - Gets each failure, and undefined once a retry has lasted a while.

@@ -1,4 +1,4 @@
-/** `localStorage`, unless the browser denies it. Even naming it throws then. */
+/** `localStorage`, unless the browser denies it, in which case even reading the property throws. */
 export function getLocalStorage(): Storage | undefined {
   try {
     return localStorage ?? undefined;

@@ -1,9 +1,7 @@
 import { useMemo } from "react";
 import { useHashLocation } from "wouter/use-hash-location";
 
-/**
- * Splits the fragment's address into path and query. Both stay in the fragment, so that no host sees what is looked for.
- */
+/** Splits the URL's fragment into path and query. Both stay in the fragment, which the host never sees. */
 export function splitAddress(location: string): { readonly path: string; readonly query: string } {
   const at = location.indexOf("?");
   return at === -1 ? { path: location, query: "" } : { path: location.slice(0, at), query: location.slice(at + 1) };
@@ -15,7 +13,7 @@ export function usePagePath(): [string, (to: string) => void] {
   return [splitAddress(location).path, navigate];
 }
 
-/** The query of the address, and how it is replaced; the page stays the same. */
+/** The URL's query, and a function that replaces it without leaving the page. */
 export function useAddressQuery(): readonly [URLSearchParams, (next: URLSearchParams) => void] {
   const [location] = useHashLocation();
   const { path, query } = splitAddress(location);

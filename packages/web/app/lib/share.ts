@@ -31,7 +31,7 @@ export function readShared(text: string, what: string, longest: number = LONGEST
 }
 
 /**
- * The whole address of a page of this app, to hand to somebody.
+ * The absolute URL of one of the app's pages.
  *
  * @param fragment - Such as `#/check/…`.
  */
@@ -39,7 +39,7 @@ export function toAppUrl(fragment: string): string {
   return new URL(fragment, document.baseURI).href;
 }
 
-/** Hands JSON to the visitor as a file. */
+/** Downloads JSON as a file. */
 export function downloadJson(name: string, json: unknown): void {
   saveText(name, `${JSON.stringify(json, null, 2)}\n`);
 }

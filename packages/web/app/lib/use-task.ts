@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { useAttention } from "./attention.ts";
 
-/** Something that takes a while and may fail, one at a time. */
+/** The state of an asynchronous action that runs one at a time. */
 export type Task = {
   readonly isBusy: boolean;
   /** Why the last one failed. */
@@ -9,7 +9,7 @@ export type Task = {
   readonly run: (task: () => Promise<void>) => Promise<void>;
 };
 
-/** Runs what a button starts, and says whether it's still on and why it failed. */
+/** Runs a button's action, and tracks whether it's pending or has failed. */
 export function useTask(): Task {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();

@@ -1,7 +1,7 @@
 import type { Query, QueryClient, QueryKey } from "@tanstack/react-query";
 import type { MarketHub } from "./hub.ts";
 
-/** Newest block that was known when each query was last read; components that show the same share a read. */
+/** The newest block at each query's last read, so that components with the same query share one read. */
 const readAt = new WeakMap<Query, number | undefined>();
 
 /**

@@ -40,12 +40,12 @@ export function countActivity({ jobs, questions }: Pick<MarketModel, "jobs" | "q
 
 /** Money of one token in the market, base units. */
 export type MoneyFigures = {
-  /** To places of settled jobs, and to those who carried settlements. */
+  /** Paid to providers for settled jobs, including settlement fees. */
   readonly paidForJobs: bigint;
   readonly paidForAnswers: bigint;
   /** Of open jobs and pending questions. */
   readonly inEscrow: bigint;
-  /** Of the same. */
+  /** Bonds locked in open jobs and pending questions. */
   readonly inBonds: bigint;
 };
 
@@ -73,7 +73,7 @@ export function sumMoney({ jobs, questions }: Pick<MarketModel, "jobs" | "questi
   return { paidForJobs, paidForAnswers, inEscrow, inBonds };
 }
 
-/** Places whose bond an open job still locks: a decline frees it at once, but in jobs whose votes come as a set. */
+/** The places whose bonds an open job still locks. Declining frees a bond at once, except with set votes. */
 function lockedPlaces({ terms, declined }: JobFacts): number {
   const keepsDeclined = (terms.flags & Flag.SetVotes) !== 0;
   return keepsDeclined ? terms.places.length : terms.places.length - declined.length;
@@ -132,7 +132,7 @@ export function countBy<Series extends string>(
   return [...sums.values()].sort((a, b) => a.at - b.at);
 }
 
-/** How a job stands for a chart. */
+/** A job's outcome, as charts group it. */
 export type OutcomeSeries = "accepted" | "inconclusive" | "open";
 
 /** Jobs by the time of their opening and how they came out. */

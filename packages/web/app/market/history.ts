@@ -19,11 +19,11 @@ export type HistoryProgress = {
   readonly of: number;
 };
 
-/** What is read, and from whom. */
+/** The range of history to read, and its sources. */
 export type HistoryOptions = {
-  /** Endpoint that answers for long ranges; nobody trusts it. */
+  /** An untrusted endpoint that serves logs over long ranges. */
   readonly index: BlockSource;
-  /** The visitor's nodes, preferred first. */
+  /** The visitor's RPC endpoints, preferred first. */
   readonly sources: readonly BlockSource[];
   readonly chainId: number;
   readonly filter: LogFilter;
@@ -38,34 +38,34 @@ export type HistoryOptions = {
   readonly random?: () => number;
 };
 
-/** Older history that held against the chain, as far as it was looked at. */
+/** Older history that passed the spot checks against the chain. */
 export type History = {
-  /** From here a follower goes on. */
+  /** Where the follower continues. */
   readonly snapshot: FollowerSnapshot;
   /** In the order of the chain. */
   readonly logs: readonly StoredLog[];
-  /** Ranges of blocks in which the nodes were asked for all logs. */
+  /** The block ranges whose logs were compared in full. */
   readonly places: number;
 };
 
 /** Blocks that the index is asked about at first; fewer when it refuses. */
 const LONGEST_RANGE = 100_000;
-/** Below this an index is no better than any node. */
+/** With shorter ranges, an index is no faster than an ordinary RPC endpoint. */
 const SHORTEST_RANGE = 1_000;
 const ANSWER_MS = 30_000;
-/** More than this no page can hold: events, and characters of their data. */
+/** The most that a page can hold, in events and in characters of their data. */
 const MAX_LOGS = 200_000;
 const MAX_DATA_LENGTH = 256 * 1024 * 1024;
 /** Headers that are asked for at once. */
 const HEADERS_AT_ONCE = 100;
-/** Places chosen among all blocks, and as many among the logs. */
+/** How many spot checks are chosen among all blocks, and how many more among the logs. */
 const PLACES_EACH = 16;
-/** Blocks of a place: what any node answers. */
+/** The blocks in one spot check: a range that any RPC endpoint serves. */
 const PLACE_BLOCKS = 256;
 
 /**
- * Reads older history from an index, and holds it against the visitor's own nodes: the block of every log is theirs by its hash, and
- * its bloom has room for the log; in places that the index cannot foresee, all logs are compared.
+ * Reads older history from an index, and verifies it with the visitor's RPC endpoints. Each log must match its block's
+ * hash and bloom filter, and random ranges are compared in full.
  *
  * An index that leaves out logs of blocks outside these places is not noticed: nothing that spends may rest on such history.
  *
@@ -139,7 +139,7 @@ function isBefore(one: RawLog, other: RawLog): boolean {
   return one.blockNumber === other.blockNumber ? one.logIndex < other.logIndex : one.blockNumber < other.blockNumber;
 }
 
-/** Finds the block of every log at the visitor's nodes: it must be there by its hash, with a bloom that has room for the log. */
+/** Verifies each log against its block's hash and bloom filter, from the visitor's RPC endpoints. */
 async function placeLogs(options: HistoryOptions, logs: readonly RawLog[]): Promise<readonly StoredLog[]> {
   const { index, onProgress } = options;
   const numbers = [...new Set(logs.map(({ blockNumber }) => blockNumber))];
@@ -158,7 +158,7 @@ async function placeLogs(options: HistoryOptions, logs: readonly RawLog[]): Prom
   });
 }
 
-/** Compares all logs in places that nobody can foresee: half of them among the blocks, half among the logs. */
+/** Compares all logs in random ranges. Half are chosen among all blocks, and half among the logs. */
 async function compareInPlaces(options: HistoryOptions, logs: readonly RawLog[]): Promise<number> {
   const { index, filter, fromBlock, through, signal, random = Math.random } = options;
   const below = (end: number): number => Math.floor(random() * end);
@@ -190,7 +190,7 @@ async function fetchHeader(options: HistoryOptions, number: number): Promise<Blo
   });
 }
 
-/** Asks the first of the visitor's nodes that answers. */
+/** Tries the visitor's RPC endpoints in order, until one answers. */
 async function askNodes<T>({ sources, signal }: HistoryOptions, ask: (source: BlockSource) => Promise<T>): Promise<T> {
   let failure: unknown;
   for (const source of sources) {

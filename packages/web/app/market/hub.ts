@@ -29,7 +29,7 @@ import { type HistoryProgress, readHistory } from "./history.ts";
 import { Leadership } from "./leadership.ts";
 import { emptyModel, foldLogs, type MarketModel } from "./model.ts";
 
-/** A block as far as people see it. */
+/** The newest block, as the app shows it. */
 export type Head = {
   readonly number: number;
   /** Unix s, of the chain. */
@@ -55,7 +55,9 @@ export type IndexUse =
 export type HubState = {
   readonly model: MarketModel;
   readonly head: Head | undefined;
-  /** Time of the chain, by its newest block and what has passed since; unix s. Never the machine's clock: deadlines are the chain's. */
+  /**
+   * Chain time in Unix seconds: the newest block's timestamp plus the time since. Deadlines never use the local clock.
+   */
   readonly now: number | undefined;
   /** Newest block that the model contains; -1 before the first. */
   readonly cursor: number;
@@ -72,21 +74,21 @@ export type HubState = {
 
 /** What a hub reads. */
 export type HubOptions = {
-  /** Tells one network of this browser from another. */
+  /** The network's unique key. */
   readonly key: string;
   readonly chainId: number;
   readonly market: Address;
   readonly queryMarket?: Address | undefined;
   readonly fromBlock: number;
   readonly confirmations: number;
-  /** Blocks that a first visit reads back at most: every header is checked, and a page should not take hours for it. */
+  /** The most blocks that a first visit reads. It's limited because every header is checked. */
   readonly firstVisitBlocks: number;
   readonly sources: readonly BlockSource[];
-  /** Where a first visit reads what happened before; nowhere if absent. */
+  /** The index that a first visit reads older history from, if any. */
   readonly index?: BlockSource | undefined;
 };
 
-/** One tab follows and tells the others. */
+/** A message between the tab that follows the chain and the other tabs. */
 type Message =
   | { readonly kind: "hello"; readonly isAttended?: boolean }
   | {
@@ -101,7 +103,7 @@ type Message =
       readonly warnings?: readonly ChainWarning[];
       /** Browsers slow down a hidden tab's timers, though it still answers. */
       readonly isHidden?: boolean;
-      /** Blocks were taken back: what was folded of them has to go. */
+      /** A reorg removed blocks, so the model must be rebuilt. */
       readonly wasRolledBack: boolean;
     };
 
@@ -111,7 +113,7 @@ const TICK_MS = 1_000;
 /** After so many ticks of silence, a visible tab asks whether the leader is awake, and then replaces it. */
 const ASK_TICKS = 2;
 const TAKE_OVER_TICKS = 5;
-/** How long a tab's word that it's being used holds. */
+/** How long a tab counts as in use after it says so. */
 const ATTENDED_MS = 3_000;
 /** An idle page may make one request per block, or per this time if blocks are faster. */
 const MIN_IDLE_STEP_MS = 2_000;
@@ -148,7 +150,7 @@ export class MarketHub {
   #follower: Follower | undefined;
   /** Until when some tab needs every block, in milliseconds of `performance.now()`. */
   #attendedUntil = 0;
-  /** The follower's error of before its last batch: it names that until its poll is over. */
+  /** An error from before the last successful batch. The follower still reports it until its poll ends. */
   #overcome: unknown;
   /** Reads of the index run one after the other: two at a time would fold a log twice. */
   #reading: Promise<void> = Promise.resolve();
@@ -167,7 +169,7 @@ export class MarketHub {
 
   readonly state = (): HubState => this.#state;
 
-  /** Begins; ends with {@link stop}. */
+  /** Follows the markets until {@link stop}. */
   start(): void {
     void this.#read(0, false);
     this.#tell({ kind: "hello" });
@@ -230,8 +232,8 @@ export class MarketHub {
   };
 
   /**
-   * Where the following begins: where it began before, else at the market's first block or as far back as a first visit reads. What
-   * lies between that and what was read before comes from an index, if there is one that holds.
+   * Chooses the first block to follow: the saved one, or else the market's first, within a first visit's limit. An
+   * index fills any gap, if it passes verification.
    */
   async #firstBlock(signal: AbortSignal): Promise<number> {
     const { key, fromBlock, index, sources, confirmations } = this.options;
@@ -264,7 +266,7 @@ export class MarketHub {
     return await this.#firstBlock(signal);
   }
 
-  /** Takes older history over from the index; without one, or with one that does not hold, the market is read without it. */
+  /** Imports older history from the index, unless there's none or it fails verification. */
   async #adopt(
     before: FollowerSnapshot | undefined,
     fromBlock: number,
@@ -361,7 +363,7 @@ export class MarketHub {
     }
   }
 
-  /** The follower waits failures out and says so in its status alone. */
+  /** Checks the follower's status, the only place where it reports failures while it retries. */
   #look(follower: Follower): void {
     const { lastError, warnings = [] } = follower.status();
     if (JSON.stringify(warnings) !== JSON.stringify(this.#state.warnings)) {
@@ -385,7 +387,7 @@ export class MarketHub {
     this.#announce();
   }
 
-  /** A batch of this tab is durable. */
+  /** Handles a batch of blocks once this tab has stored it. */
   #take({ rollback, blocks, head, caughtUp }: Batch): void {
     const cursor = blocks.at(-1)?.number ?? rollback?.toBlock ?? this.#state.cursor;
     this.#set({
@@ -449,7 +451,7 @@ export class MarketHub {
   }
 
   /**
-   * Folds what the index has beyond the model, or all of it anew.
+   * Applies the index's new logs to the model, or rebuilds the model from all of them.
    *
    * @param cursor - Newest block that the index contains, as far as the caller knows.
    * @param anew - True after a reorg.
@@ -480,7 +482,7 @@ export class MarketHub {
   }
 }
 
-/** Name of the lock under which a job's money moves. */
+/** The name of the lock for a job's payments. */
 export async function spending<T>(id: string, task: () => Promise<T>): Promise<T> {
   return await exclusively(`spend/${id.toLowerCase()}`, task);
 }

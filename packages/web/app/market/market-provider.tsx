@@ -11,7 +11,7 @@ import { useAttention } from "../lib/attention.ts";
 import { readEachBlock } from "./each-block.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 
-/** Between two ticks. */
+/** The interval between clock ticks. */
 const SECONDS = { exact: 1, calm: 10 } as const;
 
 const MarketContext = createContext<MarketHub | undefined>(undefined);
@@ -41,7 +41,7 @@ function MutationWatch(): undefined {
   useAttention(useIsMutating() > 0);
 }
 
-/** What follows the market, for those who want it read again. */
+/** The hub that follows the market, for components that restart it. */
 export function useHub(): MarketHub {
   const hub = use(MarketContext);
   if (hub === undefined) throw new TypeError("useHub needs a MarketProvider above");
@@ -63,7 +63,7 @@ export function useMarket<Part extends keyof HubState>(...parts: readonly Part[]
   });
 }
 
-/** Whether something holds of the market. */
+/** Evaluates a predicate on the market's state. */
 export function useMarketIs(holds: (state: HubState) => boolean): boolean {
   const hub = useHub();
   return useSyncExternalStore(hub.subscribe, () => holds(hub.state()));

@@ -6,7 +6,7 @@ export type StageDescription = {
   readonly status: JobStatus;
   readonly title: string;
   readonly tone: "info" | "good" | "warn" | "neutral";
-  /** Unix s until which something may happen; absent when nothing is waited for. */
+  /** The current deadline in Unix seconds, if there is one. */
   readonly until?: number;
   /** What is waited for until then. */
   readonly waitsFor?: string;

@@ -61,7 +61,7 @@ export function opened(jobId: Hex, block: number, changes: Partial<Request> = {}
   );
 }
 
-/** A settlement in which the places come out as told. */
+/** A settlement with the given results. */
 export function settled(
   jobId: Hex,
   block: number,
@@ -86,7 +86,7 @@ export function settled(
   );
 }
 
-/** Everybody aligned, for its price. */
+/** Results in which every provider agrees and is paid its price. */
 export const allAligned: readonly { readonly verdict: Verdict; readonly paid: bigint }[] = buildPlaces(3).map(
   ({ price }) => ({ verdict: Verdict.Aligned, paid: price }),
 );

@@ -1,7 +1,7 @@
 import { queryStore } from "../data/query-stores.ts";
 import { formatStoredStatement } from "./statements.ts";
 
-/** What this browser asked, in words, by the question's id in small letters. The chain doesn't know it. */
+/** The text of this browser's questions, by lowercase ID. It isn't on chain. */
 export async function askedWords(): Promise<ReadonlyMap<string, string>> {
   return new Map(
     (await queryStore.list()).flatMap(({ queryId, statement, label }) => {

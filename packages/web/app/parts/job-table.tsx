@@ -74,7 +74,7 @@ export function JobTable({
 }: {
   readonly label: string;
   readonly jobs: readonly MarketJob[];
-  /** Leaves out how many computed it. */
+  /** Leaves out the number of providers. */
   readonly isShort?: boolean;
   /** Replaces the cells that say more about your own jobs. */
   readonly cells?: { readonly job?: Column<MarketJob>["cell"]; readonly status?: Column<MarketJob>["cell"] };

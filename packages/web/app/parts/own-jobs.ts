@@ -11,7 +11,7 @@ type OwnJobs = {
   readonly error: unknown;
 };
 
-/** Read once for the whole page, however many rows of tables ask, and again when a tab changes them. */
+/** A cache that the whole page shares. It's reread when any tab changes a job. */
 let current: OwnJobs = { records: [], error: null };
 let isReading = false;
 let isOutdated = true;

@@ -3,10 +3,10 @@ import type { Program } from "@quorate/programs";
 /** A ready program as people choose it. */
 export type ProgramWords = {
   readonly name: string;
-  /** What somebody wants to do. */
+  /** The task that the program does for the user. */
   readonly title: string;
   readonly note: string;
-  /** Its result is for others who have to believe it; the rest is everyday work. */
+  /** Whether its result is meant to convince other people. */
   readonly isForOthers: boolean;
 };
 
@@ -28,7 +28,7 @@ const everyday: typeof forOthers = [
   ["chart", "Chart", "One bar for each name."],
 ];
 
-/** What people can do without writing a program, by what it's for. */
+/** Titles and descriptions of the ready programs. */
 export const programWords: readonly ProgramWords[] = [
   ...forOthers.map(([name, title, note]) => ({ name, title, note, isForOthers: true })),
   ...everyday.map(([name, title, note]) => ({ name, title, note, isForOthers: false })),

@@ -4,7 +4,7 @@ import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClien
 import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 
-/** The two phones are beside each other. */
+/** A link's lifetime. It's short, because the link is meant to be scanned on the spot. */
 const LIFE_S = 86_400;
 
 type Handed = { readonly receipt?: unknown };

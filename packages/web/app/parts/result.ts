@@ -65,7 +65,7 @@ export function classifyResult(bytes: Uint8Array): ShownResult {
   return table === undefined ? { kind: "text", text } : { kind: "csv", text, table };
 }
 
-/** What pandas, SQLite and others print: names, then lines with as many cells. Cells stay exactly as they were written. */
+/** Parses CSV with a header row and rows of equal length. Cells stay exactly as they were written. */
 function parseCsvTable(text: string): ResultTable | undefined {
   try {
     const [columns = [], ...lines] = new CsvSplitter(",").push(text, true).map(({ cells }) => cells);
@@ -94,7 +94,7 @@ function isText(bytes: Uint8Array): boolean {
   return text !== undefined && !hasControls(text);
 }
 
-/** Control characters that no text has: all but tab, line ends and form feed. */
+/** Whether a text has control characters other than tabs, line endings and form feeds. */
 function hasControls(text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index);
@@ -283,7 +283,7 @@ function getHeading(headings: Headings | undefined, column: string): string | un
   return headings !== undefined && Object.hasOwn(headings, column) ? headings[column] : undefined;
 }
 
-/** Two for a column that looks like money, or else none. */
+/** The decimal places to show: two for a column that looks like money, or else none. */
 function countPlaces(rows: ResultTable["rows"], column: string): number {
   const places = rows.map((row) => (isNumeric(row[column]) ? (String(row[column]).split(".")[1]?.length ?? 0) : 3));
   return places.includes(2) && places.every((each) => each <= 2) ? 2 : 0;

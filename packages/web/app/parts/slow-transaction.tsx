@@ -3,7 +3,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import { useSession } from "../connection/index.ts";
 import { Button, Note } from "../ui/index.ts";
 
-/** Says what to do about a transaction that no block takes. Shows nothing while it's too early to tell. */
+/** Advice for a transaction that stays pending. Shows nothing while it's too early to tell. */
 export function SlowTransaction({
   sentAt,
   onRaise,

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { routes } from "../routes.ts";
 
-/** A word of the protocol, with the way to what it means. For details: everywhere else the plain word stands. */
+/** A protocol term, linked to the glossary. Use it only in details, and the plain word elsewhere. */
 export function Term({
   of,
   children,

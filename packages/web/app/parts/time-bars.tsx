@@ -9,7 +9,7 @@ import { Chart, Legend, type Plot } from "../ui/index.ts";
 export type Series<Name extends string> = {
   readonly id: Name;
   readonly title: string;
-  /** Of the tokens, as CSS. */
+  /** A CSS color from the design tokens. */
   readonly color: string;
 };
 
@@ -28,9 +28,9 @@ export function TimeBars<Name extends string>({
 }: {
   /** Where the axis begins, unix s, for charts that stand side by side. */
   readonly since?: number | undefined;
-  /** Keep the same array while it holds the same. */
+  /** Memoize it, or the chart redraws. */
   readonly events: readonly { readonly at: number; readonly series: Name; readonly value: number }[];
-  /** Keep the same array; bottom first. */
+  /** Bottom first. Memoize it too. */
   readonly series: readonly Series<Name>[];
   readonly bucket: Bucket;
   /** Of the values. */
@@ -108,7 +108,7 @@ const clock = new Intl.DateTimeFormat(locale, { hour: "2-digit", minute: "2-digi
 const day = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short" });
 const dayAndClock = new Intl.DateTimeFormat(locale, { day: "numeric", month: "short", hour: "2-digit" });
 
-/** The sum of what stands on one place, at most. */
+/** The height of the tallest stacked bar. */
 function highest(bars: readonly { readonly at: number; readonly value: number }[]): number {
   const sums = new Map<number, number>();
   for (const { at, value } of bars) sums.set(at, (sums.get(at) ?? 0) + value);

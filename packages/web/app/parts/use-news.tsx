@@ -3,7 +3,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import { Button } from "../ui/index.ts";
 
 /**
- * Tells somebody who looks elsewhere that their wait is over: in the tab's title, and by a notification if they want one.
+ * Announces the end of a wait in a background tab: in its title, and by a notification if the user allows it.
  *
  * @param state - Undefined before it has started.
  * @returns The tab's title, and the button that asks for notifications.

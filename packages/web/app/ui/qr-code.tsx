@@ -11,7 +11,7 @@ export default function QrCode({
   label,
 }: {
   readonly text: string;
-  /** Where it leads, for those who can't see it. */
+  /** Alternative text that says where the link leads. */
   readonly label: string;
 }): ReactNode {
   // Less error correction keeps a long link's code from getting denser.

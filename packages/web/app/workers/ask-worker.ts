@@ -6,7 +6,7 @@ export type WorkerAnswer<Result> =
   | { readonly kind: "done"; readonly result: Result }
   | { readonly kind: "failed"; readonly error: WorkerFailure };
 
-/** An error on its way out of a worker: classes do not survive the way, codes do. */
+/** A serialized error. Its class is lost between threads, but its code is kept. */
 export type WorkerFailure = {
   readonly code: string | undefined;
   readonly message: string;
@@ -45,7 +45,7 @@ export function serveTask<Input, Result>(task: (input: Input, onStart: () => voi
 }
 
 /**
- * Has a worker do one task, and ends it, whatever happens.
+ * Runs one task in a worker, and always terminates the worker afterward.
  *
  * @param worker - An idle worker that calls {@link serveTask}.
  * @throws What the task threw, as a QuorateError where it was one; the signal's reason; FatalError `WORKER_FAILED` when the worker

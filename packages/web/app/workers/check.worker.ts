@@ -2,7 +2,7 @@ import { installPolyfills } from "@quorate/core";
 import { type CheckReceiptOptions, checkReceipt } from "../../src/receipt-check/index.ts";
 import type { CheckMessage } from "./check.ts";
 
-/** What a worker needs of its scope; the types of pages do not describe it. */
+/** The part of a worker's global scope that is used here. The DOM's types lack it. */
 type Scope = {
   postMessage(message: CheckMessage): void;
   onmessage: ((event: MessageEvent<{ given: unknown; options: CheckReceiptOptions }>) => void) | null;

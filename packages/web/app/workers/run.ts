@@ -2,12 +2,12 @@ import { type Package, ReportCode } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { askWorker } from "./ask-worker.ts";
 
-/** How a run in the browser ended: as a provider would see it, or here alone. */
+/** A preview's outcome: one that a provider would get too, or one specific to this browser. */
 export type TriedRun = RunResult | { readonly kind: "out-of-time" } | { readonly kind: "stopped" };
 
-/** The last worker that did its task: it has interpreters compiled, which takes seconds. */
+/** An idle worker, kept because compiling its interpreters again would take seconds. */
 let resting: { readonly worker: Worker; readonly timer: ReturnType<typeof setTimeout> } | undefined;
-/** From then on its memory is worth more. */
+/** How long an idle worker is kept before its memory is freed. */
 const REST_MS = 300_000;
 
 /**

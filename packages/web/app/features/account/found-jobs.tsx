@@ -4,7 +4,7 @@ import { useRequester, useSession } from "../../connection/index.ts";
 import { count } from "../../lib/format.ts";
 import { ErrorNote, Note, Wait } from "../../ui/index.ts";
 
-/** Looks for jobs whose keys follow from the wallet's secret, which is unlocked, and says how many came back. */
+/** Recovers the jobs whose keys derive from the wallet's unlocked secret, and shows how many it found. */
 export default function FoundJobs(): ReactNode {
   const { jobs, account } = useSession();
   const requester = useRequester();

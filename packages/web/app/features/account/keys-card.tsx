@@ -27,10 +27,10 @@ const titles: Readonly<Record<BackedUp, string>> = {
   recoveryKeys: "Recovery keys for your records",
 };
 
-/** Brings the requester's client, which the rest of the page does without. */
+/** Loaded lazily, because nothing else on the page needs the requester's client. */
 const FoundJobs = lazy(() => import("./found-jobs.tsx"));
 
-/** What this browser keeps, how it is taken along, and how it comes back. */
+/** Lists the keys in this browser, with controls to back them up and restore them. */
 export function KeysCard(): ReactNode {
   const { data, error, refetch } = useQuery({ queryKey: ["records"], queryFn: readRecords });
   useEffect(

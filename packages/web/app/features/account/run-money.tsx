@@ -14,10 +14,10 @@ import { useTaskRuns } from "../../data/task-runs.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, ErrorNote, Note, Wait } from "../../ui/index.ts";
 
-/** For a withdrawal and what follows, twice over. */
+/** Twice the gas needed to empty a paying account. */
 const GAS = 600_000n;
 
-/** Money in accounts that paid for runs, if this browser has forgotten them. */
+/** Recovers money from the paying accounts of batches that this browser no longer has. */
 export function RunMoney({
   tokens,
   account,

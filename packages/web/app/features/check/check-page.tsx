@@ -60,7 +60,7 @@ export default function CheckPage(): ReactNode {
 const CertificateView = lazy(async () => ({
   default: (await import("../../parts/certificate-view.tsx")).CertificateView,
 }));
-/** Certificates may show large data, characters. */
+/** In characters. A certificate can include large data. */
 const MAX_FILE_LENGTH = 256 * 1024 * 1024;
 
 /** Takes a certificate or a receipt by file or paste. */
@@ -126,10 +126,10 @@ function Take(): ReactNode {
   );
 }
 
-/** How long relays may take to show what a link stands for. */
+/** The timeout for fetching a short link's content from the relays. */
 const FETCH_TIMEOUT_MS = 15_000;
 
-/** A receipt that relays carry: the link has no more than the key to it. */
+/** Fetches a receipt from the relays, and decrypts it with the key in the link. */
 function Fetched({ secret }: { readonly secret: string }): ReactNode {
   const { relays, networkKey } = useSession();
   const receipt = useQuery({
@@ -176,7 +176,7 @@ function Check({ part }: { readonly part: string }): ReactNode {
   return <OnNetwork json={given.json} part={part} network={network} market={network.queryMarket} />;
 }
 
-/** The network that a receipt is of, among those of this browser. */
+/** Finds a receipt's network among those that this browser knows. */
 function findNetwork(json: unknown, all: readonly NetworkConfig[]): NetworkConfig | undefined {
   const { chainId, market } = (json ?? {}) as { readonly chainId?: unknown; readonly market?: unknown };
   return all.find(

@@ -92,7 +92,10 @@ export function Steps({ steps }: { readonly steps: readonly CheckStep[] }): Reac
   );
 }
 
-/** Trust is the visitor's to give: that it is missing is no fault of the receipt. */
+/**
+ * How a step is shown. An untrusted provider isn't shown as a fault of the receipt, since trust is the visitor's
+ * choice.
+ */
 function getStepState({ id, state }: CheckStep): CheckStep["state"] {
   return id === "provider" && state === "refused" ? "unknown" : state;
 }

@@ -5,7 +5,7 @@ import { challengeFor } from "../../../src/receipt-check/index.ts";
 import { useNames } from "../../connection/index.ts";
 import { Button, Card, Checkbox, CopyButton, Select, TextField } from "../../ui/index.ts";
 
-/** What the reader accepts of a receipt. */
+/** The reader's requirements for a receipt. */
 export type Terms = {
   readonly days: (typeof ages)[number]["id"];
   readonly papers: IdentityDocument;
@@ -56,7 +56,7 @@ export function Trust({
   );
 }
 
-/** What else the reader may want of a receipt. */
+/** A form for the reader's further requirements. */
 export function TermsForm({
   terms,
   onChange,

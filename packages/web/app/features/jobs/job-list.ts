@@ -2,7 +2,7 @@ import { type Address, isAddress } from "viem";
 import { getOutcome } from "../../market/figures.ts";
 import type { MarketJob } from "../../market/index.ts";
 
-/** Where a job may stand, as the list filters it. */
+/** The statuses that the job list can filter by. */
 export const statusFilters = ["all", "open", "accepted", "inconclusive"] as const;
 
 /** Value of {@link statusFilters}. */
@@ -24,7 +24,7 @@ export type JobFilter = {
 /** Jobs on one page of the list. */
 export const PAGE_SIZE = 25;
 
-/** Reads the filter from the query of the address; what makes no sense is left out. */
+/** Parses the filter from the URL's query, and ignores invalid values. */
 export function readFilter(query: URLSearchParams): JobFilter {
   const status = statusFilters.find((name) => name === query.get("status")) ?? "all";
   const page = Number(query.get("page") ?? "1");
@@ -38,7 +38,7 @@ export function readFilter(query: URLSearchParams): JobFilter {
   };
 }
 
-/** Writes a filter as the query of an address; what is as usual is left out. */
+/** Writes a filter as a URL query, without its default values. */
 export function writeFilter({ status, isMine, provider, token, text, page }: JobFilter): URLSearchParams {
   const query = new URLSearchParams();
   if (status !== "all") query.set("status", status);

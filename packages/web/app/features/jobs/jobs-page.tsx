@@ -21,7 +21,7 @@ const statusOptions: readonly { readonly id: StatusFilter; readonly label: strin
   { id: "inconclusive", label: "No result" },
 ];
 
-/** All jobs of the market, with filters that live in the address. */
+/** All of the market's jobs, with filters that are kept in the URL. */
 export default function JobsPage(): ReactNode {
   const { model, isCurrent } = useMarket("model", "isCurrent");
   const { account } = useSession();
@@ -183,7 +183,7 @@ function OwnJobs(): ReactNode {
 /** The filter below shows all of them. */
 const MAX_OWN_JOBS = 5;
 
-/** Programs that this browser runs for many inputs. */
+/** This browser's batches. */
 function OwnRuns(): ReactNode {
   const { networkKey } = useSession();
   const { value: runs = [] } = useTaskRuns(networkKey);
@@ -212,7 +212,7 @@ function OwnRuns(): ReactNode {
   );
 }
 
-/** What this browser asked for and the chain does not know yet. */
+/** This browser's requests that aren't on chain yet. */
 function OwnRequests(): ReactNode {
   const { requests, error } = useOwnRequests();
   if (error) return <ErrorNote error={error} />;

@@ -2,7 +2,7 @@ import { parseSubjectCard, type SubjectCard } from "@quorate/sdk/queries";
 import { readShared } from "../../lib/share.ts";
 
 /**
- * Reads the card that somebody hands to those who may ask about it.
+ * Parses a subject card, which a person gives to those who may ask about them.
  *
  * @param site - The query market of this network; a card for another one is refused.
  * @throws FatalError `SUBJECT_CARD_INVALID`, `SUBJECT_CARD_OTHER_MARKET`.

@@ -2,7 +2,7 @@ import type { Hex } from "@quorate/core";
 import { type ConsentFile, parseConsentFile } from "@quorate/sdk/queries";
 import { readShared } from "../../lib/share.ts";
 
-/** Where a consent lies for the asker when both use the same browser. */
+/** The setting that passes a consent to the asker, if both use the same browser. */
 export function consentSetting(query: Hex): string {
   return `consent/${query.toLowerCase()}`;
 }

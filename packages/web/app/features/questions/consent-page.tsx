@@ -26,10 +26,10 @@ import { useReturnAddress } from "./use-return-address.ts";
 
 const Given = lazy(() => import("./consent/given.tsx"));
 
-/** How long relays may take to show what a link stands for. */
+/** The timeout for fetching a short link's content from the relays. */
 const FETCH_TIMEOUT_MS = 15_000;
 
-/** What the subject opens: what will and will not be learned, yes or no. */
+/** The consent page: it shows what the asker would learn, and lets the person agree or decline. */
 export default function ConsentPage(): ReactNode {
   const { request: part } = useParams<{ request?: string }>();
   const { network } = useSession();
@@ -55,7 +55,7 @@ export default function ConsentPage(): ReactNode {
   );
 }
 
-/** A request that relays carry: the link has no more than the key to it. */
+/** Fetches a consent request from the relays, and decrypts it with the key in the link. */
 function Fetched({ secret }: { readonly secret: string }): ReactNode {
   const { relays, networkKey } = useSession();
   const request = useQuery({
@@ -100,7 +100,7 @@ function Request({
   readonly request: ConsentRequest;
   readonly statement: string;
   readonly query: bigint;
-  /** Of the short link that it came by, if it did. */
+  /** The secret of the request's short link, if it has one. */
   readonly secret: string | undefined;
 }): ReactNode {
   const queryId = numberToHex(query, { size: 32 });

@@ -4,11 +4,11 @@ import type { Hex } from "@quorate/core";
 export type Returning = {
   /** From `checkReturnAddress`. */
   readonly back: string;
-  /** Words that the site wants to have signed. */
+  /** The challenge that the site wants signed. */
   readonly challenge?: string | undefined;
 };
 
-/** Where it is kept until the answer is there. */
+/** The setting that holds a {@link Returning} until the answer arrives. */
 export function returningSetting(query: Hex): string {
   return `return/${query.toLowerCase()}`;
 }

@@ -72,7 +72,7 @@ export function StatementForm({
   );
 }
 
-/** The day that a statement is about; one at most from today unless the data set answers about earlier ones. */
+/** The statement's date. It must be within a day of today, unless the dataset has history. */
 export function DayField({ draft, update, history }: DraftProps & { readonly history: boolean }): ReactNode {
   const now = Math.floor(Date.now() / 1000);
   const today = localDay(now);

@@ -26,7 +26,7 @@ export function Unlock({
   /** Default: the provider's only one. */
   readonly dataset?: Hex;
   readonly title: string;
-  /** Of the button. */
+  /** The button's label. */
   readonly label: string;
   /** What the key is needed for. */
   readonly words: ReactNode;

@@ -4,7 +4,7 @@ import { explain } from "../../lib/explain.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 
 /**
- * Where the link of this page says that the person returns to.
+ * The return URL in this page's link.
  *
  * @returns Neither, when the link names no address; `problem` when it is none to go to.
  */

@@ -125,7 +125,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
 };
 
 /**
- * Why nothing can be consented to.
+ * Explains why a consent isn't possible.
  *
  * @returns Undefined for errors that are no refusals.
  */

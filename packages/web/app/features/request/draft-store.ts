@@ -16,7 +16,7 @@ export type SaveDraft = (form: Draft) => Promise<void>;
 let editor: SaveDraft | undefined;
 
 const getFilesKey = (key: string): string => `${key}/files`;
-/** What a link, or another job, has put aside. */
+/** The storage key of the form that was put aside when a link or another job replaced it. */
 const getAsideKey = (key: string): string => `aside/${key}`;
 const getJobKey = (jobId: string): string => `job/${jobId.toLowerCase()}`;
 

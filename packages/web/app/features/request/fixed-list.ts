@@ -2,7 +2,7 @@ import type { Package } from "@quorate/core";
 import type { ProgramDescription } from "@quorate/programs";
 import { type Hex, sha256 } from "viem";
 
-/** Settings that nobody may know before a list is fixed, and the list they count for. */
+/** Settings that must stay unknown until a list is locked, such as a seed, and the list that they apply to. */
 export type LaterSettings = {
   /** SHA-256 of the list as the program gets it. */
   readonly list: Hex;
@@ -40,7 +40,7 @@ function othersThan(settings: LaterSettings["settings"], args: readonly string[]
 }
 
 /**
- * The settings that came for a list.
+ * Returns the settings that are bound to a list.
  *
  * @returns None for any other list than the one that was fixed, nor with other settings.
  */
@@ -53,7 +53,7 @@ export function getListSettings(
   return later.fixed === undefined || later.fixed === othersThan(later.settings, args) ? later.settings : {};
 }
 
-/** Puts the settings of an example into a form, those that belong to its list apart. */
+/** Splits an example's settings into ordinary ones and those bound to its list. */
 export function getExampleSettings(
   program: Pick<ProgramDescription, "options">,
   options: Readonly<Record<string, string>>,

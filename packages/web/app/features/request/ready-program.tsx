@@ -91,7 +91,7 @@ export default function ReadyProgram({
   );
 }
 
-/** What the table has to have, while there is none. */
+/** Shows the columns that a table needs, until one is added. */
 function Example({ stored, program }: { readonly stored: StoredDraft; readonly program: Program }): ReactNode {
   const { files, change, changeFiles } = stored;
   const { columns, example } = program;

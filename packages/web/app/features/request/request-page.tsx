@@ -31,7 +31,7 @@ export default function RequestPage(): ReactNode {
   );
 }
 
-/** Opens what the address asks for: a program, with its example if it says so. */
+/** Loads the program, and optionally the example, that the URL names. */
 function useLinked(stored: StoredDraft | undefined): { readonly isOpening: boolean; readonly error: unknown } {
   const [query, setQuery] = useAddressQuery();
   const [error, setError] = useState<unknown>();

@@ -14,13 +14,13 @@ import {
 
 /** The form that is being filled in, as this browser keeps it. */
 export type StoredDraft = Draft & {
-  /** The form as it is now: for what goes on after waiting, when more may have been typed or dropped. */
+  /** Returns the current form, which may have changed during an `await`. */
   readonly latest: () => Draft;
   readonly change: (change: Partial<RequestDraft>) => void;
   readonly changeFiles: (files: DraftFiles) => void;
   /** Begins with another form. One that has something in it is put aside. */
   readonly replace: (next: Draft) => Promise<void>;
-  /** The form that was put aside, if there is one: it's taken back, or forgotten. */
+  /** The form that was put aside, if any, which can be restored or discarded. */
   readonly aside: { readonly takeBack: () => Promise<void>; readonly forget: () => Promise<void> } | undefined;
   /** Resolves once everything that was changed is durable. */
   readonly flush: () => Promise<void>;

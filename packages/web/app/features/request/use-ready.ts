@@ -12,23 +12,23 @@ export type Ready = {
   /** Who published it, if it isn't one of Quorate's. */
   readonly author: `0x${string}` | undefined;
   readonly settings: Readonly<Record<string, string>>;
-  /** Settings that came for this very list. */
+  /** The settings that are bound to this list. */
   readonly later: Readonly<Record<string, string>>;
   /** What is missing, in words. */
   readonly problem: string | undefined;
   /** List and settings were fixed together: neither can change any more. */
   readonly isFixed: boolean;
-  /** Its number comes later: until then it runs with a stand-in. */
+  /** The seed isn't known yet, so the preview uses a placeholder. */
   readonly isTrial: boolean;
   /** Settings of a trial, one a line. */
   readonly args: string;
 };
 
-/** A trial can't be taken for a draw. */
+/** Placeholder settings, so that a preview can't be mistaken for the real draw. */
 const STAND_INS = { number: "0".repeat(64), source: "a trial, no draw" } as const;
 
 /**
- * The ready program that a form has, with its settings. The programs come with the first of them.
+ * The form's ready program and its settings. The programs load on first use.
  *
  * @returns Undefined for other programs, and until it is loaded.
  */

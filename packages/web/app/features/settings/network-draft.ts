@@ -2,7 +2,7 @@ import { tokensOf } from "@quorate/chain";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { wholeNumber } from "../../lib/format.ts";
 
-/** A network while somebody edits it: text alone. */
+/** A network's settings as the text of the editor's fields. */
 export type NetworkDraft = Readonly<
   Record<
     | "name"

@@ -17,7 +17,7 @@ export type AllowDraft = {
 /** An entry that nobody has filled in. */
 export const emptyEntry: AllowDraft = { provider: "", organization: "", agents: "", note: "" };
 
-/** A trust policy while somebody edits it: what is typed, as it is typed. */
+/** A trust policy as the text of the editor's fields. */
 export type TrustDraft = {
   readonly accept: TrustPolicy["accept"];
   readonly allow: readonly AllowDraft[];
@@ -74,7 +74,7 @@ export function toDraft(policy: TrustPolicy, tokens: readonly TokenConfig[]): Tr
   };
 }
 
-/** What an editor's content comes to. */
+/** The result of parsing a {@link TrustDraft}. */
 export type ParsedDraft =
   | { readonly policy: TrustPolicy; readonly error: undefined }
   | { readonly policy: undefined; readonly error: string };

@@ -17,7 +17,7 @@ export type OpenCheck = {
   readonly createdAt: number;
 };
 
-/** After the consent, only the way to the question remains. */
+/** A stored check. After the consent, it only refers to its question. */
 export type OwnCheck = OpenCheck | { readonly version: 1; readonly queryId: Hex };
 
 /** The setting that holds an {@link OwnCheck}. */

@@ -16,9 +16,9 @@ export default function Given({
   secret,
 }: {
   readonly file: ConsentFile;
-  /** Where the person came from; undefined if it was sent the link by hand. */
+  /** The page to return to, if the link names one. */
   readonly back: string | undefined;
-  /** Of the short link that the request came by: the consent goes back the same way. */
+  /** The secret of the request's short link, which also carries the consent back. */
   readonly secret: string | undefined;
 }): ReactNode {
   const text = JSON.stringify(file);

@@ -7,7 +7,7 @@ import { ButtonLink, Card } from "../../../ui/index.ts";
 import { TextOrFile } from "../parts.tsx";
 import { readRequest } from "./read-request.ts";
 
-/** A request that did not come as a link. */
+/** Takes a consent request that didn't arrive as a link. */
 export function Paste(): ReactNode {
   const [text, setText] = useState("");
   const read = useMemo(() => {

@@ -3,7 +3,7 @@ import { routes } from "../../../routes.ts";
 import { Button, ButtonLink, Disclosure, Note } from "../../../ui/index.ts";
 import { refusalWords } from "../words.ts";
 
-/** Why this question is not one to consent to. */
+/** Explains why the person can't consent to this question. */
 export function Refusal({
   code,
   message,

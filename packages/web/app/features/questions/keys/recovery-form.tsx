@@ -16,7 +16,7 @@ export default function RecoveryForm({
   person,
   children,
 }: {
-  /** Of the button. */
+  /** The button's label. */
   readonly label: string;
   readonly canCreate: boolean;
   readonly person: SubjectAtProvider;

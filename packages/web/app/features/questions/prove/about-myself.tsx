@@ -14,7 +14,7 @@ import { type Returning, returningSetting } from "../returning.ts";
 import { Unlock } from "../unlock.tsx";
 import { useDataset } from "../use-dataset.ts";
 
-/** A question that somebody asks about themselves: by the provider that has their records, with the key of their wallet. */
+/** Lets a person ask their data provider a question about themselves. */
 export default function AboutMyself({
   statement,
   returning,

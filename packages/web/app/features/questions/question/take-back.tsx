@@ -7,7 +7,7 @@ import { Button, ErrorNote, Wait } from "../../../ui/index.ts";
 import type { Returning } from "../returning.ts";
 import { useIsAsker } from "./use-is-asker.tsx";
 
-/** Takes the receipt to the site that wanted it, signed if it asked for that. */
+/** Returns the receipt to the site that requested it, with a signature if it asked for one. */
 export function TakeBack({
   record,
   receipt,

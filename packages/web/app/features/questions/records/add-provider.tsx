@@ -5,7 +5,7 @@ import { useSubjectDomains } from "../../../connection/subject.ts";
 import { Button, ErrorNote, Note, TextField, Wait } from "../../../ui/index.ts";
 import { useDataset } from "../use-dataset.ts";
 
-/** A URL alone proves nothing: the address comes from where the person trusts it. */
+/** Adds a data provider by URL and account. The account must come from a trusted source, since a URL proves nothing. */
 export function AddProvider({ onAdded }: { readonly onAdded: (provider: string) => void }): ReactNode {
   const { remember } = useSubjectDomains();
   const [url, setUrl] = useState("");

@@ -8,7 +8,7 @@ import { formatStoredStatement } from "../../../parts/statements.ts";
 import { Badge, Card, type Column, Empty, ErrorNote, Hash, Moment, Table, type Tone, Wait } from "../../../ui/index.ts";
 import { POLL_INTERVAL_MS, ReadAgain } from "./read-again.tsx";
 
-/** A question about the subject: by its own consents, by the provider's log, or by both. */
+/** A question about the person, known from their own consents, the provider's log, or both. */
 type LogRow = {
   readonly query: bigint;
   readonly asker: Address;

@@ -7,8 +7,7 @@ import { type Draft, loadJobForm, saveJobForm } from "../draft-store.ts";
 import { restoreBatchForm } from "../tasks/form-of-run.ts";
 
 /**
- * Finds the form that a job was made of: as this browser kept it, or made again from program and data on the relays.
- * That of a job with many inputs waits for new ones.
+ * Loads a job's stored form, or rebuilds it from the package on the relays. A batch's form comes without its inputs.
  *
  * @returns Throws `PACKAGE_NOT_ON_RELAYS` where it's gone; undefined for a job that no form could make.
  */

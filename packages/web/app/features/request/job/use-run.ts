@@ -264,7 +264,7 @@ export function getEnd({ run, current }: PageRun): RunAttempt["end"] {
   return run?.attempts.find(({ jobId }) => jobId === current.jobId)?.end;
 }
 
-/** What is paid for is what was shown: a balance that has changed since mustn't seat somebody else unseen. */
+/** Whether the user's confirmation covers this panel, so that no provider is paid without having been shown. */
 function isCovered({ escrow, selection }: RunProposal, { pay }: Consent): boolean {
   if (pay === undefined || escrow > pay.escrow) return false;
   return selection.chosen.every(

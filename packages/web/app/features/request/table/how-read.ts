@@ -31,7 +31,7 @@ export function howRead({ rows, understood }: Sheet): readonly string[] {
   ];
 }
 
-/** Lines that a sentence names. */
+/** The most lines that one message lists. */
 const MAX_NAMED = 12;
 
 export function listLines(lines: readonly number[]): string {

@@ -11,7 +11,7 @@ const SHOWN_ROWS = 5;
 
 type SheetRow = { readonly cells: readonly string[]; readonly key: string };
 
-/** The first lines of a table, how it was read, and what only a person knows. */
+/** A table's first rows, how it was parsed, and questions about anything ambiguous. */
 export function SheetView({
   label,
   sheet,
@@ -21,7 +21,7 @@ export function SheetView({
 }: {
   readonly label: string;
   readonly sheet: Sheet;
-  /** What was said about it so far. */
+  /** The user's answers so far. */
   readonly answers?: Answers | undefined;
   /** A mapping below shows the columns and accounts for the rows. */
   readonly isFolded?: boolean;

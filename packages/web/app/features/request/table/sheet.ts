@@ -76,7 +76,7 @@ export type ReadyTable = {
 
 /** The table of a ready program, read once. */
 export type OpenSheet = {
-  /** The settings that change what is sent: the table isn't written again for each letter of the others. */
+  /** A cache key of the settings that affect the table, so that typing in other fields doesn't rebuild it. */
   keyOf(args: string): string;
   prepare(
     columns: ColumnChoice,
@@ -192,7 +192,7 @@ function writeMapping(mapping: TableMapping, reading: Reading): Uint8Array {
   return utf8(`${JSON.stringify({ ...mapping, ...getFormatOptions(reading) }, null, 2)}\n`);
 }
 
-/** Two tables side by side, or the one that somebody has to say more about. */
+/** Two joined tables, or the one that is still ambiguous. */
 export type SideBySide =
   | { readonly place: number; readonly sheet: Sheet }
   | { readonly file: DraftFile; readonly columns: ColumnChoice; readonly reports: readonly TableReport[] };

@@ -8,15 +8,15 @@ export type TaskResults = {
   readonly work: TaskWork;
   readonly rows: TaskWork["rows"];
   readonly results: readonly (TaskResult | undefined)[];
-  /** Why tasks failed, by their number, in the program's own words. */
+  /** The program's error message for each failed task, by index. */
   readonly reasons: ReadonlyMap<number, string>;
 };
 
-/** Tells why tasks of these numbers failed. */
+/** Finds out why the tasks with these indexes failed. */
 type Explain = (work: TaskWork, failed: readonly number[], signal: AbortSignal) => Promise<ReadonlyMap<number, string>>;
 
 /**
- * The results of a run so far. Where it tries tasks of an earlier one again, they stand among the others of that one.
+ * A batch's results so far. A retry's results are merged into those of the original batch.
  *
  * @param explain - Replaces running them here, for tests.
  * @returns Undefined once the run was forgotten.

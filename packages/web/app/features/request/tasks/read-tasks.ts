@@ -4,7 +4,7 @@ import type { DraftFile, Each, RequestDraft } from "../draft.ts";
 import type { Sheet } from "../table/sheet.ts";
 
 /**
- * Reads what the program of a form runs for.
+ * Turns the form's table rows or files into a batch's tasks.
  *
  * @returns No tasks while the table is in doubt.
  * @throws FatalError `USAGE_TASKS`, `TABLE_UNREADABLE`.

@@ -23,9 +23,9 @@ export type RunPorts = {
   readonly network: string;
   /** The client of the account that requests and pays. */
   readonly client: JobClient;
-  /** That account, if it's one of the run's own. */
+  /** The batch's paying account, if it has one. */
   readonly payer: MarketClient | undefined;
-  /** The owner's wallet, which fills it. */
+  /** The owner's wallet, which funds the paying account. */
   readonly wallet: MarketClient;
   /** The user expects a wallet prompt, so the account can be topped up if gas has become more expensive. */
   readonly mayAsk: boolean;
@@ -41,7 +41,7 @@ export type RunPorts = {
 };
 
 /**
- * Works on a run until all jobs have ended, from wherever it was. What is open goes on without it.
+ * Starts or resumes a batch, and runs it until all its jobs have ended. Open jobs continue if it stops.
  *
  * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, the signal's reason.
  */
@@ -115,7 +115,7 @@ async function runJobs(
   for (const { error } of problems) ports.onProblem(error);
 }
 
-/** Gives back what the account of a run has left. */
+/** Returns the paying account's remaining money to its owner. */
 export async function emptyPayingAccount(
   run: TaskRun,
   payer: MarketClient,
@@ -135,7 +135,7 @@ export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
   return estimateCost([], { options: run.wishes, secondPanel: run.secondPanel ?? false, jobs: all - paid });
 }
 
-/** A wallet that can't cover second panels too pays in what the first ones need. */
+/** Funds the paying account. If the wallet can't cover second panels too, it funds only the first ones. */
 async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
   const { token } = run.wishes;
   const { jobs, maxCost, maxTotal } = estimateRest(run);

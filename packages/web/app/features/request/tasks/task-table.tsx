@@ -5,7 +5,7 @@ import { getCell } from "../../../parts/result.ts";
 import { DownloadButton, Printed } from "../../../parts/result-view.tsx";
 import { LongTable } from "../../../ui/index.ts";
 
-/** Tasks with their results, one a line; what doesn't fit into a cell is a file. */
+/** One row for each task and its result. A result too large for a cell is offered as a file. */
 export function TaskTable({
   rows,
   results,

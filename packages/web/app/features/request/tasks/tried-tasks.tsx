@@ -5,7 +5,7 @@ import { Note } from "../../../ui/index.ts";
 import styles from "../request.module.css";
 import { TaskTable } from "./task-table.tsx";
 
-/** What became of the tasks that ran here. */
+/** The results of the tasks that were previewed in this browser. */
 export default function TriedTasks({
   tasks,
   tried,

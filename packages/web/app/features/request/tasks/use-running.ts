@@ -9,7 +9,7 @@ import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { emptyPayingAccount, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
 
-/** The work on a run, as its page sees it. */
+/** A batch's progress and controls. */
 export type Running = {
   /** Undefined while nothing is done. */
   readonly step: RunStep | undefined;
@@ -21,7 +21,7 @@ export type Running = {
   readonly start: () => void;
   /** Pays for no more jobs. Those that are paid for go on. */
   readonly stop: () => void;
-  /** Sends back what the run's own account has left. */
+  /** Returns the paying account's remaining money. */
   readonly takeBack: () => void;
 };
 

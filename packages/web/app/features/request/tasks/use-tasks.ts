@@ -4,7 +4,7 @@ import { explain } from "../../../lib/explain.ts";
 import type { Sheet } from "../table/sheet.ts";
 import type { StoredDraft } from "../use-draft.ts";
 
-/** What the program of the form runs for. */
+/** The form's tasks. */
 export type KnownTasks =
   | { readonly kind: "once" | "reading" }
   | { readonly kind: "missing" | "refused"; readonly problem: string }

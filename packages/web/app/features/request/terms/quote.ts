@@ -60,7 +60,7 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
   };
 }
 
-/** The quote of a batch that first moves its most into an account of its own. */
+/** The quote for a batch that first transfers its maximum cost to a paying account. */
 export function withPrepayment(quote: Quote): Quote {
   return { ...quote, takenNow: quote.maxTotal, isTakenKnown: true };
 }

@@ -27,7 +27,7 @@ export type OfferRow = {
   readonly role: "seat" | "spare" | "shadow" | undefined;
   /** Why the policy takes or refuses it, or for whom it was passed over. */
   readonly reasons: readonly string[];
-  /** The policy takes it, but others got the places. */
+  /** The policy accepts it, but other offers were selected. */
   readonly isPassedOver: boolean;
 };
 

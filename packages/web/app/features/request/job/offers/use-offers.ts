@@ -4,7 +4,7 @@ import { useRequester, useSession } from "../../../../connection/index.ts";
 import { keepTrying } from "../../../../lib/keep-trying.ts";
 import { addOffer } from "./offers.ts";
 
-/** Collects as long as the page shows offers. A changed trust policy judges again, and asks nobody again. */
+/** Collects offers while the page shows them. If the trust policy changes, the same offers are judged again. */
 export function useOffers(record: JobRecord): {
   readonly received: readonly ReceivedOffer[];
   readonly error: unknown;

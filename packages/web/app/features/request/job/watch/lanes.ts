@@ -19,7 +19,7 @@ export type Lane = Word & {
 type Progress = Word & Pick<Lane, "marks">;
 
 /**
- * Says what is known of each provider, and no more.
+ * Builds each provider's progress through a job.
  *
  * @param differing Providers whose answer differs from the requester's own run.
  */
