@@ -1,7 +1,3 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { postJson } from "@quorate/testkit";
 import {
   type Address,
@@ -21,6 +17,7 @@ import {
   type WalletClient,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
+import { spawnAnvil } from "../../support/simulator.ts";
 
 /** The chain that anvil serves; not from `viem/chains`, which loads hundreds. */
 export const localChain: Chain = defineChain({
@@ -48,31 +45,9 @@ export type Anvil = {
   stop(): Promise<void>;
 };
 
-// The binary itself, because killing npm's wrapper would leave anvil running.
-const machine = process.arch === "x64" ? "amd64" : process.arch;
-const binary = fileURLToPath(
-  new URL(`../../../node_modules/@foundry-rs/anvil-${process.platform}-${machine}/bin/anvil`, import.meta.url),
-);
-
 /** Starts anvil on a free loopback port. By default it mines only on demand. */
 export async function startAnvil(...args: string[]): Promise<Anvil> {
-  const child: ChildProcess = spawn(
-    binary,
-    ["--port", "0", "--host", "127.0.0.1", "--no-mining", "--order", "fifo", ...args],
-    {
-      stdio: ["ignore", "pipe", "inherit"],
-    },
-  );
-  const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
-  const port = await new Promise<string>((resolve, reject) => {
-    lines.on("line", (line) => {
-      const found = /Listening on 127\.0\.0\.1:(\d+)/.exec(line);
-      if (found?.[1] !== undefined) resolve(found[1]);
-    });
-    child.once("exit", (code) => reject(new Error(`anvil ended with ${code} before it listened`)));
-    child.once("error", reject);
-  });
-  const url = `http://127.0.0.1:${port}`;
+  const { url, stop } = await spawnAnvil("--no-mining", "--order", "fifo", ...args);
   const transport = http(url, { retryCount: 0, timeout: 60_000, fetchFn: postJson });
   const client = createPublicClient({ chain: localChain, transport, cacheTime: 0, pollingInterval: 50 });
   const test = createTestClient({ mode: "anvil", chain: localChain, transport });
@@ -87,13 +62,7 @@ export async function startAnvil(...args: string[]): Promise<Anvil> {
     async mine(blocks = 1) {
       await rpc("anvil_mine", `0x${blocks.toString(16)}`);
     },
-    async stop() {
-      if (child.exitCode !== null || child.signalCode !== null) return;
-      lines.close();
-      child.stdout?.destroy();
-      child.kill("SIGKILL");
-      await once(child, "exit");
-    },
+    stop,
   };
 }
 

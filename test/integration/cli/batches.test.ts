@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { type CliOptions, fails, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
 import { PRICE } from "../sdk/fixture.ts";
-import { startScriptedMarket } from "./scripted-market.ts";
+import { startCliMarket } from "./scripted-market.ts";
 
 const JOB_FLAGS = ["--price", "1", "--spares", "0"];
 
@@ -14,7 +14,7 @@ const countJobs = async (user: CliOptions): Promise<number> =>
   ((await ok(["job", "list"], user)).jobs as unknown[]).length;
 
 test("publishes a program and maps it over a table through a stop, resume and retry; anyone can read the results", async (t) => {
-  const { market, user, folder } = await startScriptedMarket(t);
+  const { market, user, folder } = await startCliMarket(t);
   const { address } = market.chain.account(1);
   const stranger = { home: join(folder, "stranger") };
   const source = 'export default ({ args }) => ({ square: Number(BigInt(args[0].split("=")[1])) ** 2 });\n';
@@ -74,7 +74,7 @@ test("publishes a program and maps it over a table through a stop, resume and re
 });
 
 test("a finished batch keeps its results when it's run again without its jobs' keys", async (t) => {
-  const { user, folder } = await startScriptedMarket(t);
+  const { user, folder } = await startCliMarket(t);
   const [script, table, out] = [join(folder, "echo.js"), join(folder, "words.csv"), join(folder, "echoes")];
   writeFileSync(script, "export default ({ args }) => ({ echo: args[0] });\n");
   writeFileSync(table, "city\nParis\nRome\n");
@@ -90,7 +90,7 @@ test("a finished batch keeps its results when it's run again without its jobs' k
 });
 
 test("a batch gets the memory that its tasks need, and the same command doesn't pay again", async (t) => {
-  const { user, folder } = await startScriptedMarket(t);
+  const { user, folder } = await startCliMarket(t);
   const [program, table, out] = [join(folder, "large.js"), join(folder, "sizes.csv"), join(folder, "results")];
   writeFileSync(program, "print(new Uint8Array(quorate.args[0] * 1e6).length)");
   writeFileSync(table, "megabytes\n1\n250\n");
@@ -105,7 +105,7 @@ test("a batch gets the memory that its tasks need, and the same command doesn't 
 
 test("job map drops results that a later check refutes, also while their second panel can't be paid for", async (t) => {
   const files = new Map([["main.js", utf8('export default () => "LIE"')]]);
-  const { user, folder } = await startScriptedMarket(t, {
+  const { user, folder } = await startCliMarket(t, {
     accounts: [2, 3, 4, 5, 6, 7],
     funds: 4n * PRICE,
     misbehave: ({ pkg }) => ({ runs: { ...pkg, files } }),

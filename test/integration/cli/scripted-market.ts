@@ -19,7 +19,7 @@ export async function joinMarket(market: RelayMarket, home: string): Promise<voi
 }
 
 /** Starts scripted providers for one test, with a user of the CLI and a folder for files. */
-export async function startScriptedMarket(t: TestContext, options?: Parameters<typeof startRelayMarket>[0]) {
+export async function startCliMarket(t: TestContext, options?: Parameters<typeof startRelayMarket>[0]) {
   const market = await startRelayMarket(options);
   t.after(() => market.stop());
 

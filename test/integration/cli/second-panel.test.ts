@@ -6,13 +6,13 @@ import { test } from "node:test";
 import { type Address, utf8 } from "@quorate/core";
 import { fails, ok, quorate, runHere, startCommand } from "../../e2e/cli/quorate.ts";
 import { step } from "../../support/fixtures.ts";
-import { PASSPHRASE, startScriptedMarket } from "./scripted-market.ts";
+import { PASSPHRASE, startCliMarket } from "./scripted-market.ts";
 
 type ListedJob = { jobId: string; outcome?: string; cost?: string; secondPanelOf?: string };
 
 test("colluding providers never get a wrong result shown, saved or certified", async (t) => {
   let lastPanel: readonly Address[] = [];
-  const { market, folder, user } = await startScriptedMarket(t, {
+  const { market, folder, user } = await startCliMarket(t, {
     accounts: [2, 3, 4, 5, 6],
     // First panels have two seats, and both lie.
     misbehave({ pkg, panel }) {

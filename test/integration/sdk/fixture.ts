@@ -1,8 +1,6 @@
-import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { jobMarketAbi, testTokenAbi } from "@quorate/abi";
 import { jobMarketArtifact, testTokenArtifact } from "@quorate/abi/artifacts";
@@ -35,8 +33,7 @@ import {
   type Chain as ViemChain,
 } from "viem";
 import { type HDAccount, mnemonicToAccount } from "viem/accounts";
-
-const MNEMONIC = "test test test test test test test test test test test junk";
+import { MNEMONIC, type Simulator, startSimulator } from "../../support/simulator.ts";
 
 /** The test market's windows, in seconds. Tests advance the chain's clock past them instead of waiting. */
 export const WINDOW = 600;
@@ -57,61 +54,6 @@ export type Chain = {
   advance(seconds: number): Promise<void>;
   stop(): Promise<void>;
 };
-
-/** The anvil binary of the workspace, whatever the platform. */
-function anvilBinary(): string {
-  const root = createRequire(import.meta.url).resolve("@foundry-rs/anvil/package.json");
-  return join(dirname(root), "..", "..", ".bin", "anvil");
-}
-
-type Simulator = "anvil" | "hardhat";
-type Server = { readonly url: string; stop(): Promise<void> };
-
-async function startHardhat(): Promise<Server> {
-  const { createHardhatRuntimeEnvironment } = await import("hardhat/hre");
-  const network = {
-    type: "edr-simulated",
-    accounts: { mnemonic: MNEMONIC, count: 12 },
-    allowBlocksWithSameTimestamp: true,
-    throwOnTransactionFailures: false,
-  } as const;
-  // With no artifacts in that folder, Hardhat doesn't load the project's large build info for stack traces.
-  const paths = { artifacts: `${import.meta.dirname}/artifacts` };
-  const hre = await createHardhatRuntimeEnvironment({ networks: { network }, paths }, {}, import.meta.dirname);
-  const server = await hre.network.createServer("network", "127.0.0.1", 0);
-  const { port } = await server.listen();
-  return { url: `http://127.0.0.1:${port}`, stop: () => server.close() };
-}
-
-async function startAnvil(): Promise<Server> {
-  const child = spawn(anvilBinary(), ["--port", "0", "--host", "127.0.0.1", "--accounts", "12"], {
-    stdio: ["ignore", "pipe", "pipe"],
-  });
-  const url = await new Promise<string>((resolve, reject) => {
-    let output = "";
-    const timer = setTimeout(() => reject(new Error(`anvil did not start: ${output}`)), 30_000);
-    const read = (chunk: Buffer): void => {
-      output += chunk.toString();
-      const port = /Listening on 127\.0\.0\.1:(\d+)/.exec(output)?.[1];
-      if (port !== undefined) {
-        clearTimeout(timer);
-        resolve(`http://127.0.0.1:${port}`);
-      }
-    };
-    child.stdout?.on("data", read);
-    child.stderr?.on("data", read);
-    child.once("error", reject);
-    child.once("exit", (code) => reject(new Error(`anvil ended with ${code}: ${output}`)));
-  });
-  return {
-    url,
-    async stop() {
-      const ended = new Promise((resolve) => child.once("exit", resolve));
-      child.kill("SIGTERM");
-      await ended;
-    },
-  };
-}
 
 /** Cached, because deriving an account takes as long as a hundred RPC calls. */
 const accounts: HDAccount[] = [];
@@ -166,12 +108,9 @@ export function connectChain(url: string, market: Address, token: Address, mode:
   };
 }
 
-/**
- * Starts a chain with a market and a token on it. The quick tier must use `hardhat`, because anvil needs Homebrew's
- * libusb on Intel Macs.
- */
+/** Starts a chain with a market and a token on it. */
 export async function startChain(simulator: Simulator = "anvil"): Promise<Chain> {
-  const { url, stop } = simulator === "anvil" ? await startAnvil() : await startHardhat();
+  const { url, stop } = await startSimulator(simulator);
   const { chain, transport, node } = createClients(url);
   const deployer = createWalletClient({ account: account(0), chain, transport });
   const deploy = async (abi: Abi, bytecode: Hex, args: readonly unknown[]): Promise<Address> => {

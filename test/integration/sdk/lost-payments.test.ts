@@ -17,9 +17,9 @@ import { until } from "@quorate/testkit";
 import { REQUESTS_TOPIC } from "@quorate/wire";
 import { getAbiItem } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { serveWithFaults } from "./faulty-market.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
+import { serveWithFaults } from "./serve-jobs.ts";
 
 const RESULT = "forty-two\n";
 const FUNDS = 100n * PRICE;

@@ -11,8 +11,8 @@ import {
 } from "@quorate/sdk";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, requesterOf, smallPackage, startChain } from "./fixture.ts";
-import { serveConcurrently } from "./honest-provider.ts";
 import { scriptedProvider, scriptedProviders } from "./scripted-provider.ts";
+import { serveConcurrently } from "./serve-jobs.ts";
 
 describe("one program over many tasks", { timeout: 120_000 }, () => {
   let chain: Chain;

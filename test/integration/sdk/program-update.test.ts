@@ -11,8 +11,8 @@ import { getAbiItem } from "viem";
 import { findLockedPackage } from "../../../packages/sdk/src/legacy/locked-version.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, startChain } from "./fixture.ts";
-import { serveConcurrently } from "./honest-provider.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
+import { serveConcurrently } from "./serve-jobs.ts";
 
 /** Its copy and its result both differ between the versions. */
 const BY_TOKEN = { files: { "paid.csv": "Token,Amount\nPepe,5\nShiba,70\nPepe,1\n" } };

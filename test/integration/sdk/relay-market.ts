@@ -6,8 +6,8 @@ import type { NetworkFile } from "@quorate/sdk";
 import { createRelayClient } from "@quorate/wire";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { type Chain, PRICE, startChain } from "./fixture.ts";
-import { type Misbehave, serveConcurrently } from "./honest-provider.ts";
 import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
+import { type Misbehave, serveConcurrently } from "./serve-jobs.ts";
 
 /** A chain and a real relay, where providers (by default three honest ones) take every job for 0.9 tokens each. */
 export type RelayMarket = {

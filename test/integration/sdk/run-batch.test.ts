@@ -21,8 +21,8 @@ import {
 } from "@quorate/sdk/jobs";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
-import { type Misbehave, serveConcurrently } from "./honest-provider.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
+import { type Misbehave, serveConcurrently } from "./serve-jobs.ts";
 
 const PROGRAM = `export default ({ args }) => (args[0] === "deep" ? JSON.parse("[".repeat(1e6)) : args[0])`;
 

@@ -26,9 +26,9 @@ import {
 import { getAbiItem } from "viem";
 import { createArchive } from "../../../packages/sandbox/src/internal/archive.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
-import { type Behavior, serveWithFaults } from "./faulty-market.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
+import { type Behavior, serveWithFaults } from "./serve-jobs.ts";
 
 const RIGHT = "forty-two\n";
 

@@ -4,8 +4,8 @@ import { describe, it } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { type Address, utf8 } from "@quorate/core";
 import { temporaryFolder } from "../sdk/fixture.ts";
-import type { Misbehave } from "../sdk/honest-provider.ts";
 import { startRelayMarket } from "../sdk/relay-market.ts";
+import type { Misbehave } from "../sdk/serve-jobs.ts";
 import { type Call, type Caller, FRONT_ENDS } from "./front-ends.ts";
 
 type Outcome = {

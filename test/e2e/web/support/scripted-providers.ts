@@ -5,28 +5,21 @@ import { policySchema } from "@quorate/agent";
 import { getChainTimeouts } from "@quorate/chain";
 import {
   type Address,
-  cidOfPackage,
   encodeFailure,
   type Hex,
   jobIdOf,
   Outcome,
-  openingOf,
-  openPackage,
-  type Package,
   pauseUnlessAborted,
   type Request,
-  readPackageRoot,
-  termsOf,
   utf8,
 } from "@quorate/core";
 import { engines, runPackage } from "@quorate/sandbox";
-import { revealJob } from "@quorate/sdk";
 import { REQUESTS_TOPIC, type RelayClient, signPresence, signProfile, signTerms } from "@quorate/wire";
-import type { GetContractEventsReturnType } from "viem";
 import { getProfilePrices, getPublicTerms } from "../../../../packages/agent/src/internal/runtime/presence.ts";
 import { DEPOSIT, dollars, type Organization } from "../../../../packages/devnet/src/organizations.ts";
 import type { Chain } from "../../../integration/sdk/fixture.ts";
-import { placed, type ScriptedProvider, scriptedProvider } from "../../../integration/sdk/scripted-provider.ts";
+import { type ScriptedProvider, scriptedProvider } from "../../../integration/sdk/scripted-provider.ts";
+import { completeJob, type OpenedJob } from "../../../integration/sdk/serve-jobs.ts";
 
 export type Provider = ScriptedProvider & {
   readonly name: string;
@@ -45,13 +38,9 @@ export type ProviderContext = {
   isMining(): boolean;
 };
 
-type OpenedJob = GetContractEventsReturnType<typeof jobMarketAbi, "JobOpened", true>[number]["args"];
-
 const PRESENCE_LIFETIME_S = 1_800;
 const POLL_INTERVAL_MS = 500;
 const MAX_BOND = dollars(200);
-/** The index of the account that settles jobs. */
-const SETTLER = 9;
 
 /** Sets up an organization on the chain's account of this index. */
 export async function createProvider(
@@ -145,37 +134,23 @@ export async function serveJobs(context: ProviderContext): Promise<AsyncDisposab
   };
 }
 
-/** Commits for every seat, settles the job, makes that final, and delivers the results. */
+/** Runs a job once for all its seats, and makes its settlement final before the results are delivered. */
 async function runJob(context: ProviderContext, request: Request, opened: OpenedJob): Promise<void> {
-  const { chain, relays, providers, liars, isMining } = context;
-  const { jobId, places, spares, keyWraps } = opened;
-  const terms = termsOf(request, spares, places);
-  const panel = places
-    .slice(0, request.seats)
-    .map(({ provider }) => providers.find(({ address }) => address === provider) ?? assert.fail("unknown provider"));
+  const { chain, liars, isMining } = context;
+  let run: Awaited<ReturnType<typeof runPackage>> | undefined;
 
-  const key = await (panel[0] as Provider).unwrap(jobId, keyWraps[0] as Hex);
-  const run = await runPackage(await fetchPackage(relays, request, key));
-  assert.ok(run.kind === "ok" || run.kind === "failed", "scripted providers can't run this package");
-  const [correct, outcome] = run.kind === "ok" ? [run.output, Outcome.Ok] : [encodeFailure(run), Outcome.Failed];
+  await completeJob(context, request, opened, {
+    voters: "seats",
+    async answer({ provider, fetchPackage }) {
+      run ??= await runPackage(await fetchPackage());
+      assert.ok(run.kind === "ok" || run.kind === "failed", "scripted providers can't run this package");
+      const [correct, outcome] = run.kind === "ok" ? [run.output, Outcome.Ok] : [encodeFailure(run), Outcome.Failed];
 
-  const seats = panel.map((provider, place) => {
-    const result = liars.includes(provider.address) ? utf8('{"stocks":[{"symbol":"WRONG"}]}') : correct;
-    return { provider, place, result, vote: provider.vote(jobId, key, result, outcome) };
+      const result = liars.includes(provider.address) ? utf8('{"stocks":[{"symbol":"WRONG"}]}') : correct;
+      return { result, outcome, delivery: result };
+    },
+    async onSettled() {
+      if (isMining()) await chain.test.mine({ blocks: getChainTimeouts(chain.domain.chainId).finality.blocks });
+    },
   });
-  for (const { provider, place, vote } of seats) await provider.commit(terms, place, vote);
-
-  const votes = seats.map(({ place, vote }) => [place, vote] as const);
-  const openings = votes.map(([place, vote]) => openingOf(place, vote));
-  await revealJob(chain.client(SETTLER), { jobId, terms, commitments: placed(votes, chain), openings });
-  if (isMining()) await chain.test.mine({ blocks: getChainTimeouts(chain.domain.chainId).finality.blocks });
-
-  for (const { provider, place, result } of seats) await provider.deliver({ jobId, request }, place, result);
-}
-
-async function fetchPackage(relays: RelayClient, request: Request, key: Uint8Array): Promise<Package> {
-  const { packageHash, contentHash } = request;
-  const root = await relays.getBlock(cidOfPackage(packageHash));
-  const leaves = await Promise.all(readPackageRoot(packageHash, root).leaves.map((cid) => relays.getBlock(cid)));
-  return openPackage({ packageHash, contentHash, root, leaves }, key);
 }
