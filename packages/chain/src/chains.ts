@@ -34,7 +34,16 @@ export type Timing = {
   readonly seconds: { readonly confirmation: number; readonly finality: number };
 };
 
-type Row = Pick<ChainProfile, "name" | "title" | "chainId"> & Timing & Partial<typeof defaults>;
+/** What else is known about a built-in chain. */
+export type ChainFacts = {
+  /** An RPC endpoint that needs no API key. */
+  readonly publicRpc?: string;
+  /** Who can choose a block's hash, if it isn't a validator. */
+  readonly blockMaker?: "builder" | "sequencer";
+  readonly isTestnet?: boolean;
+};
+
+type Row = Pick<ChainProfile, "name" | "title" | "chainId"> & Timing & ChainFacts & Partial<typeof defaults>;
 
 /** Ethereum's rules, with a priority fee of 2 gwei. */
 const defaults: Pick<ChainProfile, "coin" | "leastTipGwei" | "modestTipGwei" | "maxFeeGwei"> = {
@@ -43,12 +52,22 @@ const defaults: Pick<ChainProfile, "coin" | "leastTipGwei" | "modestTipGwei" | "
   modestTipGwei: 2,
   maxFeeGwei: 200,
 };
-const ethereum = { blockMs: 12_000, seconds: { confirmation: 24, finality: 144 } } as const;
+const ethereum = { blockMaker: "builder", blockMs: 12_000, seconds: { confirmation: 24, finality: 144 } } as const;
 /** A sequencer orders transactions, so reorgs are rare. Load-balanced endpoints may be a few seconds apart. */
-const rollup = { blockMs: 2_000, seconds: { confirmation: 6, finality: 30 } } as const;
+const rollup = { blockMaker: "sequencer", blockMs: 2_000, seconds: { confirmation: 6, finality: 30 } } as const;
 /** Since the Denim upgrade. */
-const base = { blockMs: 200, formerBlockMs: 2_000, seconds: { confirmation: 2, finality: 30 } } as const;
-const nitro = { blockMs: 250, isOnDemand: true, seconds: { confirmation: 2, finality: 15 } } as const;
+const base = {
+  blockMaker: "sequencer",
+  blockMs: 200,
+  formerBlockMs: 2_000,
+  seconds: { confirmation: 2, finality: 30 },
+} as const;
+const nitro = {
+  blockMaker: "sequencer",
+  blockMs: 250,
+  isOnDemand: true,
+  seconds: { confirmation: 2, finality: 15 },
+} as const;
 /** The block time is PIP-86's. Bor rejects priority fees below 25 gwei, and its native currency has another value. */
 const bor = {
   blockMs: 1_500,
@@ -65,20 +84,70 @@ const unknown: Timing = { blockMs: ethereum.blockMs, seconds: { confirmation: 2,
 /** No chain's counts are below Ethereum's, whatever an endpoint says about its block time. */
 const MIN_BLOCKS = { confirmation: 2, finality: 12 } as const;
 
+/** To add a chain, add its row. Token symbols are optional, and in `tokens.ts`, which most web pages don't load. */
 const rows: readonly Row[] = [
-  { name: "ethereum", title: "Ethereum", chainId: 1, ...ethereum },
-  { name: "sepolia", title: "Sepolia", chainId: 11_155_111, ...ethereum },
-  { name: "hoodi", title: "Hoodi", chainId: 560_048, ...ethereum },
-  { name: "base", title: "Base", chainId: 8_453, ...base },
-  { name: "base-sepolia", title: "Base Sepolia", chainId: 84_532, ...base },
-  { name: "optimism", title: "OP Mainnet", chainId: 10, ...rollup },
-  { name: "optimism-sepolia", title: "OP Sepolia", chainId: 11_155_420, ...rollup },
-  { name: "arbitrum", title: "Arbitrum One", chainId: 42_161, ...nitro },
-  { name: "arbitrum-sepolia", title: "Arbitrum Sepolia", chainId: 421_614, ...nitro },
-  { name: "polygon", title: "Polygon PoS", chainId: 137, ...bor },
-  { name: "polygon-amoy", title: "Polygon Amoy", chainId: 80_002, ...bor },
-  { name: "gnosis", title: "Gnosis", chainId: 100, ...gnosis },
-  { name: "gnosis-chiado", title: "Gnosis Chiado", chainId: 10_200, ...gnosis },
+  { name: "ethereum", title: "Ethereum", chainId: 1, publicRpc: "https://ethereum.reth.rs/rpc", ...ethereum },
+  {
+    name: "sepolia",
+    title: "Sepolia",
+    chainId: 11_155_111,
+    publicRpc: "https://11155111.rpc.thirdweb.com",
+    isTestnet: true,
+    ...ethereum,
+  },
+  {
+    name: "hoodi",
+    title: "Hoodi",
+    chainId: 560_048,
+    publicRpc: "https://rpc.hoodi.ethpandaops.io",
+    isTestnet: true,
+    ...ethereum,
+  },
+  { name: "base", title: "Base", chainId: 8_453, publicRpc: "https://mainnet.base.org", ...base },
+  {
+    name: "base-sepolia",
+    title: "Base Sepolia",
+    chainId: 84_532,
+    publicRpc: "https://sepolia.base.org",
+    isTestnet: true,
+    ...base,
+  },
+  { name: "optimism", title: "OP Mainnet", chainId: 10, publicRpc: "https://mainnet.optimism.io", ...rollup },
+  {
+    name: "optimism-sepolia",
+    title: "OP Sepolia",
+    chainId: 11_155_420,
+    publicRpc: "https://sepolia.optimism.io",
+    isTestnet: true,
+    ...rollup,
+  },
+  { name: "arbitrum", title: "Arbitrum One", chainId: 42_161, publicRpc: "https://arb1.arbitrum.io/rpc", ...nitro },
+  {
+    name: "arbitrum-sepolia",
+    title: "Arbitrum Sepolia",
+    chainId: 421_614,
+    publicRpc: "https://sepolia-rollup.arbitrum.io/rpc",
+    isTestnet: true,
+    ...nitro,
+  },
+  { name: "polygon", title: "Polygon PoS", chainId: 137, publicRpc: "https://polygon.drpc.org", ...bor },
+  {
+    name: "polygon-amoy",
+    title: "Polygon Amoy",
+    chainId: 80_002,
+    publicRpc: "https://polygon-amoy.drpc.org",
+    isTestnet: true,
+    ...bor,
+  },
+  { name: "gnosis", title: "Gnosis", chainId: 100, publicRpc: "https://rpc.gnosischain.com", ...gnosis },
+  {
+    name: "gnosis-chiado",
+    title: "Gnosis Chiado",
+    chainId: 10_200,
+    publicRpc: "https://rpc.chiadochain.net",
+    isTestnet: true,
+    ...gnosis,
+  },
 ];
 
 /** The built-in chain profiles. */
@@ -94,13 +163,21 @@ export function getTiming(chainId: number): Timing {
   return getRow(chainId);
 }
 
+/** Returns a chain's built-in facts. An unknown chain has none. */
+export function getChainFacts(chainId: number): ChainFacts {
+  return getRow(chainId);
+}
+
 /** Builds a chain's profile for a block time in milliseconds, or for the built-in one. */
 export function withBlockTime(chainId: number, measuredMs: number | undefined): ChainProfile {
-  const { seconds, formerBlockMs: _former, isOnDemand: _onDemand, ...row } = getRow(chainId);
+  const row = { ...defaults, ...getRow(chainId) };
+  const { name, title, seconds, coin, leastTipGwei, modestTipGwei, maxFeeGwei } = row;
+  const fees = { coin, leastTipGwei, modestTipGwei, maxFeeGwei };
+
   const blockMs = measuredMs ?? row.blockMs;
   const count = (kind: keyof typeof seconds): number =>
     Math.max(MIN_BLOCKS[kind], Math.ceil((seconds[kind] * 1_000) / blockMs));
-  return { ...defaults, ...row, blockMs, confirmations: count("confirmation"), depth: count("finality") };
+  return { ...fees, name, title, chainId, blockMs, confirmations: count("confirmation"), depth: count("finality") };
 }
 
 /** Looks up a built-in chain profile by chain ID or name. For an unknown chain, use `measureChain`. */
@@ -119,13 +196,7 @@ const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
 /** The IDs of the chains where money isn't real: local chains and the built-in testnets. */
 export const TEST_CHAINS: readonly number[] = [
   ...LOCAL_CHAINS,
-  11_155_111,
-  560_048,
-  84_532,
-  11_155_420,
-  421_614,
-  80_002,
-  10_200,
+  ...rows.filter((row) => row.isTestnet).map((row) => row.chainId),
 ];
 
 /** Checks whether a chain ID belongs to a local development chain. */

@@ -10,10 +10,12 @@ export {
 } from "./block-time.ts";
 export { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
 export {
+  type ChainFacts,
   type ChainProfile,
   chainOf,
   chains,
   formatGasMoney,
+  getChainFacts,
   getTiming,
   isLocalChain,
   isTestnet,

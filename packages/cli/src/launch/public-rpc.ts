@@ -1,36 +1,6 @@
+import { getChainFacts } from "@quorate/chain";
 import { FatalError, isLoopbackUrl } from "@quorate/core";
-import {
-  arbitrum,
-  arbitrumSepolia,
-  base,
-  baseSepolia,
-  gnosis,
-  gnosisChiado,
-  hoodi,
-  mainnet,
-  optimism,
-  optimismSepolia,
-  polygon,
-  polygonAmoy,
-  sepolia,
-} from "viem/chains";
 import { isLocal, type Network } from "../state/config.ts";
-
-const CHAINS = [
-  arbitrum,
-  arbitrumSepolia,
-  base,
-  baseSepolia,
-  gnosis,
-  gnosisChiado,
-  hoodi,
-  mainnet,
-  optimism,
-  optimismSepolia,
-  polygon,
-  polygonAmoy,
-  sepolia,
-];
 
 /**
  * The endpoints that the web app's visitors use. The operator's own stay private, since they often contain an API key.
@@ -41,9 +11,9 @@ export function choosePublicRpc(network: Network, given: readonly string[] | und
   if (given !== undefined) return given;
   if (isLocal(network) && network.rpc.every(isLoopbackUrl)) return network.rpc;
 
-  const known = CHAINS.find(({ id }) => id === network.chainId);
+  const { publicRpc } = getChainFacts(network.chainId);
   // A node on this machine may be a rehearsal, whose contracts the public chain doesn't have.
-  if (known !== undefined && !network.rpc.every(isLoopbackUrl)) return known.rpcUrls.default.http;
+  if (publicRpc !== undefined && !network.rpc.every(isLoopbackUrl)) return [publicRpc];
   throw new FatalError(
     "USAGE_NETWORK",
     "The web app needs an RPC endpoint that every visitor may use and see. Name it with --public-rpc URL.",

@@ -1,4 +1,4 @@
-import { chainOf, isLocalChain } from "@quorate/chain";
+import { chainOf, getChainFacts, isLocalChain } from "@quorate/chain";
 import type { SeedSource } from "@quorate/programs";
 import type { Address } from "viem";
 import type { CertificateWording } from "../certificates/wording.ts";
@@ -16,10 +16,10 @@ export type DrawFacts = {
 
 /** A sentence that says who can choose the hash of a block on a chain. */
 export function describeBlockMaker(chainId: number, { draw }: Required<CertificateWording>): string {
-  const { name = "", title = "" } = chainOf(chainId) ?? {};
+  const { blockMaker = "other" } = getChainFacts(chainId);
   if (isLocalChain(chainId)) return draw.makers.local;
-  if (/^(base|optimism|arbitrum)/.test(name)) return draw.bySequencer(title);
-  return /^(ethereum|sepolia|hoodi)/.test(name) ? draw.makers.builder : draw.makers.other;
+  if (blockMaker === "sequencer") return draw.bySequencer(chainOf(chainId)?.title ?? "");
+  return draw.makers[blockMaker];
 }
 
 /** Describes a draw whose commitment and seed were verified. */

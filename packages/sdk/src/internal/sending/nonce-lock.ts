@@ -1,3 +1,4 @@
+import { isLocalChain } from "@quorate/chain";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import type { MarketClient } from "../../client/market-client.ts";
@@ -35,8 +36,6 @@ export type NonceLock = {
   /** Removes a mined transaction. */
   settle(nonce: number): Promise<void>;
 };
-
-const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
 
 /** An entry this old belongs to a process that has exited or stopped waiting. */
 const ABANDONED_MS = 600_000;
@@ -239,7 +238,7 @@ const chains = new WeakMap<object, Promise<string>>();
 /** A restarted local chain has the same ID, so its genesis block tells them apart. */
 async function getChainKey(client: MarketClient): Promise<string> {
   const { chainId } = client;
-  if (client.sending === undefined || !LOCAL_CHAINS.includes(chainId)) return String(chainId);
+  if (client.sending === undefined || !isLocalChain(chainId)) return String(chainId);
 
   let chain = chains.get(client.public);
   if (chain === undefined) {
