@@ -128,6 +128,9 @@ export async function install(
       `The service will run as root, because ${home} belongs to root. ` +
         "Give the folder to a user of its own, then install again.",
     );
+  if (process.execPath.includes("/quorate/parts/"))
+    output.step(`the service runs ${process.execPath}. If you clear that cache, install the service again`);
+
   const systemctl = isSystem ? "systemctl" : "systemctl --user";
   output.result({ file, unit: text, passphraseFile }, [
     `Wrote ${file}`,
