@@ -10,3 +10,6 @@ export type MarketAddress = {
 
 /** Known markets by chain id. */
 export const addresses: Readonly<Record<number, MarketAddress>> = {};
+
+/** The address of `MarketDirectory` on every chain. */
+export const MARKET_DIRECTORY: `0x${string}` = "0xC9C315F922617089AeC2A7AEb3Eb2C6182437546";

@@ -1,4 +1,4 @@
-export { addresses, type MarketAddress } from "./addresses.ts";
+export { addresses, MARKET_DIRECTORY, type MarketAddress } from "./addresses.ts";
 export { batchAuctionAbi } from "./batch-auction.ts";
 export { drawRegistryAbi } from "./draw-registry.ts";
 export { jobMarketAbi } from "./job-market.ts";

@@ -1,3 +1,4 @@
+import { MARKET_DIRECTORY } from "@quorate/abi";
 import { type Address, type BaseError, type Hex, numberToHex, type PublicClient } from "viem";
 import { getEstimateGasError } from "viem/utils";
 
@@ -62,7 +63,9 @@ export async function estimateGasLimit(
   extra = 0n,
 ): Promise<{ readonly estimate: bigint; readonly limit: bigint }> {
   const rules = getGasRules(await client.getBlock());
-  const ceiling = getEstimateCeiling(rules, call.to === undefined);
+  // The directory deploys each document as code, and has no callbacks.
+  const isDeployment = call.to === undefined || call.to.toLowerCase() === MARKET_DIRECTORY.toLowerCase();
+  const ceiling = getEstimateCeiling(rules, isDeployment);
   const { account: from, to, data, value = 0n } = call;
   // viem's `estimateGas` leaves out `gas`.
   const request = {

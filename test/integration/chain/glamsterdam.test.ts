@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { jobMarketAbi, jobOrdersAbi, testTokenAbi } from "@quorate/abi";
-import { jobOrdersArtifact, testTokenArtifact } from "@quorate/abi/artifacts";
+import { jobMarketAbi, jobOrdersAbi, MARKET_DIRECTORY, testTokenAbi } from "@quorate/abi";
+import { jobOrdersArtifact, marketDirectoryArtifact, testTokenArtifact } from "@quorate/abi/artifacts";
 import {
   commitmentOf,
   contentHashOf,
@@ -24,6 +24,7 @@ import {
   typedDomain,
 } from "@quorate/core";
 import { deployContract, type MarketClient } from "@quorate/sdk";
+import { directoryCalls, getDocumentId, readJsonDocument } from "@quorate/sdk/internal/directory";
 import {
   depositOrderFunds,
   getOrderBalance,
@@ -134,6 +135,16 @@ test("with Glamsterdam's prices, every transaction stays within its limits", asy
     assert.ok(gasUsed > 45_000_000n && gas < 48_000_000n);
     // The deployment guide finds the helper contract this way.
     assert.notEqual(await node.getCode({ address: getContractAddress({ from: market, nonce: 1n }) }), undefined);
+  });
+
+  await step(t, "the directory stores a document of 24 kB, with gas above the cap", async () => {
+    await ask("hardhat_setCode", [MARKET_DIRECTORY, marketDirectoryArtifact.deployedBytecode]);
+    const content = { keys: "7".repeat(24_000) };
+    const document = toHex(JSON.stringify(content));
+
+    const { receipt } = await sendCall({ ...client, market }, directoryCalls.publish(document));
+    assert.ok(receipt.gasUsed > CAP);
+    assert.deepEqual(await readJsonDocument(client, getDocumentId(document)), content);
   });
 
   await step(t, "an order is delivered, though its settlement refills the keeper's empty balance", async () => {

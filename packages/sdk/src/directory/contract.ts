@@ -1,13 +1,12 @@
 // The `MarketDirectory` contract, and the documents in it. Their IDs are hashes, so any endpoint may supply them.
-import { marketDirectoryAbi } from "@quorate/abi";
+import { MARKET_DIRECTORY, marketDirectoryAbi } from "@quorate/abi";
 import { type Address, canonicalJson, type Hex, RetryableError } from "@quorate/core";
 import { decodeAbiParameters, encodeAbiParameters, getAbiItem, hexToString, sha256, slice, stringToHex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import type { FoundingProvider } from "../client/network.ts";
 import { read } from "../internal/reading/read.ts";
 
-/** The address of `MarketDirectory` on every chain. */
-export const MARKET_DIRECTORY: Address = "0xC9C315F922617089AeC2A7AEb3Eb2C6182437546";
+export { MARKET_DIRECTORY };
 
 export const directoryContract: { readonly address: Address; readonly abi: typeof marketDirectoryAbi } = {
   address: MARKET_DIRECTORY,
