@@ -2,12 +2,12 @@ import { isSettled, JobStatus } from "@quorate/core";
 import { getJobCost, getJobOutcome } from "@quorate/sdk/jobs";
 import type { JobView } from "@quorate/sdk/steps";
 import type { ReactNode } from "react";
+import { lazy, Suspense } from "react";
 import { Amount } from "../../../connection/index.ts";
 import { useOrderOfJob } from "../../../parts/order-of-job.ts";
 import { routes } from "../../../routes.ts";
 import { ButtonLink, Card, Disclosure, Note } from "../../../ui/index.ts";
 import { Agreement } from "./agreement.tsx";
-import { FailedCard } from "./failed-card.tsx";
 import { FindKeys } from "./find-keys.tsx";
 import { FirstRound } from "./first-round.tsx";
 import { ResultCard } from "./result-card.tsx";
@@ -22,6 +22,8 @@ import { LanesView } from "./watch/lanes-view.tsx";
 import { LiveCard } from "./watch/live-card.tsx";
 import { MoneyCard } from "./watch/money-card.tsx";
 import { TermsCard } from "./watch/terms-card.tsx";
+
+const FailedCard = lazy(async () => ({ default: (await import("./failed-card.tsx")).FailedCard }));
 
 /** A running or settled job, for anybody. */
 export function WatchView({ page, view }: { readonly page: PageRun; readonly view: JobView }): ReactNode {
@@ -50,7 +52,12 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
     if (end === undefined || end.outcome === "result")
       return <ResultCard record={record} page={page} view={view} program={program} />;
 
-    if (end.outcome === "failed") return <FailedCard jobId={page.first.jobId} />;
+    if (end.outcome === "failed")
+      return (
+        <Suspense>
+          <FailedCard jobId={page.first.jobId} />
+        </Suspense>
+      );
 
     return (
       <Card title={mayRepair ? "No result yet" : "No result"}>
