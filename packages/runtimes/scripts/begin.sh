@@ -17,22 +17,24 @@ apt() {
     -o Dir::State::Lists="$work/apt/lists" -o Dir::Cache="$work/apt/cache" -o Debug::NoLocking=1 "$@"
 }
 
-sources() { # DEBIAN SOURCE PACKAGES…, PACKAGE@VERSION of npm, PACKAGE==VERSION of PyPI
+sources() { # DEBIAN SOURCE PACKAGES…, PACKAGE@VERSION of npm, PACKAGE==VERSION (a wheel) or ARCHIVE.tar.gz of PyPI
   if ! sha256sum --status --check "$here/sources.sha256" 2> /dev/null; then
     mkdir -p apt/lists/partial apt/cache/archives/partial
-    echo "deb-src http://deb.debian.org/debian bookworm main" > apt/sources.list
+    echo "deb-src http://deb.debian.org/debian ${suite:-bookworm} main" > apt/sources.list
     apt update
     for source in "$@"; do
       case $source in
         *@*) npm pack --silent "$source" ;;
         *==*) pip download --quiet --no-deps --only-binary :all: "$source" ;;
-        *) apt source --download-only "$source" ;;
+        # `pip download` would compile the archive to read its metadata.
+        *.tar.gz) curl -fsSLO "$(pip index versions -vv "${source%-*}" | grep -m 1 -o "http[^ ]*/$source")" ;;
+        *) apt source --only-source --download-only "$source" ;;
       esac
     done
     sha256sum --check "$here/sources.sha256"
   fi
-  for archive in *.orig.tar.*; do
-    if [ -e "$archive" ]; then tar --extract --file "$archive"; fi
+  for archive in *.orig.tar.?z *.orig.tar.bz2; do
+    if [ -e "$archive" ]; then tar --extract --file "$archive" ${tar_options:-}; fi
   done
 }
 

@@ -28,7 +28,7 @@ const global = join(folder, "global");
 const installed = join(global, "lib", "node_modules", "quorate");
 const npm = ["--prefer-offline", "--no-audit", "--no-fund"];
 /** Disk footprint of a requester's installation. */
-const MAX_MEGABYTES = 150;
+const MAX_MEGABYTES = 170;
 let node = "";
 let cache = "";
 /** New for each test, so that none sees the settings or downloads of another. */

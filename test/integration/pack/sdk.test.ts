@@ -40,7 +40,7 @@ connect(connectOptions).then((quorate) => quorate.runJob({ program: "a.js", maxP
 
 for (const { file, libraries, maxMegabytes } of [
   { file: "slim", libraries: SDK_LIBRARIES, maxMegabytes: 80 },
-  { file: "quorate", libraries: ALL_LIBRARIES, maxMegabytes: 150 },
+  { file: "quorate", libraries: ALL_LIBRARIES, maxMegabytes: 170 },
 ]) {
   const entries = libraries
     .flatMap((name) =>

@@ -79,6 +79,54 @@ export const described: readonly Runtime[] = [
     ]
   },
   {
+    "name": "python-3.13",
+    "title": "Python",
+    "version": "3.13.5",
+    "license": "Python-2.0 AND Zlib AND bzip2-1.0.6 AND 0BSD AND MIT",
+    "endings": [
+      ".py"
+    ],
+    "program": "python-3.13.5.wasm",
+    "args": [],
+    "env": {},
+    "limits": {
+      "memoryBytes": 536870912
+    },
+    "files": {
+      "python-3.13.5.wasm": {
+        "sha256": "9e64ca584582590c4eed4f4225c4b348c12f0fc8c337ca9a204708a95bd8e69e",
+        "cid": "bafybeigabz3kf3hw7ihngmbxtwch5jsgrhhawsa6k3rx7hpy6rgoklgs24",
+        "bytes": 21358541
+      }
+    }
+  },
+  {
+    "name": "python-3.13-pandas",
+    "title": "Python with numpy and pandas",
+    "version": "3.13.5",
+    "license": "Python-2.0 AND Zlib AND bzip2-1.0.6 AND 0BSD AND BSD-3-Clause AND Apache-2.0 AND MIT",
+    "endings": [
+      ".py"
+    ],
+    "modules": [
+      "numpy",
+      "pandas"
+    ],
+    "program": "python-pandas-3.1.2.wasm",
+    "args": [],
+    "env": {},
+    "limits": {
+      "memoryBytes": 536870912
+    },
+    "files": {
+      "python-pandas-3.1.2.wasm": {
+        "sha256": "ae212163d62419e4035cd60e0a35c4cbe5cadc6c68d278d726b0df974a9f0a0c",
+        "cid": "bafybeidocm7szpkmjgygtkgo3mdkhqfi7s6cwilams3jlljayuancc3kby",
+        "bytes": 65691703
+      }
+    }
+  },
+  {
     "name": "python-pandas",
     "title": "Python with numpy and pandas",
     "version": "3.11.2",
@@ -226,6 +274,8 @@ export const locations: Readonly<Record<string, () => URL>> = {
   "python/python-start": () => new URL("../../runtimes/python/python-start.br", import.meta.url),
   "python/python-start-2": () => new URL("../../runtimes/python/python-start-2.br", import.meta.url),
   "python/python-layer-2": () => new URL("../../runtimes/python/python-layer-2.br", import.meta.url),
+  "python-3.13/python-3.13.5.wasm": () => new URL("../../runtimes/python-3.13/python-3.13.5.wasm.br", import.meta.url),
+  "python-3.13-pandas/python-pandas-3.1.2.wasm": () => new URL("../../runtimes/python-3.13-pandas/python-pandas-3.1.2.wasm.br", import.meta.url),
   "python-pandas/python-pandas-1.5.3.wasm": () => new URL("../../runtimes/python-pandas/python-pandas-1.5.3.wasm.br", import.meta.url),
   "python-pandas/python-start": () => new URL("../../runtimes/python-pandas/python-start.br", import.meta.url),
   "python-pandas/python-start-2": () => new URL("../../runtimes/python-pandas/python-start-2.br", import.meta.url),

@@ -13,6 +13,8 @@ export type KnownInterpreter = {
 
 const PYTHON = "bafybeibpdyklw5a7ufrk57yyjf2hfga5rmvuz4a5wz44exrjtcuqi7jk2y";
 const PANDAS = "bafybeihbcuuwls5kxkyhjqfdndvttrcovd3xpxdmxvx6xnpsscdjhxhl6e";
+const PYTHON_3_13 = "bafybeigabz3kf3hw7ihngmbxtwch5jsgrhhawsa6k3rx7hpy6rgoklgs24";
+const PANDAS_3_13 = "bafybeidocm7szpkmjgygtkgo3mdkhqfi7s6cwilams3jlljayuancc3kby";
 const LAYER = "bafkreie6h6cc56ushkbhgzhuaqtuccuspoinvdpbegelpphrxrtp7wgvei";
 /**
  * Python's startup script in each release: the file that its first argument names, then the files that this script
@@ -47,7 +49,7 @@ const python = (title: string, program: string, cid: string): readonly KnownInte
 
 /**
  * Every interpreter ever released. Certificates outlive releases, so entries are never removed. The list is duplicated
- * here because `@quorate/runtimes` has 20 MB that a checker doesn't need. test/integration/sdk/interpreters.test.ts
+ * here because `@quorate/runtimes` has 35 MB that a checker doesn't need. test/integration/sdk/interpreters.test.ts
  * keeps the two in sync.
  */
 export const knownInterpreters: readonly KnownInterpreter[] = [
@@ -59,4 +61,6 @@ export const knownInterpreters: readonly KnownInterpreter[] = [
   plain("SQLite 3.40.1", "sqlite-3.40.1.wasm", "bafybeiehturko4k5foixhrblp7xps5zkans4zziq7lf46ipvt5aglfejnm"),
   ...python("Python 3.11.2", "python-3.11.2.wasm", PYTHON),
   ...python("Python 3.11.2 with numpy and pandas", "python-pandas-1.5.3.wasm", PANDAS),
+  plain("Python 3.13.5", "python-3.13.5.wasm", PYTHON_3_13),
+  plain("Python 3.13.5 with numpy and pandas", "python-pandas-3.1.2.wasm", PANDAS_3_13),
 ];

@@ -6,6 +6,10 @@
 #include <Python.h>
 #include <wasi/api.h>
 
+#ifndef ENTRY_MODULE
+#define ENTRY_MODULE "_program"
+#endif
+
 extern void __wasm_call_ctors(void);
 /* Where the linker lays the first data: the stack lies below and has nothing that lasts. */
 extern char __global_base;
@@ -88,7 +92,7 @@ static void start(void)
     PyConfig_Clear(&config);
     /* Tells modules in C that the library comes without its descriptions. Scripts keep their assertions. */
     Py_OptimizeFlag = 2;
-    if (PyImport_ImportModule("_program") == NULL) {
+    if (PyImport_ImportModule(ENTRY_MODULE) == NULL) {
         PyErr_Print();
         exit(1);
     }
@@ -110,7 +114,7 @@ static void write_memory(void)
 {
     char *base = &__global_base;
     __wasi_ciovec_t parts[] = {
-        {(const uint8_t *)&base, sizeof base},
+        {(const uint8_t *)&base, sizeof(uint32_t)},
         {(const uint8_t *)base, __builtin_wasm_memory_size(0) * 65536 - (size_t)base},
     };
     __wasi_size_t written;
@@ -139,7 +143,7 @@ static int run(void)
 {
     PyObject *arguments = list(__wasi_args_sizes_get, __wasi_args_get);
     PyObject *variables = list(__wasi_environ_sizes_get, __wasi_environ_get);
-    PyObject *program = PyImport_ImportModule("_program");
+    PyObject *program = PyImport_ImportModule(ENTRY_MODULE);
     PyObject *status = PyObject_CallMethod(program, "run", "OO", arguments, variables);
     if (status == NULL) {
         PyErr_Print();
