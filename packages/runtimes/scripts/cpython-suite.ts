@@ -4,6 +4,7 @@
  *   apt-get install libpython3.11-testsuite
  *   node packages/runtimes/scripts/cpython-suite.ts /usr/lib/python3.11 [test_math …]
  *
+ * For Python 3.13, give it `cpython/Lib` of the build's folder.
  * Debian leaves out test_sqlite3 and test_tomllib: add them to a copy of that folder, from Lib/test of the source package.
  */
 import { readdirSync, readFileSync } from "node:fs";
@@ -37,7 +38,8 @@ async function runSuite(library: string, chosen: readonly string[]): Promise<voi
   const files = readLibrary(library).set(PROGRAM, readFileSync(new URL(PROGRAM, import.meta.url)));
   const all = readdirSync(join(library, "test")).flatMap((name) => /^(test_\w+)(\.py)?$/.exec(name)?.[1] ?? []);
   all.push(...ASYNCIO.map((name) => `test_asyncio.test_${name}`));
-  const runtime = await loadRuntime("python");
+  // That module is new in 3.13.
+  const runtime = await loadRuntime(files.has("cpython/_colorize.py") ? "python-3.13" : "python");
   const totals = { modules: 0, unavailable: 0, unfinished: 0, passed: 0, failed: 0, skipped: 0 };
   for (const module of chosen.length > 0 ? chosen : all) {
     const engine = newestEngine("wasi-p1");
