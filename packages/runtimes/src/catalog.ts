@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { described, locations } from "./generated/runtimes.ts";
-import { needsBackports } from "./needs-backports.ts";
+import { needsBackports } from "./legacy/needs-backports.ts";
 import type { LoadedRuntime, Runtime, RuntimeFile } from "./runtime.ts";
 import { unpackFile } from "./unpack-file.ts";
 
@@ -14,7 +14,7 @@ const defaults = runtimes.filter(({ name }) => !/\d/.test(name));
 export const languages: readonly Runtime[] = defaults.filter(({ modules }) => modules === undefined);
 
 /**
- * Finds the default interpreter for a script's file name, such as `analysis.py`.
+ * Finds the default interpreter for a script's file name, such as `analysis.py`. `chooseRuntime` also reads its header.
  *
  * @param files The script and its other files. A script that mentions a module such as `pandas` gets the larger
  *   interpreter that has it.

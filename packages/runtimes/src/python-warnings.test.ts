@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
-import { findScriptWarnings, interpretedBy, type Runtime, runtimeOf } from "./index.ts";
+import { chooseRuntime, findScriptWarnings, interpretedBy, type Runtime } from "./index.ts";
+import { toHeader } from "./testing/python-package.ts";
 
 const limits = { fuel: 1, memoryBytes: 2 ** 28, outputBytes: 1, wallTimeMs: 1 };
 
@@ -10,23 +11,15 @@ const limits = { fuel: 1, memoryBytes: 2 ** 28, outputBytes: 1, wallTimeMs: 1 };
 function warnings(script: string, data: Record<string, string> = {}, env: Record<string, string> = {}): string {
   const files = new Map(Object.entries({ "a.py": script, ...data }).map(([name, text]) => [name, utf8(text)]));
   const manifest = { version: 1, engine: newestEngine("wasi-p1"), program: "a.py", args: [], env, limits } as const;
-  const runtime = { ...(runtimeOf("a.py", files) as Runtime), contents: new Map() };
+  const runtime = { ...(chooseRuntime("a.py", files) as Runtime), contents: new Map() };
   const found = findScriptWarnings({ manifest, files });
   assert.deepEqual(findScriptWarnings(interpretedBy(runtime, { manifest, files })), found);
   return found.join("\n");
 }
 
 test("warns only about what a script or its modules use", () => {
-  for (const script of ["import numpy", "import pandas as pd", 'import numpy as np; np.arange(9, dtype="int64")'])
-    assert.equal(warnings(script), "", script);
-  assert.match(warnings("import helper", { "helper.py": "from numpy import arange\narange(9)" }), /32 bits/);
-  assert.equal(warnings("import heapq\nheapq.merge(a, b)", { "notes.txt": "pandas" }), "");
-});
-
-test("warns about dates only if the data could be misread", () => {
-  const script = 'import pandas\npandas.read_csv("a.csv", parse_dates=["day"])';
-  assert.match(warnings(script, { "a.csv": "day\n25/01/2026\n03/02/2026" }), /swap day and month/);
-  assert.equal(warnings(script, { "a.csv": "day\n01/25/2026\n03/02/2026" }), "");
+  assert.equal(warnings("import numpy, pandas  # sys.maxsize", { "notes.txt": "sys.maxsize" }), "");
+  assert.match(warnings("import helper", { "helper.py": "import matplotlib" }), /can't run here/);
 });
 
 test("tells a script that plots how to get a chart", () => {
@@ -34,27 +27,26 @@ test("tells a script that plots how to get a chart", () => {
     assert.match(warnings(script), /CSV file.*"chart"/);
 });
 
-const header = (toml: string): string => `# /// script\r\n${toml.replace(/^/gm, "# ")}\n# ///\n`;
-
 test("compares a PEP 723 header with Python's version", () => {
-  const check = (specifier: string): string => warnings(header(`requires-python = "${specifier}"`));
+  const check = (specifier: string): string => warnings(toHeader(`requires-python = "${specifier}"`));
 
-  for (const met of [">=3.9", "==3.11.*", "~=3.10", ">3.11, <4", "!=3.12.*", "<=3.11.2"]) assert.equal(check(met), "");
-  for (const unmet of [">=3.12", "==3.11", "~=3.10.0", ">=3,<3.11", "!=3.11.*", ">3.11.2"])
-    assert.match(check(unmet), /providers have Python 3\.11\.2/, unmet);
+  for (const met of [">=3.9", "==3.11.*", "~=3.10", ">3.11, <4", "!=3.12.*", "<=3.11.2", ">3.11.2"])
+    assert.equal(check(met), "");
+  for (const unmet of [">=3.14", "==3.11", "~=3.10.0", ">=3,<3.11", "!=3.*", ">3.13.5"])
+    assert.match(check(unmet), /it gets Python 3\.11\.2/, unmet);
   assert.match(check("new"), /can't be read/);
 });
 
 test("compares a header's dependencies with the built-in packages and the wheels", () => {
   const wheels = { "wheels/et_xmlfile-2.0.0-py3-none-any.whl": "" };
-  const check = (list: string): string => warnings(header(`dependencies = [\n${list}, # "x"\n]`), wheels);
+  const check = (list: string): string => warnings(toHeader(`dependencies = [\n${list}, # "x"\n]`), wheels);
 
   assert.equal(check(`"pandas[excel]<2", 'Et.XmlFile (>=2)', "tomli; python_version < '3.11'"`), "");
-  assert.match(check('"pandas>=2"'), /asks for pandas >=2, but providers have pandas 1\.5\.3/);
-  assert.match(check('"et-xmlfile<2"'), /have et-xmlfile 2\.0\.0/);
+  assert.match(check('"pandas==2.*"'), /asks for pandas ==2\.\*, but it gets pandas 1\.5\.3/);
+  assert.match(check('"et-xmlfile<2"'), /gets et-xmlfile 2\.0\.0/);
   assert.match(check(`"scipy; sys_platform != 'win32'"`), /scipy, which providers don't have/);
   assert.match(check("rich"), /dependencies can't be read/);
-  assert.equal(warnings(header('[tool.other]\ndependencies = ["rich"]')), "");
+  assert.equal(warnings(toHeader('[tool.other]\ndependencies = ["rich"]')), "");
 });
 
 test("warns that a numpy or pandas wheel isn't used", () => {
@@ -62,7 +54,8 @@ test("warns that a numpy or pandas wheel isn't used", () => {
   assert.doesNotMatch(warnings("import pandas", { "pandas_flavor-1-py3-none-any.whl": "" }), /isn't used/);
 });
 
-test("warns that sys.maxsize is small", () => {
+test("warns that sys.maxsize is small, except in the current Python", () => {
+  assert.equal(warnings(`${toHeader('requires-python = ">=3.13"')}best = sys.maxsize`), "");
   assert.match(warnings("import sys\nbest = sys.maxsize"), /only 2,147,483,647/);
   assert.match(warnings("from sys import argv, maxsize"), /only 2,147,483,647/);
   assert.equal(warnings("import functools\nfunctools.lru_cache(maxsize=2)"), "");

@@ -12,7 +12,8 @@ const PROGRAMS = /\/programs\/src\/(index|catalog|summaries|descriptions\/.+)\.t
 const VERDICT =
   /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules|tables)\/wording)\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
-const WARNINGS = /\/runtimes\/src\/(index|(python-|output-)?warnings|python\/(explain-run|header|wording))\.ts$/;
+const WARNINGS =
+  /\/runtimes\/src\/(index|(python-|output-)?warnings|python\/(explain-run|fallback|header|wording))\.ts$/;
 /** At the end of a module's id: in which language it is written. */
 const MARK = /\?language=([\w-]+)$/;
 

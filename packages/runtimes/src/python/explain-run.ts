@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import { readPythonScript } from "./script.ts";
-import { BUILT_IN, PYTHON_VERSION } from "./versions.ts";
+import { listVersions } from "./versions.ts";
 import { describeVersionError } from "./wording.ts";
 
 /** How newer syntax, names, arguments and column labels fail. */
@@ -12,13 +12,10 @@ const MISSING_PLOTS = /No module named '(matplotlib|seaborn|pylab)|matplotlib is
 /** Names a Python script's versions, such as `Python 3.11.2, pandas 1.5.3, numpy 1.24.1`. Undefined for other programs. */
 export function describeVersions(pkg: Package): string | undefined {
   const script = readPythonScript(pkg);
-  if (script === undefined) return undefined;
-
-  const libraries = script.hasPandas ? ["pandas", "numpy"].map((name) => `${name} ${BUILT_IN.get(name)}`) : [];
-  return [`Python ${PYTHON_VERSION}`, ...libraries].join(", ");
+  return script && listVersions(script.python, script.hasPandas);
 }
 
-/** A sentence that names the versions, if a script's error is of a kind that newer ones might not give. */
+/** A sentence that names the versions, if a script's error is of a kind that other ones might not give. */
 export function explainScriptError(pkg: Package, diagnostics: string): string | undefined {
   if (MISSING_PLOTS.test(diagnostics)) return undefined;
 

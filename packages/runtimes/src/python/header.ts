@@ -1,7 +1,16 @@
-// Inline script metadata, PEP 723. Tools write the author's own versions there, so a script often runs all the same.
-import type { PythonScript } from "./script.ts";
-import { BUILT_IN, PYTHON_VERSION, satisfies } from "./versions.ts";
+// Inline script metadata, PEP 723. Tools write the author's own versions there, so one that no interpreter has is no error.
+import { satisfies } from "./specifiers.ts";
+import { PYTHONS, type Python } from "./versions.ts";
 import { describeMissingPackage, describeUnmetVersion, describeUnreadableHeader } from "./wording.ts";
+
+type Script = {
+  readonly source: string;
+  readonly python: Python;
+  readonly fileNames: readonly string[];
+  readonly hasPandas: boolean;
+};
+
+type Problem = { readonly warning: string; readonly isUnmetVersion?: true };
 
 const BLOCK = /^# \/\/\/ script *\n((?:#(?: .*)?\n)*?)# \/\/\/ *$/m;
 const STRING = /"(?:[^"\\\n]|\\.)*"|'[^'\n]*'/g;
@@ -9,8 +18,6 @@ const REQUIREMENT = /^\s*([\w.-]+)\s*(?:\[[^\]]*\])?\s*\(?([^;()]*)\)?\s*(?:;(.*
 const COMPARISON = /^\s*(\w+)\s*([<>=!~]+)\s*["']([^"']*)["']\s*$/;
 
 const MARKERS: ReadonlyMap<string, string> = new Map([
-  ["python_version", PYTHON_VERSION.replace(/\.\d+$/, "")],
-  ["python_full_version", PYTHON_VERSION],
   ["implementation_name", "cpython"],
   ["os_name", "posix"],
   ["platform_system", "wasi"],
@@ -18,15 +25,26 @@ const MARKERS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Lists what a script's header asks for and the sandbox doesn't have. */
-export function findHeaderWarnings(script: PythonScript): readonly string[] {
+export function findHeaderWarnings(script: Script): readonly string[] {
+  return checkHeader(script).map(({ warning }) => warning);
+}
+
+/** Lists the Pythons with the versions that a header asks for, oldest first. Packages that aren't built in don't count. */
+export function listFittingPythons(script: Pick<Script, "source" | "hasPandas">): readonly Python[] {
+  const fits = (python: Python): boolean =>
+    !checkHeader({ ...script, python, fileNames: [] }).some(({ isUnmetVersion }) => isUnmetVersion);
+  return PYTHONS.filter(fits);
+}
+
+function checkHeader(script: Script): readonly Problem[] {
   const block = BLOCK.exec(script.source.replaceAll("\r\n", "\n"))?.[1] ?? "";
   const toml = block.replace(/^#/gm, "").replace(new RegExp(`(${STRING.source})|#.*`, "g"), "$1");
   const [topLevel = ""] = toml.split(/^ *\[/m);
 
-  const check = (key: string, findUnmet: (value: string) => readonly string[]): readonly string[] =>
-    readStrings(topLevel, key)?.flatMap(findUnmet) ?? [describeUnreadableHeader(key)];
+  const check = (key: string, findUnmet: (value: string) => readonly Problem[]): readonly Problem[] =>
+    readStrings(topLevel, key)?.flatMap(findUnmet) ?? [{ warning: describeUnreadableHeader(key) }];
   return [
-    ...check("requires-python", (specifier) => checkVersion("Python", PYTHON_VERSION, specifier)),
+    ...check("requires-python", (specifier) => checkVersion("Python", script.python.version, specifier)),
     ...check("dependencies", (requirement) => checkDependency(script, requirement)),
   ];
 }
@@ -41,33 +59,40 @@ function readStrings(toml: string, key: string): readonly string[] | undefined {
   return (value.match(STRING) ?? []).map((text) => text.slice(1, -1).replaceAll('\\"', '"'));
 }
 
-function checkDependency({ fileNames, hasPandas }: PythonScript, requirement: string): readonly string[] {
+function checkDependency({ python, fileNames, hasPandas }: Script, requirement: string): readonly Problem[] {
   const [, given, specifier = "", marker = ""] = REQUIREMENT.exec(requirement) ?? [];
-  if (given === undefined) return [describeUnreadableHeader(requirement)];
-  if (!mayApply(marker)) return [];
+  if (given === undefined) return [{ warning: describeUnreadableHeader(requirement) }];
+  if (!mayApply(marker, python)) return [];
 
   const name = normalize(given);
   const wheels = fileNames.map((file) => /([^/-]+)-([^/-]+)-[^/]*\.whl$/.exec(file) ?? []);
   const wheel = wheels.find(([, project = ""]) => normalize(project) === name);
-  const version = (hasPandas ? BUILT_IN.get(name) : undefined) ?? wheel?.[2];
+  const version = (hasPandas ? python.libraries.get(name) : undefined) ?? wheel?.[2];
   if (version !== undefined) return checkVersion(name, version, specifier.startsWith("@") ? "" : specifier.trim());
 
   const isSentAsSource = fileNames.some((file) => normalize(file.replace(/(\/.*)?\.py$/, "")) === name);
   // The interpreters have the time zone database.
-  return isSentAsSource || name === "tzdata" ? [] : [describeMissingPackage(name)];
+  return isSentAsSource || name === "tzdata" ? [] : [{ warning: describeMissingPackage(name) }];
 }
 
-function checkVersion(name: string, version: string, specifier: string): readonly string[] {
+function checkVersion(name: string, version: string, specifier: string): readonly Problem[] {
   const isMet = satisfies(version, specifier);
-  if (isMet === undefined) return [describeUnreadableHeader(`${name} ${specifier}`)];
-  return isMet ? [] : [describeUnmetVersion(`${name} ${specifier}`, `${name} ${version}`)];
+  if (isMet === undefined) return [{ warning: describeUnreadableHeader(`${name} ${specifier}`) }];
+  return isMet
+    ? []
+    : [{ warning: describeUnmetVersion(`${name} ${specifier}`, `${name} ${version}`), isUnmetVersion: true }];
 }
 
 /** False only for an environment marker that surely excludes the sandbox. */
-function mayApply(marker: string): boolean {
+function mayApply(marker: string, { version }: Python): boolean {
+  const markers = new Map([
+    ...MARKERS,
+    ["python_version", version.replace(/\.\d+$/, "")],
+    ["python_full_version", version],
+  ]);
   const mayHold = (comparison: string): boolean => {
     const [, variable = "", operator, wanted] = COMPARISON.exec(comparison) ?? [];
-    const value = MARKERS.get(variable);
+    const value = markers.get(variable);
     if (value === undefined) return true;
     return satisfies(value, `${operator}${wanted}`) ?? (value === wanted) === (operator === "==");
   };

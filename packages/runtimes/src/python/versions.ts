@@ -1,40 +1,62 @@
-/** What the interpreters contain. changes.test.ts asks them. */
-export const PYTHON_VERSION = "3.11.2";
+import { findRuntime } from "../catalog.ts";
+import type { Runtime } from "../runtime.ts";
 
-/** What the larger interpreter adds, by name on PyPI. */
-export const BUILT_IN: ReadonlyMap<string, string> = new Map([
-  ["numpy", "1.24.1"],
-  ["pandas", "1.5.3"],
-  ["python-dateutil", "2.8.2"],
-  ["pytz", "2022.7.1"],
-  ["six", "1.16.0"],
-]);
+/** A version of Python. Each has a plain interpreter, and a larger one with numpy and pandas. */
+export type Python = {
+  /** The value of the `runtime` option that chooses it. */
+  readonly name: string;
+  readonly version: string;
+  /** A `requires-python` that chooses it. */
+  readonly range: string;
+  /** What the larger interpreter adds, by name on PyPI. choose-runtime.test.ts asks the interpreters. */
+  readonly libraries: ReadonlyMap<string, string>;
+};
 
-const CLAUSE = /^(~=|===?|!=|<=?|>=?)\s*v?(\d+(?:\.\d+)*)(\.\*)?[\w.+-]*$/;
+/** What a script gets unless it chooses. Published rules hashes depend on that, so it never changes. */
+export const DEFAULT_PYTHON: Python = {
+  name: "python-3.11",
+  version: "3.11.2",
+  range: "<3.12",
+  libraries: new Map([
+    ["numpy", "1.24.1"],
+    ["pandas", "1.5.3"],
+    ["python-dateutil", "2.8.2"],
+    ["pytz", "2022.7.1"],
+    ["six", "1.16.0"],
+  ]),
+};
 
-/**
- * Whether a version meets a PEP 440 specifier, such as `>=1.5,<2`. Only release numbers are compared.
- *
- * @returns Undefined if the specifier is malformed.
- */
-export function satisfies(version: string, specifier: string): boolean | undefined {
-  const clauses = specifier.split(",").map((clause) => clause.trim());
-  const results = clauses.filter((clause) => clause !== "").map((clause) => meetsClause(version, clause));
-  return results.includes(undefined) ? undefined : !results.includes(false);
+export const CURRENT_PYTHON: Python = {
+  name: "python-3.13",
+  version: "3.13.5",
+  range: ">=3.13",
+  libraries: new Map([
+    ["numpy", "2.6.0"],
+    ["pandas", "3.1.2"],
+    ["python-dateutil", "4.0.0"],
+    ["pytz", "2026.6"],
+  ]),
+};
+
+/** Oldest first. */
+export const PYTHONS: readonly Python[] = [DEFAULT_PYTHON, CURRENT_PYTHON];
+
+/** Undefined for the interpreter of another language. */
+export function getPython({ endings, version }: Runtime): Python | undefined {
+  return PYTHONS.find((python) => python.version === version && endings.includes(".py"));
 }
 
-function meetsClause(version: string, clause: string): boolean | undefined {
-  const [, operator, release, wildcard] = CLAUSE.exec(clause) ?? [];
-  if (operator === undefined || release === undefined) return undefined;
+/** The version that a runtime's name chooses. `python` and `python-pandas` only name the language. */
+export function findNamedPython(name: string | undefined): Python | undefined {
+  return PYTHONS.find((python) => python.name === name?.replace(/-pandas$/, ""));
+}
 
-  const found = version.split(".").map((part) => Number.parseInt(part, 10) || 0);
-  const wanted = release.split(".").map(Number);
-  const compare = (length: number): number =>
-    Array.from({ length }, (_, at) => (found[at] ?? 0) - (wanted[at] ?? 0)).find((step) => step !== 0) ?? 0;
-  const order = compare(wildcard === undefined ? Math.max(found.length, wanted.length) : wanted.length);
+export function getCurrentRuntime(hasPandas: boolean): Runtime {
+  return findRuntime(hasPandas ? `${CURRENT_PYTHON.name}-pandas` : CURRENT_PYTHON.name) as Runtime;
+}
 
-  if (operator === "~=") return order >= 0 && compare(wanted.length - 1) === 0;
-  if (operator === "!=") return order !== 0;
-  if (order === 0) return operator.includes("=");
-  return operator.startsWith(order > 0 ? ">" : "<");
+/** Such as `Python 3.11.2, pandas 1.5.3, numpy 1.24.1`. */
+export function listVersions({ version, libraries }: Python, hasPandas: boolean): string {
+  const shown = hasPandas ? ["pandas", "numpy"].map((name) => `${name} ${libraries.get(name)}`) : [];
+  return [`Python ${version}`, ...shown].join(", ");
 }
