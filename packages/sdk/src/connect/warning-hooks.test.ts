@@ -26,3 +26,8 @@ test("warns about a logged Buffer that is cut off", async () => {
 test("the error for newer syntax names Python's version", async () => {
   await assert.rejects(preview("a.py", "type Row = dict"), { code: "PREVIEW_FAILED", message: /Python 3\.11\.2/ });
 });
+
+test("passes on a script's RuntimeWarning, and no other log", async () => {
+  const script = 'import warnings\nwarnings.warn("overflow", RuntimeWarning)\nwarnings.warn("old")\nprint(1)';
+  assert.match(await preview("a.py", script), /^Check the result.*: RuntimeWarning: overflow$/);
+});
