@@ -25,6 +25,7 @@ export { findMinedByNonce } from "./internal/sending/is-replaced.ts";
 export { checkRunKey } from "./internal/storage/run-store.ts";
 export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
 export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
+export { type Fallback, fitWithFallback, getChangedInterpreter, withSavedInterpreter } from "./jobs/fallback.ts";
 export {
   type FittedRun,
   findExceededLimit,

@@ -16,6 +16,7 @@ type Programs = typeof import("../../../scripts/lib/programs.ts");
 const FILES = {
   "sum.js": 'import fs from "node:fs";\nprint(fs.readFileSync("Sales 2026.csv", "utf8").trim() * 2);',
   "sum.py": '# Reads Sales 2026.csv\nimport glob\nprint(sum(int(open(name).read()) for name in glob.glob("Sales_*")))',
+  "version.py": "import pandas\nprint(pandas.__version__)",
   "Sales 2026.csv": "250\n",
   "gifts.csv": "Group,Amount,Status\nNorth,25,Paid\nNorth,400,Refunded\nSouth,35,Paid\n",
   "homes.csv": "District,Year built\nNorth,1898\nSouth,1954\nNorth,2001\n",
@@ -78,6 +79,15 @@ describe(`a market and a checker of ${LAST_RELEASE}`, () => {
         assert.partialDeepStrictEqual(await runReleased("check", file, ...flags), { verdict: "accepted" });
       }
     });
+
+  test("serve a job on the current Python, which they don't have", async () => {
+    const args = ["version.py", "--runtime", "python-3.13", "--out", "version.txt", "--yes"];
+    const { jobId } = await runToday("job", "run", ...args);
+    assert.equal(readFileSync(join(cwd, "version.txt"), "utf8"), "3.1.2\n");
+
+    await runToday("job", "certify", `${jobId}`, "--show", "result", "--out", "version.json");
+    assert.partialDeepStrictEqual(await runReleased("check", "version.json"), { verdict: "accepted" });
+  });
 
   test("answer a check, and accept its receipt", async () => {
     const statement = ["--attribute", "annual income", "--at-least", "100000"];

@@ -104,3 +104,22 @@ it("a request that 0.4.0 left unpaid is replaced by its call, and not paid for b
   await assert.rejects(quorate.resumeRun("parts"), { code: "REQUEST_EXPIRED", message: /earlier release/ });
   assert.equal((await quorate.runJob(request)).text, "first+second\n");
 });
+
+it("a job and a batch that 0.4.0 began stay on its Python, although their script's header chooses another", async (t) => {
+  const home = await temporaryFolder(t);
+  const options = { network: market.network, wallet: market.chain.account(1), home, onWarning() {} };
+  const script = '# /// script\n# requires-python = ">=3.13"\n# ///\nimport sys\nprint(sys.version_info.minor)';
+  const job = { id: "minor", program: "a.py", files: { "a.py": script }, maxPrice: "1", spares: 0 };
+  const batch = { ...job, tasks: [{}] };
+
+  const released = await (await importReleased<typeof today>("0.4.0", "packages/sdk/src/node.ts")).connect(options);
+  const { jobId } = await released.runJob(job);
+  const stop = new AbortController();
+  const stopAtOnce = { signal: stop.signal, onProgress: () => stop.abort() };
+  await assert.rejects(released.runBatch(batch, stopAtOnce), { name: "AbortError" });
+
+  const quorate = await today.connect(options);
+  assert.partialDeepStrictEqual(await quorate.runJob(job), { jobId, text: "11\n" });
+  assert.equal((await quorate.runBatch(batch)).results[0]?.text, "11\n");
+  assert.equal((await quorate.runJob({ ...job, id: "again" })).text, "13\n");
+});

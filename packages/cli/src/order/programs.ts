@@ -15,7 +15,7 @@ import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { loadPackage } from "../package/load-package.ts";
 import { getPackageWarnings, type PackageOptions } from "../package/package-options.ts";
-import { checkStartup, tryProgram } from "../package/preview.ts";
+import { checkStartup, reportVersions, tryProgram } from "../package/preview.ts";
 import { decodeResult, type InputOptions, parseInput } from "./abi-options.ts";
 import { requireJobOrders } from "./job-orders.ts";
 
@@ -88,6 +88,9 @@ async function loadOrderProgram(
   // Each order brings its own input, so no preview shows what the program opens.
   const pkg = await loadPackage(path, chosen, context.home, false, { preview: false });
   for (const text of getPackageWarnings(pkg)) context.output.warn(text);
+  // The program's ID mustn't depend on an input, so nothing falls back.
+  reportVersions({ pkg, warning: pkg.fallback?.warning }, context.output);
+
   const { manifest, files } = withAbiHelpers(pkg);
   const large = (options.shared ?? []).map((name) => {
     const bytes = files.get(name);

@@ -2,7 +2,8 @@ import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs";
 import type { FetchedOrigin } from "@quorate/sdk";
-import { getAutoLimits } from "@quorate/sdk/internal";
+import { type Fallback, getAutoLimits } from "@quorate/sdk/internal";
+import { loadFallback } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/node";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
@@ -15,8 +16,11 @@ import { type Inputs, loadAndTrack } from "./track-inputs.ts";
 
 export type { LoadedProgram as ReadyPackage } from "@quorate/sdk/node";
 
-/** A program, and which of its limits the user left open. */
-export type LoadedPackage = LoadedProgram & { readonly autoLimits: AutoLimits };
+/** A program, and what the user left open: some limits, and maybe the interpreter. */
+export type LoadedPackage = LoadedProgram & {
+  readonly autoLimits: AutoLimits;
+  readonly fallback?: Fallback | undefined;
+};
 
 /** Package options, including those for ready programs. */
 export type ProgramOptions = PackageOptions &
@@ -115,5 +119,6 @@ async function loadFile(
   };
 
   const pkg = await (onInputs ? loadAndTrack(source, loading, onInputs) : loadProgram(source, loading));
-  return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits) };
+  const fallback = await loadFallback(pkg, source.runtime, FLAG_SPELLING);
+  return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits), fallback };
 }

@@ -13,14 +13,16 @@ import {
   shellWord,
 } from "@quorate/core";
 import { isFolder, toPackageName } from "@quorate/core/node";
-import { explainScriptError } from "@quorate/runtimes";
+import { describeVersions, explainScriptError } from "@quorate/runtimes";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import {
+  type Fallback,
   type FitPackage,
   type FittedRun,
   findExceededLimit,
   fitLimits,
+  fitWithFallback,
   isSameLimits,
   requireOutput,
 } from "@quorate/sdk/internal";
@@ -118,7 +120,7 @@ type GoodResult = Extract<RunResult, { kind: "ok" }>;
 type GoodRun = { readonly pkg: Package; readonly result: GoodResult };
 
 /** A package whose `autoLimits` may be raised. */
-type UnsizedPackage = Package & { readonly autoLimits: AutoLimits };
+type UnsizedPackage = Package & { readonly autoLimits: AutoLimits; readonly fallback?: Fallback | undefined };
 
 /**
  * Like {@link tryProgram}, and raises the limits that the user left open as far as the program needs.
@@ -161,11 +163,13 @@ export async function requireResult(
 }
 
 async function runWithAutoLimits(
-  { manifest, files, autoLimits, tables }: UnsizedPackage & Pick<LoadedProgram, "tables">,
+  { manifest, files, autoLimits, fallback, tables }: UnsizedPackage & Pick<LoadedProgram, "tables">,
   { signal, output }: PreviewContext,
   run: typeof preview,
   fit: FitPackage = (onRaise) =>
-    fitLimits({ manifest, files }, autoLimits, { run: (pkg) => run(pkg, signal), onRaise }),
+    fitWithFallback({ manifest, files }, { autoLimits, fallback, isBatch: false }, (given, auto) =>
+      fitLimits(given, auto, { run: (pkg) => run(pkg, signal), onRaise }),
+    ),
 ): Promise<FittedRun> {
   const onRaise = (limits: RunLimits): void =>
     output.progress(`it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`);
@@ -175,10 +179,18 @@ async function runWithAutoLimits(
   const timer = "wallTimeMs" in autoLimits ? setTimeout(onLongRun, LONG_RUN_MS) : undefined;
   try {
     const fitted = await fit(onRaise);
+    reportVersions(fitted, output);
     return { ...fitted, result: await withFileLines(fitted.result, tables) };
   } finally {
     clearTimeout(timer);
   }
+}
+
+/** Names the versions that a script gets, with any warning about them. */
+export function reportVersions({ pkg, warning }: Omit<FittedRun, "result">, output: PreviewContext["output"]): void {
+  const versions = describeVersions(pkg);
+  if (versions !== undefined) output.step(`it runs on ${versions}`);
+  if (warning !== undefined) output.warn(warning);
 }
 
 /** Says which limits were raised, and whether the program still ran into one. */

@@ -4,5 +4,8 @@ import { languages } from "@quorate/runtimes";
 import { runtimeNames } from "./runtime-names.ts";
 
 test("the help names every language", () => {
-  assert.equal(runtimeNames, [...languages.map(({ name }) => name), "js or wasi"].join(", "));
+  assert.equal(
+    runtimeNames,
+    [...languages.map(({ name }) => name), "python-3.11", "python-3.13", "js or wasi"].join(", "),
+  );
 });

@@ -1,15 +1,17 @@
 // How the command line uses a connection. None of this is public.
 import type { BatchOptions } from "../jobs/batch/types.ts";
-import type { BatchDraft, PrepareHooks } from "../jobs/prepare/types.ts";
+import type { BatchDraft, JobDraft, PrepareHooks } from "../jobs/prepare/types.ts";
 import type { SeriesOptions, SeriesOutput } from "../jobs/series/run-series.ts";
-import type { Run, RunOptions, RunOutput, RunParameters } from "../jobs/types.ts";
+import type { Run, RunOptions, RunOutput } from "../jobs/types.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import type { BatchResult } from "./batch.ts";
 import type { BatchRequest, JobRequest, SeriesRequest, WithTables } from "./job-request.ts";
 import type { Notes } from "./run-notes.ts";
 
 /** A program with its data, and what its loader knows about it. */
-export type LoadedWork = Pick<RunParameters, "autoLimits" | "snapshot" | "localRun"> & { readonly pkg: LoadedProgram };
+export type LoadedWork = Pick<JobDraft, "autoLimits" | "fallback" | "snapshot" | "localRun"> & {
+  readonly pkg: LoadedProgram;
+};
 
 /** A front end's own loader and prompts. */
 export type FrontEnd = PrepareHooks & {

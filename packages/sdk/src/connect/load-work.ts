@@ -6,7 +6,7 @@ import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import { loadProgram } from "../load/load-program.ts";
-import { findSandboxWarnings } from "../load/package-files.ts";
+import { findSandboxWarnings, loadFallback } from "../load/package-files.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
@@ -41,7 +41,10 @@ export async function loadWork(
   });
   for (const warning of await findWarnings(pkg, "tasks" in request)) warn(warning);
 
-  return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), snapshot: fetched?.snapshot };
+  const fallback = await loadFallback(pkg, request.runtime);
+  if (request.localRun === false && fallback?.warning !== undefined) warn(fallback.warning);
+
+  return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), fallback, snapshot: fetched?.snapshot };
 }
 
 export function describeTables({ tables = [] }: LoadedProgram): TableReading[] {

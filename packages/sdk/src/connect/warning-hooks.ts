@@ -10,6 +10,8 @@ export function createWarningHooks(warn: (message: string) => void, tables?: rea
   return {
     async showPreview(pkg, fit) {
       const fitted = await fit();
+      if (fitted.warning !== undefined) warn(fitted.warning);
+
       const result = await withFileLines(fitted.result, tables);
       for (const warning of await findRunWarnings(pkg, result)) warn(warning);
       if (result.kind !== "failed") return;
@@ -21,6 +23,7 @@ export function createWarningHooks(warn: (message: string) => void, tables?: rea
 
     async showTrial(_tasks, run) {
       const trial = await run();
+      if (trial.warning !== undefined) warn(trial.warning);
       warnAboutTrial(trial, warn);
       for (const warning of await findRunWarnings(trial.pkg, trial.result)) warn(warning);
 

@@ -23,7 +23,12 @@ const LIMIT_BY_CAUSE: Readonly<Partial<Record<FailureCause, keyof RunLimits>>> =
 };
 
 /** A package with its final limits, and how it ends with them. */
-export type FittedRun = { readonly pkg: Package; readonly result: RunResult };
+export type FittedRun = {
+  readonly pkg: Package;
+  readonly result: RunResult;
+  /** What a run on a second interpreter showed. */
+  readonly warning?: string | undefined;
+};
 
 /** Options of {@link fitLimits}. */
 export type FitLimitsOptions = {

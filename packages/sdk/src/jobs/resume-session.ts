@@ -26,7 +26,7 @@ export async function repeatSession(
 ): Promise<JobSession> {
   await applyLaterCall(client, saved, draft, call);
 
-  const local = pkg && { package: pkg, result: typeof draft.localRun === "object" ? draft.localRun : undefined };
+  const local = pkg && (await toLocalState(saved, draft, pkg));
   const verify = call.verify ?? ((await needsLocalRun(client, saved, draft)) || undefined);
   return await resumeSession(client, saved, local ?? {}, { ...call, verify });
 }
@@ -57,6 +57,18 @@ export async function resumeSession(
   const local = isSameVersion ? { package: withLimits(pkg, limits) } : {};
   const verify = call.verify ?? (hasLocalResult(given) && localVote === undefined);
   return createJobSession(client, { ...job, local }, { ...call, verify });
+}
+
+/** A run that its preview moved to another interpreter can only be checked on that one. */
+async function toLocalState(
+  { interpreter }: RunState,
+  { fallback, localRun }: JobCall,
+  pkg: Package,
+): Promise<LocalState> {
+  if (interpreter === undefined) return { package: pkg, result: typeof localRun === "object" ? localRun : undefined };
+
+  const moved = await fallback?.apply(pkg);
+  return moved?.manifest.program === interpreter ? { package: moved } : {};
 }
 
 /** Whether this call asks for a local run that the call which paid went without. */

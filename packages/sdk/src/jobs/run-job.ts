@@ -13,6 +13,7 @@ import { hasPackage, identifyDraft } from "./engine/match-run.ts";
 import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
 import { loadState, toRun } from "./engine/saved-state.ts";
 import type { RunState } from "./engine/state.ts";
+import { getChangedInterpreter } from "./fallback.ts";
 import { finishJob } from "./finish-job.ts";
 import { isSameLimits } from "./fit-limits.ts";
 import { adoptJob, createJobSession, isNew, type JobSession } from "./job-session.ts";
@@ -158,7 +159,8 @@ async function withJob<T>(
     const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
     const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
     const isRaised = !isSameLimits(plan.pkg.manifest.limits, pkg.manifest.limits);
-    const prepared = isRaised ? await context.makePackage(plan.pkg) : given;
+    const interpreter = getChangedInterpreter(pkg, plan.pkg);
+    const prepared = isRaised || interpreter !== undefined ? await context.makePackage(plan.pkg) : given;
 
     if (saved !== undefined && status !== undefined) {
       // It may have been canceled during the preparation.
@@ -172,6 +174,7 @@ async function withJob<T>(
       key,
       fingerprint: identifyDraft(client, packaged).fingerprints[0],
       callHash,
+      interpreter,
       createdAt: context.clock.now(),
       secondPanel: terms.secondPanel,
       maxTotal: terms.maxTotal,

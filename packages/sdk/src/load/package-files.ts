@@ -8,11 +8,13 @@ import {
   shellWord,
 } from "@quorate/core";
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
+import type { Fallback } from "../jobs/fallback.ts";
 import { resolveLimits } from "../jobs/limits.ts";
 import { cacheFolder } from "./cache-folder.ts";
 import type { SpacedNames } from "./file-names.ts";
 import { type ProgramFiles, readFiles } from "./read-files.ts";
-import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import type { LoadContext, LoadedProgram, OptionSpelling, ProgramSource } from "./types.ts";
 
 type Runtimes = typeof import("@quorate/runtimes");
 
@@ -41,6 +43,20 @@ export async function importRuntimes(): Promise<Runtimes | undefined> {
 /** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
 export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {
   return (await importRuntimes())?.cautionsOf(pkg) ?? [];
+}
+
+/** The newer interpreter that a preview tries, for a script that chooses none by `runtime` or its header. */
+export async function loadFallback(
+  pkg: Package,
+  runtime: ProgramSource["runtime"],
+  spelling: OptionSpelling = SOURCE_SPELLING,
+): Promise<Fallback | undefined> {
+  const runtimes = await importRuntimes();
+  return runtimes?.findFallback(pkg, {
+    runtime,
+    load: ({ name }) => runtimes.loadRuntime(name, cacheFolder()),
+    spellOption: (name) => spelling.option("runtime", name),
+  });
 }
 
 /**
@@ -91,18 +107,17 @@ async function loadInterpreter(
     );
   }
 
-  const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
-  const ending = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
-  // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its
-  // extension.
-  const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
-  const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
+  const { chooseRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
+  const wanted = runtime ?? runtimeOf(program)?.name ?? "";
+  // Releases had one version of Python, whatever a script's header said.
+  const isReleasedPython = released !== undefined && /^python\D*$/.test(wanted);
+  const found = chooseRuntime(programName, files, isReleasedPython ? "python-3.11" : wanted);
   if (found !== undefined) {
     const name = released?.hasBackports === false ? (found.extends ?? found.name) : found.name;
     return { interpretedBy, interpreter: await loadRuntime(name, cacheFolder()) };
   }
 
-  const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "js or wasi"].join(", ")}`;
+  const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "python-3.11", "python-3.13", "js or wasi"].join(", ")}`;
   throw new FatalError(
     "USAGE_RUNTIME",
     runtime === undefined

@@ -52,13 +52,13 @@ export async function previewOwn(
 }
 
 /** A worker thread can have as much stack as a provider's process, and can be terminated. */
-async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
+async function inThread({ manifest, files }: Package, signal: AbortSignal): Promise<RunResult> {
   const entry = new URL("./preview-thread.ts", import.meta.url);
-  const { engine, limits } = pkg.manifest;
+  const { engine, limits } = manifest;
   const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
   const resourceLimits = { stackSizeMb, codeRangeSizeMb: THREAD_CODE_MIB };
   // The caller's own flags, such as --input-type, may be invalid for a thread.
-  const thread = new Worker(entry, { workerData: pkg, execArgv: [], resourceLimits });
+  const thread = new Worker(entry, { workerData: { manifest, files }, execArgv: [], resourceLimits });
   const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
   const overdue = AbortSignal.timeout(elapsedMs);
   const cpuBefore = process.cpuUsage();

@@ -8,6 +8,7 @@ export const SOURCE_SPELLING: OptionSpelling = {
   option(name, value) {
     const isTopLevel = TOP_LEVEL.includes(name);
     if (value === undefined) return isTopLevel ? name : `table.${name}`;
+    if (name === "runtime") return `runtime: ${JSON.stringify(value)}`;
     if (name === "settings") return `settings: ${JSON.stringify(Object.fromEntries([value.split("=")]))}`;
     return isTopLevel ? `${name}: ${JSON.stringify([value])}` : `table: ${JSON.stringify({ [name]: value })}`;
   },

@@ -28,7 +28,7 @@ export type ProgramSource = {
   readonly args?: readonly string[] | undefined;
   /** The program's environment variables. */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Such as `python`, `js` or `wasi`. Default: by the program's extension. */
+  /** Such as `python-3.13`, `python`, `js` or `wasi`. Default: by the program's extension and its PEP 723 header. */
   readonly runtime?: string | undefined;
   /** Any of `wallTimeMs`, `memoryBytes`, `outputBytes` and `fuel`. A limit that you set is never raised. */
   readonly limits?: LimitOptions | undefined;

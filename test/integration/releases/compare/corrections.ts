@@ -47,6 +47,11 @@ function usesStreams({ source }: Call): boolean {
 /** The first one that covers a call counts. */
 export const CORRECTIONS: readonly Correction[] = [
   {
+    row: "ran on Python 3.11 whatever its header asked for",
+    wrongIn: ["0.3.0", "0.4.0"],
+    covers: (call) => hasCode(call, /^# \/\/\/ script\n# .*(python = ">=3\.1[23]|pandas>=[23])/m),
+  },
+  {
     row: "could be dropped as a total",
     wrongIn: ["0.3.0", "0.4.0"],
     covers: ({ origin }) => origin === "variation: masked name",

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadProgram } from "@quorate/sdk/node";
 import type { Tasks } from "@quorate/sdk/tasks";
+import { type Inputs, loadAndTrack } from "../../package/track-inputs.ts";
 import { identifyWork } from "./identify-work.ts";
 
 async function toCommand({ loadsAs = "print(1)", inputsHash = "same", task = "Ada", suffix = "" }) {
@@ -18,4 +19,20 @@ test("a folder's batch stays with its command after the loader has changed, and 
 
   for (const changes of [{ loadsAs: "print(2)", inputsHash: "other" }, { task: "Ben" }, { suffix: "/" }])
     assert.notEqual((await identifyWork(await toCommand(changes), saved, assert.fail)).work, saved.work);
+});
+
+test("a batch that a release began keeps its interpreter, although its script's header now chooses another", async () => {
+  const source = { program: "a.py", files: { "a.py": '# /// script\n# requires-python = ">=3.13"\n# ///\n' } };
+  const command = await toCommand({});
+  const older = await loadProgram({ ...source, runtime: "python-3.11" });
+  const begun = await identifyWork({ ...command, pkg: older, inputs: {} }, undefined, assert.fail);
+
+  const inputs: Inputs = {};
+  const pkg = await loadAndTrack(source, {}, (found) => Object.assign(inputs, found));
+  assert.equal(pkg.manifest.program, "python-3.13.5.wasm");
+
+  const resumed = await identifyWork({ ...command, pkg, inputs }, begun, () => {});
+  const again = await identifyWork({ ...command, pkg, inputs }, resumed, () => {});
+  for (const { work, released } of [resumed, again])
+    assert.deepEqual([work, released?.manifest], [begun.work, older.manifest]);
 });

@@ -16,23 +16,28 @@ type Command = {
   readonly suffix: string;
 };
 
-/** Identifies a command's batch. If the same command began the folder's batch, that keeps its hash. */
+/**
+ * Identifies a command's batch. If the same command began the folder's batch, that keeps its hash.
+ *
+ * @returns With `released`, the package for its remaining jobs, if a release began it on another interpreter.
+ */
 export async function identifyWork(
   { pkg, work, inputs, suffix }: Command,
   saved: Identity | undefined,
   warn: (message: string) => void,
-): Promise<Identity> {
+): Promise<Identity & { readonly released?: Package }> {
   const call = inputs.inputsHash && hashWithTasks(inputs.inputsHash, work) + suffix;
   const own = hashWork(pkg, work) + suffix;
   if (saved === undefined || saved.work === own) return { work: own, call };
 
-  const released = saved.call === undefined ? await inputs.loadReleased?.() : undefined;
-  const isFromRelease = released?.some((each) => hashWork(each.pkg, work) + suffix === saved.work) === true;
   const isSameCall = call !== undefined && call === saved.call;
-  if (!isSameCall && !isFromRelease) return { work: own, call };
+  const candidates = saved.call === undefined || isSameCall ? await inputs.loadReleased?.() : undefined;
+  const released = candidates?.find((each) => hashWork(each.pkg, work) + suffix === saved.work)?.pkg;
+  if (!isSameCall && released === undefined) return { work: own, call };
 
   warn(CHANGED_READING);
-  return { work: saved.work, call };
+  const hasOtherInterpreter = released !== undefined && released.manifest.program !== pkg.manifest.program;
+  return { work: saved.work, call, ...(hasOtherInterpreter && { released }) };
 }
 
 /** Hashes the program, data and tasks, to recognize the same run later. */

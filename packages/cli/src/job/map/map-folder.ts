@@ -34,6 +34,8 @@ export type MapState = MarketDomain & {
   readonly pricing?: MapPricing | undefined;
   /** A job's limits, if the preview raised them. */
   readonly limits?: RunLimits | undefined;
+  /** The file that its jobs start, if the preview chose another interpreter. */
+  readonly interpreter?: string | undefined;
   readonly perJob: number;
   /** Keyed by job number. */
   readonly jobs: ReadonlyMap<number, Hex>;
@@ -62,6 +64,7 @@ const stateSchema = z.strictObject({
   token: addressSetting.optional(),
   pricing: z.strictObject({ price: z.string().regex(/^\d+$/), isCapped: z.boolean() }).optional(),
   limits: z.record(z.enum(["fuel", "memoryBytes", "outputBytes", "wallTimeMs"]), z.int().positive()).optional(),
+  interpreter: z.string().optional(),
   perJob: z.int().positive(),
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
   only: z.array(z.int().min(0)).optional(),
@@ -141,7 +144,7 @@ export function readMap(
 
   return {
     ...own,
-    ...omitUndefined({ pricing: state.pricing, limits: state.limits }),
+    ...omitUndefined({ pricing: state.pricing, limits: state.limits, interpreter: state.interpreter }),
     perJob,
     only,
     ...omitUndefined({ id, leftOut, lost }),

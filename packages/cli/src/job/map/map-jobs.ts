@@ -2,9 +2,17 @@
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { Package } from "@quorate/core";
 import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
-import { isSameLimits, MAX_LABEL, type RunPlan, withLimits } from "@quorate/sdk/internal";
+import {
+  getChangedInterpreter,
+  isSameLimits,
+  MAX_LABEL,
+  type RunPlan,
+  withLimits,
+  withSavedInterpreter,
+} from "@quorate/sdk/internal";
 import type { FrontEnd, WithFrontEnd } from "@quorate/sdk/internal/node";
 import {
   type BatchOptions,
@@ -22,6 +30,7 @@ import type { Context } from "../../framework/context.ts";
 import { Interrupted } from "../../framework/exit-codes.ts";
 import { parseInteger } from "../../input/units.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
+import { reportVersions } from "../../package/preview.ts";
 import { connectForJobs } from "../client.ts";
 import { explainCap, getDefaultCap } from "../request/default-cap.ts";
 import { confirm, type OpenOptions, parseWait, requireYes } from "../request/panel.ts";
@@ -155,9 +164,10 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
   const { options, pkg, token, identity, wanted, isRetry } = map;
   const maxPerJob = options.perJob === undefined ? undefined : parseInteger(options.perJob, "--per-job", 1, MAX_TASKS);
   warnAboutRepeats(context, request.tasks as readonly MapTask[]);
+  if (options.preview === false) reportVersions({ pkg, warning: pkg.fallback?.warning }, context.output);
 
   return {
-    load: async () => ({ pkg, autoLimits: pkg.autoLimits }),
+    load: async () => ({ pkg, autoLimits: pkg.autoLimits, fallback: pkg.fallback }),
     batch: { fingerprint: identity.work, maxPerJob },
     async showTrial(tasks, run) {
       context.output.progress(`running ${pluralize(tasks, "task")} here first`);
@@ -173,6 +183,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
         ...identity,
         pricing: { price: String(plan.options.priceCeiling), isCapped },
         limits: isSameLimits(limits, pkg.manifest.limits) ? undefined : limits,
+        interpreter: getChangedInterpreter(pkg, plan.pkg),
         perJob: plan.perJob as number,
         jobs: new Map(),
         only: isRetry ? wanted : undefined,
@@ -184,11 +195,16 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
 
 /** The folder has a copy of the progress, for a batch that the run store lacks. */
 function continueBatch({ pkg }: MapRun, saved: MapState): FrontEnd {
-  const { id, work: fingerprint, jobs, limits = {}, leftOut = {}, lost = "0" } = saved;
+  const { id, work: fingerprint, jobs, leftOut = {}, lost = "0" } = saved;
   const hasBegun = id === undefined || jobs.size > 0 || lost !== "0";
   const earlier = hasBegun ? { jobs: Object.fromEntries(jobs), leftOut, lost: BigInt(lost) } : undefined;
 
-  return { load: async () => ({ pkg: withLimits(pkg, limits) }), batch: { fingerprint, earlier } };
+  return { load: async () => ({ pkg: await applyPreview(pkg, saved) }), batch: { fingerprint, earlier } };
+}
+
+/** A batch's package with the interpreter and the limits that its preview chose. */
+export async function applyPreview(pkg: MapRun["pkg"], { interpreter, limits }: MapState): Promise<Package> {
+  return withLimits(await withSavedInterpreter(pkg, interpreter, pkg.fallback), limits ?? {});
 }
 
 /** Shows what a new batch costs, and asks for confirmation. */

@@ -1,8 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
-import { describeVersions } from "@quorate/runtimes";
-import { withLimits } from "@quorate/sdk/internal";
 import type { BatchOutput } from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
 import { describeGuessedLines } from "@quorate/tables";
@@ -35,7 +33,7 @@ import {
   saveTaskResult,
   writeMap,
 } from "./map-folder.ts";
-import { type MapCommand, type MapOptions, runJobs } from "./map-jobs.ts";
+import { applyPreview, type MapCommand, type MapOptions, runJobs } from "./map-jobs.ts";
 import { checkTaskTables } from "./task-tables.ts";
 import { explainFailures, pluralize } from "./task-trial.ts";
 import { findFiles, readTasks } from "./tasks.ts";
@@ -50,7 +48,7 @@ const MAX_WALL_TIME_S = 600;
  */
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   const options = findFiles(typed);
-  const { work, pkg, programId, inputs } = await loadWork(context, program, options);
+  const { work, pkg: loaded, programId, inputs } = await loadWork(context, program, options);
   const token = await chooseToken(context, options.token);
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
@@ -64,9 +62,12 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     const { chainId, market } = context.network().network;
     // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
     const suffix = isRetry ? `/${options.perJob ?? ""}` : "";
-    const hashes = await identifyWork({ pkg, work, inputs, suffix }, readWorkHashes(folder), (text) =>
-      context.output.warn(text),
+    const { released, ...hashes } = await identifyWork(
+      { pkg: loaded, work, inputs, suffix },
+      readWorkHashes(folder),
+      (text) => context.output.warn(text),
     );
+    const pkg = { ...loaded, ...released };
     const identity = { chainId, market, token: token.address, programId, ...hashes };
     const map = { options, work, pkg, token, folder, identity, sampleRate, isInteractive, isRetry };
     await runMap(context, program, map, () => saveLatest(context.home, program, typed));
@@ -108,8 +109,6 @@ async function loadWork(
   const given = { ...timed, origins, ...(setsArguments && { arg: work.args }) };
   const { pkg, inputs } = await loadWithInputs(context, pinned, given, false, work.tasks);
   for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
-  const versions = describeVersions(pkg);
-  if (versions !== undefined) output.step(`it runs on ${versions}`);
   return { work, pkg, programId, inputs };
 }
 
@@ -135,7 +134,7 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
     output.step(`continuing with ${pluralize(saved.jobs.size, "job")} of an earlier run`);
   const { batch, state } = await runJobs(context, { ...map, program, wanted, remember }, saved);
   const problems = await Promise.all(batch.problems.map((problem) => explainProblem(context, problem, map.token)));
-  const { perJob, limits = {} } = state;
+  const { perJob } = state;
 
   // Only checked results are kept, because --retry relies on them.
   const kept = readTaskResults(folder, work);
@@ -155,7 +154,8 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
   );
   writeMap(folder, { ...(readMap(folder, identity, isRetry) as MapState), isCollected });
 
-  await reportBatch(context, map, { batch, problems, sized: withLimits(pkg, limits), wanted, results });
+  const sized = await applyPreview(pkg, state);
+  await reportBatch(context, map, { batch, problems, sized, wanted, results });
 }
 
 /** Writes the results table, and says what was paid and what's left to do. */

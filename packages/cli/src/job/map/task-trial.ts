@@ -4,7 +4,14 @@ import type { MapTask } from "@quorate/sdk";
 import { buildTrialPackage, EMPTY_RESULT, type TaskTrial } from "@quorate/sdk/internal";
 import { findFailureReasons, type Tasks } from "@quorate/sdk/tasks";
 import type { Context } from "../../framework/context.ts";
-import { findNeededLimits, preview, reportLimits, requireGood, withAdvice } from "../../package/preview.ts";
+import {
+  findNeededLimits,
+  preview,
+  reportLimits,
+  reportVersions,
+  requireGood,
+  withAdvice,
+} from "../../package/preview.ts";
 
 /** What to do about a task that reached a limit. */
 const LIMITS: Readonly<Record<string, string>> = {
@@ -46,6 +53,7 @@ export async function showTrial(
 ): Promise<void> {
   const { output } = context;
   const { pkg } = trial;
+  reportVersions(trial, output);
   await requireGood({ ...trial, pkg: buildTrialPackage(pkg, work.tasks.slice(0, 1)) }, {}, context);
   reportLimits(unsized, trial, context);
 

@@ -1,6 +1,5 @@
 // Turns the flags of `job run`, `job request` and `job repeat` into the request that a connection takes.
 import type { Package } from "@quorate/core";
-import { describeVersions } from "@quorate/runtimes";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { identifyProgram } from "@quorate/sdk/certificates";
 import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
@@ -12,7 +11,14 @@ import type { Context } from "../../framework/context.ts";
 import { loadWithInputs } from "../../package/confirm-mapping.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
-import { checkStartup, getShortResult, getStartupWarning, preview, requireResult } from "../../package/preview.ts";
+import {
+  checkStartup,
+  getShortResult,
+  getStartupWarning,
+  preview,
+  reportVersions,
+  requireResult,
+} from "../../package/preview.ts";
 import type { Inputs } from "../../package/track-inputs.ts";
 import { requireDestination } from "../result/save-result.ts";
 import { checkDrawOptions, toDrawRequest } from "./draw.ts";
@@ -43,12 +49,11 @@ export async function loadJob(context: Context, program: string, options: Reques
   if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);
-  const versions = describeVersions(pkg);
-  if (versions !== undefined) output.step(`it runs on ${versions}`);
 
-  const work = { pkg, autoLimits: pkg.autoLimits, snapshot };
+  const work = { pkg, autoLimits: pkg.autoLimits, fallback: pkg.fallback, snapshot };
   if (options.preview === true || pkg.isRehearsal) return { program, options, inputs, work };
 
+  reportVersions({ pkg, warning: pkg.fallback?.warning }, output);
   const seen = await checkStartup(pkg, signal);
   const failure = getStartupWarning(pkg, seen);
   if (failure !== undefined) output.warn(failure);

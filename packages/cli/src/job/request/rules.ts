@@ -3,17 +3,22 @@ import { basename, extname, normalize } from "node:path";
 import { FatalError, isSpacedFileName } from "@quorate/core";
 import { isPattern } from "@quorate/core/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
-import { type AnnouncedDraw, hashRules } from "@quorate/sdk/certificates";
+import { describeVersions } from "@quorate/runtimes";
+import { type AnnouncedDraw, hashRules, identifyProgram } from "@quorate/sdk/certificates";
 import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
 import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";
-import { loadPackage, type ProgramOptions, type ReadyPackage } from "../../package/load-package.ts";
+import { type LoadedPackage, loadPackage, type ProgramOptions } from "../../package/load-package.ts";
 import { createNamePreview } from "../../package/preview.ts";
 import { checkDrawOptions } from "./draw.ts";
 
 type RulesOptions = ProgramOptions & { readonly announce?: string };
 
 const WORKBOOK = /\.(xlsx|ods)$/i;
+
+const UNCHOSEN_VERSION =
+  "The script chooses no version of Python, so this hash is for the older one. If it fails there, its job gets the " +
+  "newer one and won't match. Choose before you publish the hash.";
 
 /** `quorate job rules`: prints the hash that an organizer publishes before a job. */
 export async function showRules(context: Context, program: string, options: RulesOptions): Promise<void> {
@@ -43,10 +48,14 @@ export async function showRules(context: Context, program: string, options: Rule
     );
   }
 
+  const language = describeLanguage(pkg);
+  if (pkg.fallback !== undefined) context.output.warn(`${UNCHOSEN_VERSION}\n${pkg.fallback.advice}`);
+
   const data = dataFiles.length === 0 ? "the data" : `the content of ${dataFiles.join(", ")}`;
-  context.output.result({ rules: hash, dataFiles, runnableData, draw }, [
+  context.output.result({ rules: hash, dataFiles, runnableData, draw, language }, [
     hash,
     `It covers everything that can change the result, except ${data}${pkg.isRehearsal ? " and the seed" : ""}.`,
+    ...(language === undefined ? [] : [`It requires that the program runs as ${language}.`]),
     ...(draw === undefined ? [] : [`It names the draw "${draw.name}" by ${draw.requester} on chain ${draw.chainId}.`]),
     ...(draw === undefined && pkg.isRehearsal
       ? ["To cover the draw's name and account too, add --announce NAME."]
@@ -57,6 +66,11 @@ export async function showRules(context: Context, program: string, options: Rule
     "Publish it with this command before the job runs. Readers then check the certificate with",
     `  quorate check FILE --rules ${hash}${draw === undefined ? "" : " --not-before TIME"}`,
   ]);
+}
+
+function describeLanguage(pkg: LoadedPackage): string | undefined {
+  const program = identifyProgram(pkg);
+  return program.kind === "custom" ? (describeVersions(pkg) ?? program.language) : undefined;
 }
 
 function describeTables(ready: Program | undefined, options: RulesOptions): readonly string[] {
@@ -89,8 +103,8 @@ function describeRunnable(files: readonly string[]): string {
 }
 
 /** A placeholder is already converted, so the options for workbooks only apply if a real one remains. */
-async function loadInputs(program: string, inputs: ProgramOptions, context: Context): Promise<ReadyPackage> {
-  const load = (options: ProgramOptions): Promise<ReadyPackage> =>
+async function loadInputs(program: string, inputs: ProgramOptions, context: Context): Promise<LoadedPackage> {
+  const load = (options: ProgramOptions): Promise<LoadedPackage> =>
     loadPackage(program, options, context.home, true, { preview: createNamePreview(context) });
 
   const hasPlaceholders = Object.keys(inputs.files ?? {}).length > 0;

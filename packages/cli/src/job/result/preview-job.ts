@@ -1,5 +1,4 @@
 import { type Package, readProgramResult } from "@quorate/core";
-import { describeVersions } from "@quorate/runtimes";
 import { EMPTY_RESULT, isSameLimits } from "@quorate/sdk/internal";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
@@ -25,8 +24,6 @@ export async function previewJob(
   if (pkg.isRehearsal) {
     out.warn("This preview's winners don't count. The real seed comes after the list is locked.");
   }
-  const versions = describeVersions(pkg);
-  if (versions !== undefined) out.step(`it runs on ${versions}`);
   out.progress(`running ${program} here`);
   const defaultCost = describeCost(context, pkg);
   const sized = await sizeProgram(pkg, context);

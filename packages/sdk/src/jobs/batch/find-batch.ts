@@ -1,3 +1,4 @@
+import type { Package } from "@quorate/core";
 import { toPackage } from "../../internal/encode-files.ts";
 import { toPreviousVersion } from "../../legacy/previous-version.ts";
 import type { JobClient } from "../client.ts";
@@ -16,7 +17,16 @@ export async function withEarlierBatch(client: JobClient, draft: BatchDraft): Pr
   const pinned = previous && { ...draft, package: previous };
   if (pinned !== undefined && (await findOfPackage(client, pinned)) !== undefined) return pinned;
 
-  const earlier = (await findOfCall(client, draft)) ?? (await findOfRelease(client, draft));
+  const ofCall = await findOfCall(client, draft);
+  const released = ofCall === undefined ? await findOfRelease(client, draft) : undefined;
+
+  // Releases ignored a script's header, and all of a batch's tasks get the same interpreter.
+  if (released !== undefined && released.pkg.manifest.program !== draft.package.manifest.program) {
+    draft.onChangedReading?.();
+    return { ...draft, package: released.pkg };
+  }
+
+  const earlier = ofCall ?? released?.saved;
   if (earlier === undefined) return draft;
 
   draft.onChangedReading?.();
@@ -41,13 +51,16 @@ async function findOfCall(client: JobClient, draft: BatchDraft): Promise<RunStat
   return undefined;
 }
 
-async function findOfRelease(client: JobClient, draft: BatchDraft): Promise<RunState | undefined> {
+async function findOfRelease(
+  client: JobClient,
+  draft: BatchDraft,
+): Promise<{ readonly saved: RunState; readonly pkg: Package } | undefined> {
   const prefix = draft.id === undefined ? BATCH_PREFIX : identifyBatch(client, draft).key;
   if (draft.loadReleased === undefined || (await client.runStore.keys(prefix)).length === 0) return undefined;
 
   for (const { manifest, files } of await draft.loadReleased()) {
     const saved = await findOfPackage(client, { ...draft, package: { manifest, files } });
-    if (saved !== undefined && saved.callHash === undefined) return saved;
+    if (saved !== undefined && saved.callHash === undefined) return { saved, pkg: { manifest, files } };
   }
   return undefined;
 }

@@ -11,6 +11,7 @@ import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
+import { getChangedInterpreter, withSavedInterpreter } from "../fallback.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
@@ -59,8 +60,9 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
     const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
     const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
+    const interpreter = getChangedInterpreter(draft.package, pkg);
 
-    const state = await agreeOnBatch(client, { ...identity, limits, saved }, parameters, options);
+    const state = await agreeOnBatch(client, { ...identity, limits, interpreter, saved }, parameters, options);
     if (saved === undefined && draft.id === undefined) await indexCall(client.runStore, state);
     return await finishBatch(client, state, parameters, options);
   } finally {
@@ -68,7 +70,7 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   }
 }
 
-/** Prepares a new batch. One that has begun keeps its split, and the limits that were raised for it. */
+/** Prepares a new batch. One that has begun keeps its split, its interpreter, and the limits that were raised for it. */
 async function planBatch(
   client: JobClient,
   draft: BatchDraft,
@@ -82,7 +84,8 @@ async function planBatch(
   }
 
   const { perJob = DEFAULT_TASKS_PER_JOB } = saved?.split ?? draft;
-  const pkg = withLimits(given, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
+  const moved = await withSavedInterpreter(given, saved?.interpreter, draft.fallback);
+  const pkg = withLimits(moved, pickOptions(saved?.split?.limits ?? {}, draft.autoLimits ?? {}));
   const sized = { pkg, perJob, jobs: Math.ceil(draft.tasks.length / perJob) };
   return { ...sized, options: (await priceRun(client, draft, { ...sized, saved }, call)).options };
 }

@@ -47,6 +47,7 @@ const stateSchema = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{32}$/)
     .optional(),
+  interpreter: z.string().optional(),
   createdAt: z.int(),
   secondPanel: z.boolean(),
   maxTotal: amount,
@@ -111,6 +112,7 @@ export function parseState(text: string, key: string): RunState | undefined {
 }
 
 /** The public form of a job's run. */
-export function toRun({ parts: [attempts = []], split: _split, callHash: _callHash, ...common }: RunState): Run {
+export function toRun({ parts: [attempts = []], ...state }: RunState): Run {
+  const { split: _split, callHash: _callHash, interpreter: _interpreter, ...common } = state;
   return { ...common, version: 1, attempts: attempts.map(({ jobId, end }) => (end ? { jobId, end } : { jobId })) };
 }

@@ -52,6 +52,8 @@ export type RunState = {
   readonly fingerprint: string;
   /** Hash of what the caller passed to a connection. Releases up to 0.4.0 saved none. */
   readonly callHash?: string | undefined;
+  /** The file that its jobs start, if the local run chose another interpreter than the call's package has. */
+  readonly interpreter?: string | undefined;
   /** In Unix milliseconds. */
   readonly createdAt: number;
   secondPanel: boolean;

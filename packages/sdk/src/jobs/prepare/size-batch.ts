@@ -11,11 +11,12 @@ import {
   type TriedTask,
 } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
+import { fitWithFallback } from "../fallback.ts";
 import { fitLimits } from "../fit-limits.ts";
 import { requireSuccess, runLocally } from "../local-run.ts";
 import type { BatchDraft, SizedWork, TaskTrial } from "./types.ts";
 
-type Batch = Pick<BatchDraft, "tasks" | "perJob" | "maxPerJob" | "localRun" | "autoLimits" | "hooks">;
+type Batch = Pick<BatchDraft, "tasks" | "perJob" | "maxPerJob" | "localRun" | "autoLimits" | "fallback" | "hooks">;
 
 /** A process's startup time before its first task. */
 const START_MS = 1_000;
@@ -65,7 +66,7 @@ export function describeFailures(tried: readonly TriedTask[]): readonly string[]
 async function tryTasks(
   client: Pick<JobClient, "run">,
   pkg: Package,
-  { tasks, autoLimits = {} }: Batch,
+  { tasks, autoLimits = {}, fallback }: Batch,
   numbers: readonly number[],
   signal: AbortSignal | undefined,
 ): Promise<TaskTrial> {
@@ -73,10 +74,12 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
-  const fitted = await fitLimits(pkg, raisable, {
-    run: (raised) => runLocally(client, buildTrialPackage(raised, sample), signal),
-    findExceeded: findExceededByTasks,
-  });
+  const fitted = await fitWithFallback(pkg, { autoLimits: raisable, fallback, isBatch: true }, (given, auto) =>
+    fitLimits(given, auto, {
+      run: (raised) => runLocally(client, buildTrialPackage(raised, sample), signal),
+      findExceeded: findExceededByTasks,
+    }),
+  );
   signal?.throwIfAborted();
 
   return { ...fitted, tried: fitted.result.kind === "ok" ? readTrialResults(fitted.result, numbers) : [] };

@@ -1,5 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { JobClient } from "../client.ts";
+import { fitWithFallback } from "../fallback.ts";
 import { type FittedRun, fitLimits } from "../fit-limits.ts";
 import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
 import { requireOutput } from "../require-output.ts";
@@ -14,7 +15,12 @@ import type { FitPackage, JobDraft, SizedWork } from "./types.ts";
 export async function sizeJob(
   client: Pick<JobClient, "run">,
   pkg: Package,
-  { localRun = true, autoLimits = {}, hooks }: Pick<JobDraft, "localRun" | "autoLimits" | "hooks">,
+  {
+    localRun = true,
+    autoLimits = {},
+    fallback,
+    hooks,
+  }: Pick<JobDraft, "localRun" | "autoLimits" | "fallback" | "hooks">,
   { signal, onEvent }: Pick<RunOptions, "signal" | "onEvent">,
 ): Promise<SizedWork> {
   if (localRun === false) return { pkg, jobs: 1 };
@@ -27,7 +33,9 @@ export async function sizeJob(
 
   let fitting: Promise<FittedRun> | undefined;
   const fit: FitPackage = (onRaise) => {
-    fitting ??= fitLimits(pkg, autoLimits, { run: (raised) => runLocally(client, raised, signal), onRaise });
+    fitting ??= fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
+      fitLimits(given, auto, { run: (raised) => runLocally(client, raised, signal), onRaise }),
+    );
     return fitting;
   };
 

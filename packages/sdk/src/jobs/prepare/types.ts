@@ -5,6 +5,7 @@ import type { PlannedJob, TermsComparison } from "../../requester/request/compar
 import type { JobOptions } from "../../requester/request/job-options.ts";
 import type { TriedTask } from "../../tasks/trial.ts";
 import type { BatchParameters } from "../batch/types.ts";
+import type { Fallback } from "../fallback.ts";
 import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
 import type { RunTerms } from "../pricing/prices.ts";
 import type { RunParameters } from "../types.ts";
@@ -15,6 +16,8 @@ export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> & {
   /** Throws if no provider is trusted. A run that is paid for needs none. */
   readonly checkTrust?: (() => void) | undefined;
   readonly hooks?: PrepareHooks | undefined;
+  /** The interpreter that the local run tries too. */
+  readonly fallback?: Fallback | undefined;
   /** Hash of what the caller passed to a connection, by which the same call finds its run again. */
   readonly callHash?: string | undefined;
 };
@@ -35,7 +38,7 @@ export type BatchDraft = Draft<BatchParameters> &
     readonly maxPerJob?: number | undefined;
     /** The packages that releases without a call hash made of the same call. */
     readonly loadReleased?: (() => Promise<readonly Package[]>) | undefined;
-    /** Told that the batch began with another package than its remaining jobs get. */
+    /** Told that the batch began with another package than its call makes today. */
     readonly onChangedReading?: (() => void) | undefined;
   };
 
