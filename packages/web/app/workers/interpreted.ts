@@ -1,23 +1,25 @@
 import { FatalError, type Package } from "@quorate/core";
-import { interpretedBy, loadRuntime, runtimeOf, withInterpreter } from "@quorate/runtimes";
+import { interpretedBy, loadRuntime, runtimeOf, runtimes, withInterpreter } from "@quorate/runtimes";
 
 /**
- * Adds the interpreter that a script needs, or that a package only names. It comes from where the app came from, once.
+ * Adds the interpreter that a package only names, or a script's default one. Each is downloaded once, from the app's host.
  *
- * @param pkg - Its manifest may name a script as the program.
- * @returns What a sandbox can run; the package as it was if it needs none.
  * @throws FatalError `RUNTIME_DAMAGED`.
  */
 export async function interpreted(pkg: Package): Promise<Package> {
-  const runtime = runtimeOf(pkg.manifest.program, pkg.files);
-  if (runtime === undefined) return await withInterpreter(pkg);
-  const loaded = await loadRuntime(runtime.name);
-  const damaged = Object.entries(loaded.files).find(([file, { bytes }]) => loaded.contents.get(file)?.length !== bytes);
-  if (damaged !== undefined) {
+  const { program } = pkg.manifest;
+  const byDefault = runtimeOf(program, pkg.files);
+  const whole = byDefault ? interpretedBy(await loadRuntime(byDefault.name), pkg) : await withInterpreter(pkg);
+
+  const runtime = byDefault ?? runtimes.find((each) => each.program === program);
+  const isDamaged = Object.entries(whole.manifest.shared ?? {}).some(
+    ([name, { bytes }]) => whole.files.has(name) && whole.files.get(name)?.length !== bytes,
+  );
+  if (runtime !== undefined && isDamaged) {
     throw new FatalError(
       "RUNTIME_DAMAGED",
       `This site didn't send ${runtime.title} as it should. Its owner has to serve assets/*.br with Content-Encoding: br. Until then, use the command line for ${runtime.title}.`,
     );
   }
-  return interpretedBy(loaded, pkg);
+  return whole;
 }

@@ -10,10 +10,10 @@ const compiled = new Set<string>();
 serveTask<Package, RunResult>(async (pkg, onStart) => {
   const whole = await interpreted(pkg);
   const interpreter = `${whole.manifest.program} ${whole.manifest.limits.memoryBytes}`;
-  if (whole.manifest.program !== pkg.manifest.program && !compiled.has(interpreter)) {
-    // With an empty script, so that what is measured from then on is the program's own time.
-    const { tasks: _, stdin: __, ...manifest } = pkg.manifest;
-    await previewPackage(await interpreted({ manifest, files: new Map([[manifest.program, new Uint8Array()]]) }));
+  if (!pkg.files.has(whole.manifest.program) && !compiled.has(interpreter)) {
+    // Without fuel, it's only compiled. What is measured from then on is the program's own time.
+    const { tasks: _, limits, ...manifest } = whole.manifest;
+    await previewPackage({ manifest: { ...manifest, limits: { ...limits, fuel: 1 } }, files: whole.files });
     compiled.add(interpreter);
   }
   onStart();

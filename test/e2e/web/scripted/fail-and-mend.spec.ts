@@ -101,3 +101,25 @@ async function download(page: Page, name: string): Promise<Buffer> {
   ]);
   return readFileSync(await file.path());
 }
+
+test("a script that needs the current Python is paid for on it, without downloading pandas", async ({ visit }) => {
+  // Relays are asked whether they have the interpreter, and the browser notes each no.
+  const { page, context, open, connect } = await visit({ wallet: "funded", expectsConsole: /status of 404/ });
+  const interpreters = new Set<string>();
+  context.on("request", (request) => {
+    for (const name of request.url().match(/python-.*(?=\.wasm)/) ?? []) interpreters.add(name);
+  });
+
+  await open(linkTo("alias.py", "type Row = dict\nprint(Row, 3 ** 13)"));
+  await connect();
+  await page.getByRole("button", { name: "Run it here" }).click();
+  await expect(page.getByText("The script fails on Python 3.11.2, so it runs on Python 3.13.5.")).toBeVisible();
+  await savePicture(page, "request-python-fallback");
+
+  await reloadWhenSaved(page);
+  await selectProviders(page);
+  await page.getByRole("button", { name: /^Pay .+ and start$/ }).click();
+  await expect(page.getByText("3 of 3 providers agreed").first()).toBeVisible();
+  await expect(page.getByText("Row 1594323").first()).toBeVisible();
+  expect([...interpreters]).toStrictEqual(["python-3.11.2", "python-3.13.5"]);
+});

@@ -105,11 +105,16 @@ export type RequestDraft = {
   readonly fileNames?:
     | { readonly key: string; readonly kept: readonly string[]; readonly isGuess: boolean }
     | undefined;
+  /** What the preview of this content found, if it's a script that chooses no version of Python. */
+  readonly python?: (PythonChoice & { readonly key: string }) | undefined;
   /** Whether a second panel follows a job without a result. Default: as in the SDK. */
   readonly secondPanel?: boolean | undefined;
   /** Whether the user sees the offers before paying. */
   readonly reviewOffers?: boolean | undefined;
 };
+
+/** The runtime that a preview fell back to, and what it says about the versions. */
+export type PythonChoice = { readonly runtime?: string | undefined; readonly warning?: string | undefined };
 
 /** What is packed. */
 export type Parts = { readonly manifest: Manifest; readonly files: ReadonlyMap<string, Uint8Array> };

@@ -9,7 +9,11 @@ export function isTable({ name }: DraftFile): boolean {
 
 /** What the editor begins with, by the name that the program gets. */
 export const BLANK_PROGRAMS = {
-  "program.py": `# What it prints is the result.
+  "program.py": `# /// script
+# requires-python = ">=3.13"
+# ///
+
+# What it prints is the result.
 import os, sys
 
 def balance(year):
@@ -44,8 +48,9 @@ export function getEngineName(name: string): Manifest["engine"]["name"] | undefi
 /** Names the engine or interpreter. A program's imports decide which interpreter it gets. */
 export function describeEngine(name: string, files: ReadonlyMap<string, Uint8Array>): string {
   const runtime = runtimeOf(name, files);
-  // The version is the language's, not that of a library in the title.
-  if (runtime !== undefined) return runtime.title.replace(/(?= with )|$/, ` ${runtime.version}`);
+  // The preview names Python's version, which it may choose.
+  if (runtime?.endings.includes(".py")) return runtime.title;
+  if (runtime !== undefined) return `${runtime.title} ${runtime.version}`;
   return getEngineName(name) === "wasi-p1" ? "WASI preview 1" : "JavaScript";
 }
 

@@ -3,6 +3,7 @@ import { fitLimits } from "@quorate/sdk/internal";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Button, ErrorNote, Wait } from "../../ui/index.ts";
 import { runInWorker } from "../../workers/run.ts";
+import { withPython } from "./choose-python.ts";
 
 /** Runs a program that hit a limit again with higher ones, on request, and passes on those that are enough. */
 export default function NeededLimits({
@@ -21,7 +22,7 @@ export default function NeededLimits({
     if (asked !== pkg) return;
     const stop = new AbortController();
     const { signal } = stop;
-    fitLimits(pkg, pkg.manifest.limits, { run: (raised) => runInWorker(raised, { signal }) }).then(
+    fitLimits(withPython(pkg), pkg.manifest.limits, { run: (raised) => runInWorker(raised, { signal }) }).then(
       ({ pkg: sized, result }) => {
         if (signal.aborted) return;
         if (result.kind === "ok") report.current(sized.manifest.limits);

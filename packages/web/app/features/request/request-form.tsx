@@ -50,6 +50,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     [content, names, found, tasks],
   );
 
+  const python = draft.python?.key === key ? draft.python : undefined;
   const trial = key !== undefined && draft.tried?.key === key ? draft.tried : undefined;
   const tried = trial?.how;
   const perJob = trial?.plan?.perJob ?? DEFAULT_TASKS_PER_JOB;
@@ -76,6 +77,9 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     ({ kept, isGuess }) => {
       if (key !== undefined) change({ fileNames: { key, kept: [...kept.keys()], isGuess } });
     },
+    (choice) => {
+      if (key !== undefined) change({ python: { key, ...choice } });
+    },
     (plan) => {
       if (key !== undefined) change({ tried: { key, how: "ran", plan } });
     },
@@ -100,6 +104,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const order: Order = {
     stored,
     parts,
+    python,
     ready,
     batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: trial?.plan?.seconds },
     obstacle: getObstacle(),
@@ -115,7 +120,8 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
       headings={getHeadings(draft)}
       parts={parts}
       tasks={tasks}
-      hasRun={tried === "ran"}
+      python={python}
+      tried={tried}
       isTrial={ready?.isTrial === true}
       isEditing={isEditing}
       waitsFor={waitsFor}

@@ -9,7 +9,7 @@ import { type Headings, summarize } from "../../parts/result.ts";
 import { ResultView } from "../../parts/result-view.tsx";
 import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
-import type { DraftLimits, Parts } from "./draft.ts";
+import type { DraftLimits, Parts, PythonChoice } from "./draft.ts";
 import { formatLimits } from "./limits.ts";
 import { Logs } from "./logs.tsx";
 import styles from "./request.module.css";
@@ -25,7 +25,8 @@ const TriedTasks = lazy(() => import("./tasks/tried-tasks.tsx"));
 export function ResultPane({
   parts,
   tasks,
-  hasRun,
+  python,
+  tried,
   isTrial,
   isEditing,
   waitsFor,
@@ -37,8 +38,9 @@ export function ResultPane({
   readonly headings: Headings;
   readonly parts: Parts | undefined;
   readonly tasks: Tasks | undefined;
-  /** This content ran to its end here before. */
-  readonly hasRun: boolean;
+  readonly python: PythonChoice | undefined;
+  /** Whether this content ran to its end here before, or is sent without that. */
+  readonly tried: "ran" | "skipped" | undefined;
   /** A draw with an old number. */
   readonly isTrial: boolean;
   /** The program is in the editor, so its logs are shown even while there are none. */
@@ -50,6 +52,7 @@ export function ResultPane({
   readonly onLimits: (limits: DraftLimits) => void;
 }): ReactNode {
   const { state, isAutomatic, start, stop } = live;
+  const hasRun = tried === "ran";
   const isBusy = state.kind === "loading" || state.kind === "running";
 
   const renderResult = (): ReactNode => {
@@ -115,7 +118,12 @@ export function ResultPane({
                 </p>
               ) : undefined}
               <Suspense>
-                <ScriptNotes parts={parts} run={state.kind === "done" ? state.run : undefined} />
+                <ScriptNotes
+                  parts={parts}
+                  python={python}
+                  isSkipped={tried === "skipped"}
+                  run={state.kind === "done" ? state.run : undefined}
+                />
               </Suspense>
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
               {renderResult()}

@@ -1,27 +1,45 @@
 import { programHashOf } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
-import { describeVersions, explainScriptError, findOutputWarnings, findScriptWarnings } from "@quorate/runtimes";
+import {
+  describeVersions,
+  explainScriptError,
+  findFallback,
+  findOutputWarnings,
+  findScriptWarnings,
+} from "@quorate/runtimes";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
-import type { Parts } from "./draft.ts";
+import { withPython } from "./choose-python.ts";
+import type { Parts, PythonChoice } from "./draft.ts";
+import styles from "./request.module.css";
 
 /** A script's versions, and how it may behave differently than on its author's computer. */
 export default function ScriptNotes({
   parts,
+  python,
+  isSkipped,
   run,
 }: {
   readonly parts: Parts;
+  readonly python: PythonChoice | undefined;
+  /** Whether it's sent without a preview. */
+  readonly isSkipped: boolean;
   readonly run: TriedRun | undefined;
 }): ReactNode {
-  const versions = useMemo(() => describeVersions(parts), [parts]);
-  const warnings = useMemo(() => [...findScriptWarnings(parts), ...findRunWarnings(parts, run)], [parts, run]);
+  const pkg = useMemo(() => withPython(parts, python), [parts, python]);
+  const versions = useMemo(() => describeVersions(pkg), [pkg]);
+  const warnings = useMemo(() => {
+    const choice = python ?? (isSkipped ? findFallback(pkg) : undefined);
+    return [choice?.warning ?? [], findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat();
+  }, [pkg, python, isSkipped, run]);
+
   return (
     <>
       {versions === undefined ? undefined : <p className="soft small">{versions}</p>}
       {warnings.map((words) => (
         <Note key={words} tone="warn">
-          <p>{words}</p>
+          <p className={styles.lines}>{words}</p>
         </Note>
       ))}
     </>

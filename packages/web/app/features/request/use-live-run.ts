@@ -1,3 +1,4 @@
+import { ReportCode } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
@@ -11,8 +12,8 @@ import {
 } from "@quorate/sdk/internal";
 import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
-import { run, runInWorker, type TriedRun } from "../../workers/run.ts";
-import type { Parts, Plan } from "./draft.ts";
+import { runInWorker, type TriedRun } from "../../workers/run.ts";
+import type { Parts, Plan, PythonChoice } from "./draft.ts";
 
 /** A run in this browser. */
 export type LiveRun =
@@ -33,6 +34,7 @@ const PAUSE_MS = 400;
  * because their interpreters are large downloads.
  *
  * @param onNamed - Gets the spelling under which the program opens `names`.
+ * @param onCompared - Gets the version of Python that the job should use.
  * @param onRan - It ran to its end; some tasks foretell all of them.
  */
 export function useLiveRun(
@@ -40,6 +42,7 @@ export function useLiveRun(
   tasks: Tasks | undefined,
   names: SpacedNames,
   onNamed: (choice: NameChoice) => void,
+  onCompared: (choice: PythonChoice) => void,
   onRan: (plan?: Plan) => void,
 ): {
   readonly state: LiveRun;
@@ -55,8 +58,8 @@ export function useLiveRun(
     readonly state: LiveRun;
   }>();
   const stopper = useRef<AbortController>(undefined);
-  const report = useRef({ onNamed, onRan });
-  report.current = { onNamed, onRan };
+  const report = useRef({ onNamed, onCompared, onRan });
+  report.current = { onNamed, onCompared, onRan };
   const wasAsked = parts !== undefined && shown?.parts.manifest.program === parts.manifest.program;
   const isAutomatic = tasks === undefined && (parts?.manifest.engine.name === "quickjs" || wasAsked);
   const isShown = shown !== undefined && shown.parts === parts && shown.tasks === tasks;
@@ -76,13 +79,14 @@ export function useLiveRun(
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
       const onStart = (): void => show({ kind: "running" });
+      const { previewVersions, withPython } = await import("./choose-python.ts");
       let named = parts;
       if (names.size > 0) {
         const { chooseFileNames } = await import("./choose-file-names.ts");
         const choice = await chooseFileNames(
           parts,
           names,
-          (pkg) => runInWorker(pkg, { signal, onStart }),
+          (pkg) => runInWorker(withPython(pkg), { signal, onStart }),
           tasks?.tasks,
         );
         signal.throwIfAborted();
@@ -90,7 +94,16 @@ export function useLiveRun(
         named = renameFiles(parts, choice.kept);
       }
 
-      const ended = await run(some === undefined ? named : buildTrialPackage(named, some), signal, onStart);
+      const { result, choice } = await previewVersions(
+        named,
+        (pkg) => runInWorker(some === undefined ? pkg : buildTrialPackage(pkg, some), { signal, onStart }),
+        some !== undefined,
+      );
+      signal.throwIfAborted();
+      if (choice !== undefined) report.current.onCompared(choice);
+
+      const isOutOfTime = result.kind === "report" && result.code === ReportCode.WallTime;
+      const ended: TriedRun = isOutOfTime ? { kind: "out-of-time" } : result;
       const tried = numbers !== undefined && ended.kind === "ok" ? readTrialResults(ended, numbers) : undefined;
       show({ kind: "done", run: ended, tried });
       if (

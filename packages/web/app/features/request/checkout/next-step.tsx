@@ -107,7 +107,7 @@ function Pay({
   const { account, jobs, network, refreshNetwork } = useSession();
   const secret = useSecret();
   const startJob = useStartJob(order);
-  const startBatch = useStartBatch(stored);
+  const startBatch = useStartBatch(order);
   if (account === undefined || parts === undefined) return undefined;
   const needsSecret =
     batch === undefined && stored.draft.derivedKeys && account.signsPrivately !== false && secret === undefined;

@@ -1,6 +1,6 @@
 import type { Tasks } from "@quorate/sdk/tasks";
 import type { Task } from "../../../lib/use-task.ts";
-import type { Parts } from "../draft.ts";
+import type { Parts, PythonChoice } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import type { useLiveRun } from "../use-live-run.ts";
@@ -11,6 +11,7 @@ export type Order = {
   readonly stored: StoredDraft;
   /** Undefined while the form is incomplete. */
   readonly parts: Parts | undefined;
+  readonly python: PythonChoice | undefined;
   readonly ready: Ready | undefined;
   /** Set if the program runs for many inputs. `seconds` is what one job takes, according to the preview. */
   readonly batch:

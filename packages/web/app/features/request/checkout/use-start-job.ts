@@ -14,7 +14,7 @@ import { showPurchase } from "./use-submission.ts";
 type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
 
 /** Publishes the request, and lets this tab pay for it unless the user reviews the offers. */
-export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
+export function useStartJob({ stored, python, ready, live, tried }: Order): StartJob {
   const { draft } = stored;
   const { networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
@@ -26,8 +26,9 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
     const startedAt = Date.now();
     try {
       const { startRun } = await import("../workflow.ts");
+      const { withPython } = await import("../choose-python.ts");
       const { attempts } = await startRun(client, {
-        package: parts,
+        package: withPython(parts, python),
         options,
         secondPanel,
         maxTotal,

@@ -29,8 +29,11 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
       if (built.problems !== undefined) return null;
 
       const names = listSpacedNames(draft, files);
-      const wasPreviewed = draft.fileNames?.key === (await getContentKey(built, [], names));
-      const ended = await run(nameParts(built, names, wasPreviewed ? draft.fileNames : undefined), signal);
+      const key = await getContentKey(built, [], names);
+      const parts = nameParts(built, names, draft.fileNames?.key === key ? draft.fileNames : undefined);
+
+      const { withPython } = await import("../choose-python.ts");
+      const ended = await run(withPython(parts, draft.python?.key === key ? draft.python : undefined), signal);
       return ended.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });

@@ -1,3 +1,4 @@
+import { programFileOf } from "@quorate/core";
 import type { Hex } from "viem";
 import { type ConnectedAccount, createPayingKey, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
@@ -5,23 +6,24 @@ import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { routes } from "../../../routes.ts";
+import type { Order } from "../checkout/order.ts";
 import { showPurchase } from "../checkout/use-submission.ts";
 import type { Parts } from "../draft.ts";
 import { deleteDraft } from "../draft-store.ts";
 import type { Quote } from "../terms/quote.ts";
-import type { StoredDraft } from "../use-draft.ts";
 import { useNeedsPayingAccount } from "./paying.ts";
 
 type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob: number };
 type StartBatch = (owner: ConnectedAccount, parts: Parts, batch: Batch, quote: Quote) => Promise<void>;
 
 /** Stores the batch, and lets this tab pay for it. */
-export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
+export function useStartBatch({ stored: { draft, files }, python }: Order): StartBatch {
   const { jobs, networkKey } = useSession();
   const needsPayingAccount = useNeedsPayingAccount();
   return async (owner, parts, { tasks: { rows, tasks }, perJob }, quote) => {
     const id = crypto.randomUUID();
-    const work = { ...parts, rows, tasks };
+    const { withPython } = await import("../choose-python.ts");
+    const work = { ...withPython(parts, python), rows, tasks };
     const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
     const createPayer = async (): Promise<Hex | undefined> => {
       if (!needsPayingAccount(quote.jobs)) return undefined;
@@ -33,7 +35,7 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
     };
     const run = {
       id,
-      label: draft.label || `${work.manifest.program}, ${inputs}`,
+      label: draft.label || `${parts.manifest.program}, ${inputs}`,
       createdAt: Date.now(),
       owner: owner.address,
       isPursePrivate: true,
@@ -60,11 +62,12 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
 }
 
 /** Whether these are still the inputs that failed: the form may have been filled in with others since. */
-async function isAgain(again: TaskRun["again"], { manifest, rows }: Omit<TaskWork, "form">): Promise<boolean> {
+async function isAgain(again: TaskRun["again"], { rows, ...pkg }: Omit<TaskWork, "form">): Promise<boolean> {
   const before = again === undefined ? undefined : await readWork(again.id);
   const listColumns = ([row = {}]: TaskWork["rows"]): string => Object.keys(row).join();
   return (
-    before?.manifest.program === manifest.program &&
+    before !== undefined &&
+    programFileOf(before) === programFileOf(pkg) &&
     listColumns(before.rows) === listColumns(rows) &&
     again?.numbers.length === rows.length
   );
