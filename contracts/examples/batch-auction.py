@@ -1,3 +1,7 @@
+# /// script
+# requires-python = ">=3.13"
+# ///
+
 """Clears BatchAuction.sol: picks the bids that pay the most for at most the supply."""
 from quorate_abi import read_input, write_result
 

@@ -1,3 +1,7 @@
+# /// script
+# requires-python = ">=3.13"
+# ///
+
 from math import isqrt
 from quorate_abi import read_input, write_result
 

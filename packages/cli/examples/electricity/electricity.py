@@ -1,3 +1,7 @@
+# /// script
+# requires-python = ">=3.13"
+# ///
+
 # How much of its electricity a state gets from wind, sun and water, and what each year added. SQL does the work.
 import csv
 import sqlite3

@@ -1,3 +1,7 @@
+# /// script
+# requires-python = ">=3.13"
+# ///
+
 # A report in words, from a table of figures: how deep a recession was, and who is back where they were.
 import csv
 from textwrap import fill

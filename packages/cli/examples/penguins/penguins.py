@@ -1,3 +1,7 @@
+# /// script
+# requires-python = ">=3.13"
+# ///
+
 # Are two groups really different, or is it chance? Mixes them a thousand times and counts how often chance does as much.
 import csv
 import random

@@ -1,3 +1,7 @@
+# /// script
+# requires-python = ">=3.13"
+# ///
+
 # Rain and warmth of each month, from the daily records of a weather station.
 import csv
 from collections import defaultdict
