@@ -1,8 +1,9 @@
 // `npm run bench -- conformance`: whether packages give the same answers wherever they run.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { loadProgram } from "@quorate/sdk/node";
 import { conformancePackages } from "../packages/sandbox/src/testing/conformance.ts";
 import { runBatch, summarizeResult } from "../packages/sandbox/src/testing/run-batch.ts";
 import { keepFiles, prettyJson } from "../scripts/lib/check.ts";
@@ -12,22 +13,41 @@ import { ENGINES } from "../test/e2e/web/support/engines/tab.ts";
 import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
 import { isSmoke, pickCases, pickSize, readBenchOptions } from "./lib/options.ts";
 
-const USAGE = `usage: npm run bench -- conformance [--only <text>] [--json] [--write]
+const USAGE = `usage: npm run bench -- conformance [--only <text>] [--python] [--json] [--write]
 
 Runs all packages on record in Firefox and WebKit, three times each in Chromium, a child process and bubblewrap,
 with other compilers of V8, and on little stack and memory. Outcome, bytes, fuel and memory must be those of
-test/vectors/answers.json. Where there is little room, and in a browser, a run may also end without an answer.
+test/vectors/answers.json and python-answers.json. Where there is little room, and in a browser, a run may also end
+without an answer.
 
-  --only   places whose name holds this text
-  --write  write the record, from a child process`;
+  --only    places whose name holds this text
+  --python  only the scripts in bench/conformance, which run on the current Python
+  --write   write the record, from a child process`;
 
-const RECORD = "test/vectors/answers.json";
-const cases = pickCases(
-  [...conformancePackages].map(([name, make]) => ({ name, make })),
-  ["wasi: f64.div", "wasi: a call of another type", "js: a rejection that nothing handles"],
-);
+const { only, python, json, write } = readBenchOptions(USAGE, {
+  only: { type: "string", default: "" },
+  python: { type: "boolean" },
+  json: { type: "boolean" },
+  write: { type: "boolean" },
+});
+
+const SCRIPTS = join(import.meta.dirname, "conformance");
+const engineCases = [...conformancePackages].map(([name, make]) => ({ name, make, file: "test/vectors/answers.json" }));
+const pythonCases = readdirSync(SCRIPTS).map((script) => ({
+  name: `python: ${script}`,
+  make: () => loadProgram({ program: join(SCRIPTS, script), runtime: "python-3.13" }),
+  file: "test/vectors/python-answers.json",
+}));
+
+const cases = python
+  ? pythonCases
+  : pickCases(
+      [...engineCases, ...pythonCases],
+      ["wasi: f64.div", "wasi: a call of another type", "js: a rejection that nothing handles"],
+    );
 const names = cases.map(({ name }) => name);
-const packages = cases.map(({ make }) => make());
+const recordFiles = [...new Set(cases.map(({ file }) => file))];
+const packages = await Promise.all(cases.map(({ make }) => make()));
 const REPEATS = pickSize(3, 1);
 const child = (isolation: "process" | "bubblewrap", ...flags: readonly string[]) => {
   return async () => (await runBatch(packages, isolation, flags)).map(summarizeResult);
@@ -48,22 +68,21 @@ const places: Readonly<Record<string, Place>> = {
   "little memory": { times: 1, small: true, run: child("process", ...LOW_MEMORY) },
 };
 
-const { only, json, write } = readBenchOptions(USAGE, {
-  only: { type: "string", default: "" },
-  json: { type: "boolean" },
-  write: { type: "boolean" },
-});
 if (write) {
   assert.ok(!isSmoke, "--write needs all packages. Leave out --smoke.");
   const answers = await child("process")();
-  keepFiles({ [RECORD]: prettyJson(Object.fromEntries(names.map((name, at) => [name, answers[at]]))) }, true);
+  for (const path of recordFiles) {
+    const entries = cases.flatMap(({ name, file }, at) => (file === path ? [[name, answers[at]]] : []));
+    keepFiles({ [path]: prettyJson(Object.fromEntries(entries)) }, true);
+  }
 } else {
   if ("bubblewrap".includes(only)) requirePrograms("bubblewrap");
   if ("web app in Chromium".includes(only)) requirePrograms("chromium-headless-shell");
   if ("web app in Firefox".includes(only)) requirePrograms("firefox-esr");
   if ("web app in WebKit".includes(only)) requirePrograms("webkit2gtk-driver", "xvfb");
 
-  const record = JSON.parse(readFileSync(join(root, RECORD), "utf8")) as Record<string, string>;
+  const records = recordFiles.map((path) => JSON.parse(readFileSync(join(root, path), "utf8")));
+  const record: Readonly<Record<string, string>> = Object.assign({}, ...records);
   let [runs, differences] = [0, 0];
   for (const [place, { times, small, run }] of Object.entries(places)) {
     for (let time = 1; place.includes(only) && time <= times; time += 1) {

@@ -1,4 +1,5 @@
 // What visitors do in a launched market's web app.
+import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -66,19 +67,50 @@ export async function payInBrowser({ id: chainId, anvil }: Chain, link: string):
   });
 }
 
+const PANDAS_SCRIPT = `# /// script
+# dependencies = ["pandas>=3"]
+# ///
+import pandas as pd
+sales = pd.DataFrame({"region": ["N", "S", "N"], "units": [2**31, 5, 1]}).assign(price=pd.col("units") * 2)
+print(sales.region.dtype, sales.groupby("region").price.sum().tolist())`;
+
+/** A member pays for a pandas job. A static export reruns its certificate and previews a script. */
 export async function runPythonOnStaticHost({ anvil }: Chain, member: Party): Promise<void> {
+  await member.run(`echo '${PANDAS_SCRIPT}' >sales.py`);
+  const { jobId } = JSON.parse(await member.run("quorate job run sales.py --out sales.txt --yes --json"));
+  assert.equal(await member.run("cat sales.txt"), "str [4294967298, 10]\n");
+  await member.run(`quorate job certify ${jobId} --show everything --out sales.json`);
+
   await member.run(`quorate network export --site site --public-rpc ${anvil.url}`);
+  const interpreters: string[] = [];
   const server = express()
+    .use(({ path }, _response, next) => {
+      interpreters.push(...(path.match(/python-.*(?=\.wasm)/) ?? []));
+      next();
+    })
     .use("/app", express.static(join(member.folder, "site")))
     .listen(0, "127.0.0.1");
   await once(server, "listening");
 
   await withPage("static", async (page) => {
-    await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/app/#/request`);
+    const app = `http://127.0.0.1:${(server.address() as AddressInfo).port}/app/`;
+    await page.goto(`${app}#/check`);
+    await page.locator("input[type=file]").first().setInputFiles(join(member.folder, "sales.json"));
+    await page
+      .getByText(/Python 3\.13\.5/)
+      .first()
+      .waitFor({ state: "attached" });
+    await press(page, "Run it again here");
+    await page.getByText("Same result here.").waitFor();
+    assert.deepEqual(interpreters, ["python-pandas-3.1.2"]);
+
+    await page.goto(`${app}#/request`);
+    await page.getByText(/Drop a spreadsheet/).waitFor();
     const program = { name: "power.py", mimeType: "text/plain", buffer: Buffer.from("print('is', 3 ** 13)") };
     await page.locator("input[type=file]").first().setInputFiles(program);
     await press(page, "Run it here");
     await page.getByText("is 1594323").first().waitFor();
+    assert.deepEqual(interpreters, ["python-pandas-3.1.2", "python-3.11.2"]);
   }).finally(() => server.close());
 }
 

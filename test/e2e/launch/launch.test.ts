@@ -97,7 +97,7 @@ test("launches a market as the guide says", async (t) => {
     await t.test("a visitor mints tokens and pays for a job in a browser", () =>
       payInBrowser(market.chain, market.secondLink),
     );
-    await t.test("a static export runs Python without special headers", () =>
+    await t.test("a static export reruns a paid pandas job, and downloads only what it runs", () =>
       runPythonOnStaticHost(market.chain, market.getParty("Lender")),
     );
     await t.test("jobs and joining go on after the first server is killed", () => outliveFirstServer(market));

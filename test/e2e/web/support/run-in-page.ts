@@ -28,7 +28,16 @@ export async function runInPage(engine: StartDriver, packages: readonly Package[
     write: false,
     logLevel: "silent",
   });
-  const server = createServer(({ url }, response) => {
+
+  // An interpreter is too large for a driver's message, so the page fetches it.
+  const shared = new Map(
+    packages.flatMap(({ manifest, files }) =>
+      Object.entries(manifest.shared ?? {}).map(([name, { cid }]) => [`/${cid}`, files.get(name)]),
+    ),
+  );
+  const server = createServer(({ url = "" }, response) => {
+    if (shared.has(url)) return void response.end(shared.get(url));
+
     response.setHeader("content-type", url === "/run.js" ? "text/javascript" : "text/html");
     response.end(url === "/run.js" ? outputFiles[0]?.text : "<!doctype html><title>Trials</title>");
   }).listen(0, "127.0.0.1");
@@ -38,7 +47,8 @@ export async function runInPage(engine: StartDriver, packages: readonly Package[
     await tab.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
     const answers: string[] = [];
     for (const { manifest, files } of packages) {
-      const encoded = [...files].map(([name, bytes]) => [name, Buffer.from(bytes).toString("base64")] as const);
+      const own = [...files].filter(([name]) => manifest.shared?.[name] === undefined);
+      const encoded = own.map(([name, bytes]) => [name, Buffer.from(bytes).toString("base64")] as const);
       const { output, ...result } = await tab.call(tryPackage, { manifest, files: encoded });
       if (result.kind === "ok") answers.push(summarizeResult({ ...result, output: Buffer.from(output, "base64") }));
       else
@@ -58,10 +68,15 @@ async function tryPackage({ manifest, files }: Encoded): Promise<RunResult & { r
   page.worker ??= new Worker("/run.js", { type: "module" });
   const { worker } = page;
   const bytes = (text: string): Uint8Array => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
+
+  const contents = new Map(files.map(([name, text]) => [name, bytes(text)]));
+  for (const [name, { cid }] of Object.entries(manifest.shared ?? {}))
+    contents.set(name, new Uint8Array(await (await fetch(`/${cid}`)).arrayBuffer()));
+
   const result = await new Promise<RunResult>((resolve, reject) => {
     worker.onmessage = ({ data }) => (data.error === undefined ? resolve(data.result) : reject(new Error(data.error)));
     worker.onerror = ({ message }) => reject(new Error(message));
-    worker.postMessage({ manifest, files: new Map(files.map(([name, text]) => [name, bytes(text)])) });
+    worker.postMessage({ manifest, files: contents });
   });
   let letters = "";
   for (const byte of result.kind === "ok" ? result.output : []) letters += String.fromCharCode(byte);

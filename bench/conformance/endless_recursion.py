@@ -1,0 +1,5 @@
+def descend(depth: int) -> int:
+    return descend(depth + 1)
+
+
+descend(0)
