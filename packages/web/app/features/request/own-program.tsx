@@ -3,7 +3,6 @@ import { FileCode2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense } from "react";
 import { Button, Choices, Disclosure, Wait } from "../../ui/index.ts";
 import type { DraftFile } from "./draft.ts";
-import { getHints } from "./editor-hints.ts";
 import { FileRow } from "./file-row.tsx";
 import { BLANK_PROGRAMS, describeEngine, isSource } from "./files.ts";
 import { getDefaultLimits } from "./limits.ts";
@@ -11,6 +10,7 @@ import styles from "./request.module.css";
 import type { StoredDraft } from "./use-draft.ts";
 
 const Editor = lazy(() => import("./editor.tsx"));
+const HintList = lazy(() => import("./hint-list.tsx"));
 
 type Written = keyof typeof BLANK_PROGRAMS;
 
@@ -67,13 +67,9 @@ export function OwnProgram({
           </div>
           {preview}
           <Disclosure title="What a program can use">
-            <ul className="stack-tight">
-              {getHints(language).map(({ code, about }) => (
-                <li key={code}>
-                  <code>{code}</code> <span className="soft">{about}</span>
-                </li>
-              ))}
-            </ul>
+            <Suspense>
+              <HintList language={language} />
+            </Suspense>
             <p className="soft small">There's no network, and no clock. So everybody gets the same result.</p>
           </Disclosure>
           <p className="soft small">
