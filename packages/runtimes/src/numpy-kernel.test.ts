@@ -1,4 +1,5 @@
 // From wasi-p1 1.4.0, the engine multiplies numpy's matrices with its own kernel. On 1.3.0, numpy's loops do.
+// Python 3.13 has the kernel compiled in.
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { test } from "node:test";
@@ -80,12 +81,12 @@ for dtype in "f4", "f8":
     print(int((a @ a).sum(dtype="f8")), int(np.dot(a, a).sum(dtype="f8")))
 `;
 
-async function run(version: string, script: string, ...args: string[]): Promise<{ lines: string[]; fuel: number }> {
+async function run(version: string, script: string, args: string[] = [], runtime = "python-pandas") {
   const engine = { name: "wasi-p1", version } as const;
   const manifest = { version: 1, engine, program: "main.py", args, env: {}, limits } as const;
   const files = new Map([["main.py", utf8(script)]]);
 
-  const result = await runPackage(interpretedBy(await loadRuntime("python-pandas"), { manifest, files }));
+  const result = await runPackage(interpretedBy(await loadRuntime(runtime), { manifest, files }));
   assert.ok(result.kind === "ok", JSON.stringify(result));
   return { lines: new TextDecoder().decode(result.output).trimEnd().split("\n"), fuel: result.usage.fuel };
 }
@@ -94,9 +95,10 @@ test("the kernel gives numpy's own bits for every shape, type and layout", async
   const seed = String(randomInt(2 ** 31));
   t.diagnostic(`seed ${seed}`);
 
-  const [earlier, current] = [await run("1.3.0", PRODUCTS, seed), await run("1.4.0", PRODUCTS, seed)];
+  const [earlier, current] = [await run("1.3.0", PRODUCTS, [seed]), await run("1.4.0", PRODUCTS, [seed])];
   assert.ok(earlier.lines.length > 3_200);
   assert.deepEqual(current.lines, earlier.lines);
+  assert.deepEqual((await run("1.4.0", PRODUCTS, [seed], "python-3.13-pandas")).lines, earlier.lines);
 });
 
 test("products take a fraction of the fuel with the kernel, and as much as ever without it", async () => {
@@ -104,4 +106,5 @@ test("products take a fraction of the fuel with the kernel, and as much as ever 
 
   for (const { lines } of [current, earlier]) assert.deepEqual(lines, ["71994412 71994412", "71994412 71994412"]);
   assert.deepEqual([current.fuel, earlier.fuel], [151_261_070, 735_866_920]);
+  assert.ok((await run("1.4.0", SQUARES, [], "python-3.13-pandas")).fuel < earlier.fuel / 3);
 });
