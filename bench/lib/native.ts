@@ -44,6 +44,10 @@ export function listPrograms(folder: string): readonly Program[] {
     const file = join(SOURCES, source);
     return { name, argv: [runner, file, ...arg], file, options: { arg } };
   };
+  const onBothPythons = (program: Program): Program[] => [
+    program,
+    { ...program, name: `${program.name}-3.13`, options: { runtime: "python-3.13" } },
+  ];
   const sql = join(SOURCES, "sales.sql");
   const sha256 = script("sha256", process.execPath, "sha256.mjs", pickSize("1500", "1"));
   // The others have a fixed size, and most need Debian packages.
@@ -52,10 +56,10 @@ export function listPrograms(folder: string): readonly Program[] {
   return [
     compile("c", "heat.c", folder, []),
     compile("simd", "product.c", folder, ["-msimd128"]),
-    { ...script("python", PYTHON, "walk.py"), hasFloor: true },
+    ...onBothPythons({ ...script("python", PYTHON, "walk.py"), hasFloor: true }),
     { name: "sql", argv: ["sqlite3", "-csv", "-header", ":memory:", `.read "${sql}"`], file: sql, hasFloor: true },
-    script("pandas", PYTHON, "sales.py"),
-    script("matmul", PYTHON, "matmul.py"),
+    ...onBothPythons(script("pandas", PYTHON, "sales.py")),
+    ...onBothPythons(script("matmul", PYTHON, "matmul.py")),
     script("javascript", process.execPath, "walk.mjs"),
     script("table", process.execPath, "sales.mjs"),
     sha256,
