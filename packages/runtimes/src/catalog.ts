@@ -1,4 +1,5 @@
 import { FatalError } from "@quorate/core";
+import { download } from "./download.ts";
 import { described, locations } from "./generated/runtimes.ts";
 import { needsBackports } from "./legacy/needs-backports.ts";
 import type { LoadedRuntime, Runtime, RuntimeFile } from "./runtime.ts";
@@ -76,17 +77,9 @@ async function load(runtime: Runtime, keep: string | undefined): Promise<LoadedR
  */
 export async function loadFile(runtime: Runtime, name: string, file: RuntimeFile, keep?: string): Promise<Uint8Array> {
   try {
-    return await read(locations[`${runtime.name}/${name}`]?.() as URL, file, keep);
+    const url = locations[`${runtime.name}/${name}`]?.() as URL;
+    return await (url.protocol === "file:" ? unpackFile(url, file, keep) : download(url));
   } catch (cause) {
     throw new FatalError("RUNTIME_DAMAGED", `${name} is missing or damaged. Install Quorate again.`, { cause });
   }
-}
-
-/** Servers set `Content-Encoding`, so browsers decompress the file. A static export has gzip files instead. */
-async function read(url: URL, file: RuntimeFile, keep: string | undefined): Promise<Uint8Array> {
-  if (url.protocol === "file:") return unpackFile(url, file, keep);
-
-  const { body } = await fetch(url);
-  const content = url.pathname.endsWith(".bin") ? body?.pipeThrough(new DecompressionStream("gzip")) : body;
-  return new Uint8Array(await new Response(content).arrayBuffer());
 }
