@@ -19,6 +19,10 @@ export function describeVersionError(versions: string): string {
   return `It ran on ${versions}. If the script works on your computer, it may need another version.`;
 }
 
+export function describeRuntimeWarning(warning: string): string {
+  return `Check the result, because the script warned: ${warning}`;
+}
+
 export function describeFallback(older: string, newer: string): string {
   return `The script fails on ${older}, so it runs on ${newer}. A rules hash only matches this job if it names that version.`;
 }

@@ -9,19 +9,13 @@ const LOG_OMITTED =
   "Lines from console.log are left out of the result, because the script also prints, exports a result or writes a " +
   "file. To keep them, use print() or process.stdout.write(). For debug output, use console.error().";
 
-/** How numpy reports an overflow or an invalid cast. A paid job's standard error reaches nobody. */
-const RUNTIME_WARNING = /(?<=:\d+: )RuntimeWarning: .{1,300}/g;
-const MAX_RUNTIME_WARNINGS = 5;
-
 /** Lists what a local run shows about a result that its author wouldn't expect. */
 export async function findRunWarnings(pkg: Package, result: RunResult): Promise<readonly string[]> {
   if (result.kind !== "ok") return [];
   // Ready programs log a summary on purpose.
   if (result.wasLogOmitted) return programOfHash(programHashOf(pkg)) === undefined ? [LOG_OMITTED] : [];
 
-  const inOutput = (await importRuntimes())?.findOutputWarnings(pkg, result.output) ?? [];
-  const raised = [...new Set(result.diagnostics.match(RUNTIME_WARNING))].slice(0, MAX_RUNTIME_WARNINGS);
-  return [...inOutput, ...raised.map((line) => `Check the result, because the script warned: ${line}`)];
+  return (await importRuntimes())?.findOutputWarnings(pkg, result.output, result.diagnostics) ?? [];
 }
 
 /** Gives a ready program's error the line numbers of the user's file, and not those of its copy. */

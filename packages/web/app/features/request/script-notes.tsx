@@ -49,7 +49,7 @@ export default function ScriptNotes({
 function findRunWarnings(parts: Parts, run: TriedRun | undefined): readonly string[] {
   if (run?.kind === "failed") return [explainScriptError(parts, run.diagnostics) ?? []].flat();
   if (run?.kind !== "ok") return [];
-  if (!run.wasLogOmitted) return findOutputWarnings(parts, run.output);
+  if (!run.wasLogOmitted) return findOutputWarnings(parts, run.output, run.diagnostics);
   // Ready programs log a summary on purpose.
   if (programOfHash(programHashOf(parts)) !== undefined) return [];
   return [

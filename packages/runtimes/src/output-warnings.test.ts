@@ -1,0 +1,11 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { findOutputWarnings } from "./index.ts";
+import { packageScript } from "./testing/python-package.ts";
+
+test("reports a repeated RuntimeWarning once", () => {
+  const log = "a.py:1: RuntimeWarning: overflow\na.py:2: RuntimeWarning: overflow\n";
+  assert.deepEqual(findOutputWarnings(packageScript(""), new Uint8Array(), log), [
+    "Check the result, because the script warned: RuntimeWarning: overflow",
+  ]);
+});
