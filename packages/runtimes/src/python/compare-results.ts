@@ -13,36 +13,58 @@ const NEWLINE = 0x0a;
 /** How much of a long line is shown on each side of the difference. */
 const CONTEXT_BYTES = 50;
 
-/** Compares the output of two runs, and then the files that they wrote, in any order. */
-export function findDifference(one: Uint8Array, other: Uint8Array): Difference | undefined {
-  const results = [readProgramResult(one), readProgramResult(other)];
+/**
+ * Compares the output of two runs, and then the files that they wrote, in any order.
+ *
+ * @param reseeded The first run with other random numbers. Lines that they change are skipped.
+ */
+export function findDifference(one: Uint8Array, other: Uint8Array, reseeded: Uint8Array = one): Difference | undefined {
+  const results = [one, other, reseeded].map((bytes) => readProgramResult(bytes));
   const names = new Set(results.flatMap(({ files }) => [...files.keys()]));
 
   for (const file of [undefined, ...names]) {
-    const [first, second] = results.map(({ output, files }) => (file === undefined ? output : files.get(file)));
-    if (first !== undefined && second !== undefined && equalBytes(first, second)) continue;
+    const contents = results.map(({ output, files }) => (file === undefined ? output : files.get(file)));
+    if (isSame(contents[0], contents[1])) continue;
 
-    const common = getCommonStart(first, second);
-    const line = common.reduce((count, byte) => count + Number(byte === NEWLINE), 1);
-    return { file, line, excerpts: [first, second].map((bytes) => bytes && quoteLine(bytes, common)) };
+    const readers = contents.map(readLines);
+    for (let line = 1; ; line++) {
+      const [first, second, again] = readers.map((reader) => reader.next().value);
+      if (first === undefined && second === undefined) break;
+      if (isSame(first, second) || !isSame(first, again)) continue;
+
+      const column = countCommonBytes(first, second);
+      return { file, line, excerpts: [first, second].map((bytes) => bytes && quoteLine(bytes, column)) };
+    }
   }
   return undefined;
 }
 
-function getCommonStart(one: Uint8Array = new Uint8Array(), other: Uint8Array = new Uint8Array()): Uint8Array {
-  const end = one.findIndex((byte, at) => byte !== other[at]);
-  return end === -1 ? one : one.subarray(0, end);
+/** Each line includes its newline. An empty file has one line, and a missing file has none. */
+function* readLines(bytes: Uint8Array | undefined): Generator<Uint8Array, undefined> {
+  if (bytes === undefined) return;
+
+  let start = 0;
+  do {
+    const end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
+    yield bytes.subarray(start, end);
+    start = end;
+  } while (start < bytes.length);
 }
 
-function quoteLine(bytes: Uint8Array, common: Uint8Array): string | undefined {
-  const start = common.lastIndexOf(NEWLINE) + 1;
-  if (start > 0 && start === bytes.length) return undefined;
+function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
+  return one === undefined || other === undefined ? one === other : equalBytes(one, other);
+}
 
-  const newline = bytes.indexOf(NEWLINE, start);
-  const end = newline === -1 ? bytes.length : newline;
-  const from = Math.max(start, common.length - CONTEXT_BYTES);
-  const to = Math.min(end, common.length + CONTEXT_BYTES);
+function countCommonBytes(one: Uint8Array = new Uint8Array(), other: Uint8Array = new Uint8Array()): number {
+  const end = one.findIndex((byte, at) => byte !== other[at]);
+  return end === -1 ? one.length : end;
+}
+
+function quoteLine(bytes: Uint8Array, column: number): string {
+  const end = bytes.at(-1) === NEWLINE ? bytes.length - 1 : bytes.length;
+  const from = Math.max(0, column - CONTEXT_BYTES);
+  const to = Math.min(end, column + CONTEXT_BYTES);
 
   const text = new TextDecoder().decode(bytes.subarray(from, to));
-  return JSON.stringify(`${from > start ? "…" : ""}${text}${to < end ? "…" : ""}`);
+  return JSON.stringify(`${from > 0 ? "…" : ""}${text}${to < end ? "…" : ""}`);
 }

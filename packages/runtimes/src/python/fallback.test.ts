@@ -8,7 +8,7 @@ import { loadScript, packageScript, toHeader } from "../testing/python-package.t
 const [OLDER, NEWER] = ["Python 3.11.2", "Python 3.13.5"];
 const MINOR = "import sys\nminor = sys.version_info.minor\n";
 /** No interpreter meets this header, so both are compared, and faster than with pandas. */
-const COMPARED = toHeader('requires-python = ">=3.99"') + MINOR;
+const COMPARED = toHeader('requires-python = "<3.9"') + MINOR;
 
 async function preview(script: string, tasks?: readonly string[], options?: Parameters<typeof findFallback>[1]) {
   const { manifest, files } = await loadScript(script);
@@ -81,7 +81,7 @@ test("a comparison says what differs, or why it can't tell", async () => {
     ["assert minor == 11, 'gone'", /On Python 3.13.5, it fails with: AssertionError: gone/],
     ["while minor == 13: pass", /wasn't compared/],
     ["import random; print(random.random())", /no fixed seed/],
-    ["import random; print(minor); print(random.random())", /Line 1 of the output differs/],
+    ["import random; print(random.random()); print(minor)", /Line 2 of the output differs/],
     ["import random; random.seed(1); print(random.random()); print(minor, file=sys.stderr)", /^$/],
   ] as const) {
     const { versions, warning } = await preview(COMPARED + code);
@@ -101,7 +101,7 @@ test("a batch only moves if a trial task gains a result and none loses one", asy
 test("a batch compares each trial task", async () => {
   const compare = async (code: string): Promise<string> => (await preview(COMPARED + code, ["0", "1"])).warning;
 
-  assert.match(await compare("print(minor * int(sys.argv[1]))"), /"11"\n.*"13"/);
+  assert.match(await compare("import random; print(minor * int(sys.argv[1]) or random.random())"), /"11"\n.*"13"/);
   assert.match(await compare("assert minor * int(sys.argv[1]) < 12, 'late'"), /fails with: AssertionError: late/);
 });
 

@@ -123,6 +123,8 @@ async function compare<Run extends PreviewRun>(
   { run, isBatch }: Runner<Run>,
   { older, newer }: Choice,
 ): Promise<string | undefined> {
+  let reseeded: readonly Outcome[] | undefined;
+
   for (const [at, { output }] of listOutcomes(first, isBatch).entries()) {
     if (output === undefined) continue;
 
@@ -130,16 +132,14 @@ async function compare<Run extends PreviewRun>(
     if (error !== undefined) return wording.describeNewerFailure(older, newer, error);
     if (other === undefined) return wording.describeUncompared(older, newer);
 
-    const difference = findDifference(output, other);
-    if (difference === undefined) continue;
+    if (findDifference(output, other) === undefined) continue;
 
     // The package seeds the random numbers, so those always differ between interpreters.
-    const reseeded = listOutcomes(await run(withOtherSeed(first.pkg), { mayRaiseLimits: false }), isBatch)[at]?.output;
-    const noise = reseeded && findDifference(output, reseeded);
-    const isRandom = noise !== undefined && noise.file === difference.file && noise.line <= difference.line;
-    return isRandom ? wording.describeRandomResult(older, newer) : formatDifference(difference, older, newer);
+    reseeded ??= listOutcomes(await run(withOtherSeed(first.pkg), { mayRaiseLimits: false }), isBatch);
+    const difference = findDifference(output, other, reseeded[at]?.output);
+    if (difference !== undefined) return formatDifference(difference, older, newer);
   }
-  return undefined;
+  return reseeded && wording.describeRandomResult(older, newer);
 }
 
 function formatDifference({ file, line, excerpts }: Difference, older: string, newer: string): string {
