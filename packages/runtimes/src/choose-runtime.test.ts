@@ -11,18 +11,22 @@ const choose = (script: string, name?: string): string | undefined =>
 
 const NEWER = toHeader('requires-python = ">=3.12"');
 
-test("a header chooses the current Python only if that alone meets it", () => {
+test("a header chooses the current Python only if the default is too old for it", () => {
   for (const [toml, expected] of [
     ['requires-python = ">=3.12"', "python-3.13"],
     ['requires-python = ">=3.9"', "python"],
     ['requires-python = "<3.12"', "python"],
-    ['requires-python = "==3.12.*"', "python"],
+    ['requires-python = "==3.12.*"', "python-3.13"],
+    ['requires-python = ">=3.14"', "python-3.13"],
+    ['requires-python = "==3.11.9"', "python"],
+    ['requires-python = "==3.9.*"', "python"],
+    ['requires-python = ">=3.9"\ndependencies = ["pandas==3.0.1"]', "python-3.13-pandas"],
     ['requires-python = "new"', "python"],
     ['dependencies = ["pandas"]', "python-pandas"],
     ['dependencies = ["pandas>=2", "openpyxl>=3"]', "python-3.13-pandas"],
     ['dependencies = ["numpy~=2.0"]', "python-3.13-pandas"],
     [`dependencies = ["pandas>=3; python_version >= '3.12'"]`, "python-pandas"],
-    ['requires-python = ">=3.13"\ndependencies = ["pandas<2"]', "python-pandas"],
+    ['requires-python = ">=3.13"\ndependencies = ["pandas<2"]', "python-3.13-pandas"],
   ] as const)
     assert.equal(choose(toHeader(toml)), expected, toml);
 });

@@ -1,11 +1,10 @@
 import { findRuntime, runtimeOf } from "./catalog.ts";
-import { listFittingPythons } from "./python/header.ts";
+import { choosePython } from "./python/header.ts";
 import { CURRENT_PYTHON, findNamedPython, getCurrentRuntime, getPython } from "./python/versions.ts";
 import type { Runtime } from "./runtime.ts";
 
 /**
- * Finds the interpreter that a job gives a script. Unlike {@link runtimeOf}, it follows a PEP 723 header that only one
- * version of Python meets.
+ * Finds the interpreter that a job gives a script. Unlike {@link runtimeOf}, it follows a PEP 723 header.
  *
  * @param files The script and its other files.
  * @param name A language, such as `python`, for a script with any extension. `python-3.11` and `python-3.13` also choose
@@ -30,6 +29,6 @@ export function chooseRuntime(
 
   const hasPandas = byDefault.modules !== undefined;
   const source = new TextDecoder().decode(files.get(fileName));
-  const python = named ?? listFittingPythons({ source, hasPandas })[0];
+  const python = named ?? choosePython({ source, hasPandas });
   return python === CURRENT_PYTHON ? getCurrentRuntime(hasPandas || name === `${python.name}-pandas`) : byDefault;
 }

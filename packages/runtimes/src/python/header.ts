@@ -1,6 +1,6 @@
 // Inline script metadata, PEP 723. Tools write the author's own versions there, so one that no interpreter has is no error.
-import { satisfies } from "./specifiers.ts";
-import { PYTHONS, type Python } from "./versions.ts";
+import { needsNewer, satisfies } from "./specifiers.ts";
+import { CURRENT_PYTHON, DEFAULT_PYTHON, PYTHONS, type Python } from "./versions.ts";
 import { describeMissingPackage, describeUnmetVersion, describeUnreadableHeader } from "./wording.ts";
 
 type Script = {
@@ -10,7 +10,7 @@ type Script = {
   readonly hasPandas: boolean;
 };
 
-type Problem = { readonly warning: string; readonly isUnmetVersion?: true };
+type Problem = { readonly warning: string; readonly isUnmetVersion?: true; readonly isTooOld?: boolean };
 
 const BLOCK = /^# \/\/\/ script *\n((?:#(?: .*)?\n)*?)# \/\/\/ *$/m;
 const STRING = /"(?:[^"\\\n]|\\.)*"|'[^'\n]*'/g;
@@ -34,6 +34,15 @@ export function listFittingPythons(script: Pick<Script, "source" | "hasPandas">)
   const fits = (python: Python): boolean =>
     !checkHeader({ ...script, python, fileNames: [] }).some(({ isUnmetVersion }) => isUnmetVersion);
   return PYTHONS.filter(fits);
+}
+
+/**
+ * The oldest Python that meets a header. If none does, the current one if the default is too old for any part of it.
+ * Published rules hashes depend on this choice.
+ */
+export function choosePython(script: Pick<Script, "source" | "hasPandas">): Python {
+  const problems = checkHeader({ ...script, python: DEFAULT_PYTHON, fileNames: [] });
+  return listFittingPythons(script)[0] ?? (problems.some(({ isTooOld }) => isTooOld) ? CURRENT_PYTHON : DEFAULT_PYTHON);
 }
 
 function checkHeader(script: Script): readonly Problem[] {
@@ -78,9 +87,10 @@ function checkDependency({ python, fileNames, hasPandas }: Script, requirement: 
 function checkVersion(name: string, version: string, specifier: string): readonly Problem[] {
   const isMet = satisfies(version, specifier);
   if (isMet === undefined) return [{ warning: describeUnreadableHeader(`${name} ${specifier}`) }];
-  return isMet
-    ? []
-    : [{ warning: describeUnmetVersion(`${name} ${specifier}`, `${name} ${version}`), isUnmetVersion: true }];
+  if (isMet) return [];
+
+  const warning = describeUnmetVersion(`${name} ${specifier}`, `${name} ${version}`);
+  return [{ warning, isUnmetVersion: true, isTooOld: needsNewer(version, specifier) }];
 }
 
 /** False only for an environment marker that surely excludes the sandbox. */

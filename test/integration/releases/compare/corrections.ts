@@ -49,7 +49,8 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     row: "ran on Python 3.11 whatever its header asked for",
     wrongIn: ["0.3.0", "0.4.0"],
-    covers: (call) => hasCode(call, /^# \/\/\/ script\n# .*(python = ">=3\.1[23]|pandas>=[23])/m),
+    covers: (call) =>
+      hasCode(call, /^# \/\/\/ script\n(#.*\n)*# .*(python = "[>=~]=3\.1[2-9]|(pandas|numpy)[>=~]=[2-9])/m),
   },
   {
     row: "could be dropped as a total",
