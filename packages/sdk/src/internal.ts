@@ -25,7 +25,13 @@ export { findMinedByNonce } from "./internal/sending/is-replaced.ts";
 export { checkRunKey } from "./internal/storage/run-store.ts";
 export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
 export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
-export { type Fallback, fitWithFallback, getChangedInterpreter, withSavedInterpreter } from "./jobs/fallback.ts";
+export {
+  describeInterpreterChange,
+  type Fallback,
+  fitWithFallback,
+  getNewerInterpreter,
+  withSavedInterpreter,
+} from "./jobs/fallback.ts";
 export {
   type FittedRun,
   findExceededLimit,

@@ -11,6 +11,8 @@ import { startCliMarket } from "./scripted-market.ts";
 
 const SCRIPT = "import sys\ntype Minor = int\nprint(sys.version_info.minor)";
 const JOB = { program: "a.py", files: { "a.py": SCRIPT }, maxPrice: "1", spares: 0 };
+const NEWER = { runtime: "python-3.13" };
+const NO_PAYMENT = { confirm: () => assert.fail("it asks to pay again") };
 const FLAGS = ["--price", "1", "--spares", "0", "--yes"];
 
 async function connectToMarket(t: TestContext, options?: Parameters<typeof startCliMarket>[1]) {
@@ -31,12 +33,26 @@ test("a job that fell back resumes without a preview, and its second panel gets 
   const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
   await assert.rejects(connection.runJob(job, { signal: stop.signal, onEvent }), { name: "AbortError" });
 
-  const { text, verified, dishonest, warnings } = await connection.runJob(
-    { ...job, localRun: false },
-    { confirm: () => assert.fail("it asks to pay again") },
-  );
+  const { text, verified, dishonest, warnings } = await connection.runJob({ ...job, localRun: false }, NO_PAYMENT);
   assert.deepEqual([text, verified, dishonest.length], ["13\n", true, 2]);
   assert.match(warnings.join(), /^The script fails on Python 3.11.2, so it runs on Python 3.13.5/);
+});
+
+test("choosing the Python that a job falls back to is the same job, and choosing the other is refused", async (t) => {
+  const connection = await connectToMarket(t);
+
+  for (const [first, second, code] of [
+    [JOB, { ...JOB, ...NEWER }, "USAGE_RUNTIME"],
+    [{ ...JOB, id: "a" }, { ...JOB, ...NEWER, id: "a" }, "RUN_ID_REUSED"],
+    [{ ...JOB, ...NEWER }, JOB, undefined],
+  ] as const) {
+    const stop = new AbortController();
+    const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
+    await assert.rejects(connection.runJob(first, { signal: stop.signal, onEvent }), { name: "AbortError" });
+
+    if (code !== undefined) await assert.rejects(connection.runJob({ ...first, runtime: "python-3.11" }), { code });
+    assert.partialDeepStrictEqual(await connection.runJob(second, NO_PAYMENT), { text: "13\n", verified: true });
+  }
 });
 
 test("a batch's remaining jobs get the interpreter that its preview chose", async (t) => {
@@ -48,8 +64,13 @@ test("a batch's remaining jobs get the interpreter that its preview chose", asyn
   await assert.rejects(connection.runBatch(batch, { signal: stop.signal, onProgress }), { name: "AbortError" });
   await assert.rejects(connection.runBatch({ ...batch, runtime: "python-3.11" }), { code: "BATCH_CHANGED" });
 
-  const { results } = await connection.runBatch({ ...batch, localRun: false });
+  const { results, jobs } = await connection.runBatch({ ...batch, localRun: false });
   assert.partialDeepStrictEqual(results, [{ text: "13\n" }, { text: "13\n" }]);
+  assert.deepEqual((await connection.runBatch({ ...batch, ...NEWER }, NO_PAYMENT)).jobs, jobs);
+
+  const other = { ...JOB, tasks: [{}] };
+  const chosen = await connection.runBatch({ ...other, ...NEWER });
+  assert.deepEqual((await connection.runBatch(other, NO_PAYMENT)).jobs, chosen.jobs);
 });
 
 test("job rules warns of a fallback, and names that job's rules once the version is chosen", async (t) => {
@@ -81,4 +102,24 @@ test("job map keeps a fallback in its folder, and doesn't pay again", async (t) 
   const { jobs } = await ok(["job", "list"], options);
   assert.deepEqual([done, dishonest, (jobs as unknown[]).length], [2, [], 1]);
   assert.equal(JSON.parse(readFileSync(join(folder, "out/map.json"), "utf8")).interpreter, "python-3.13.5.wasm");
+});
+
+test("a retry and a series warn before they change the version of Python", async (t) => {
+  const { user, folder } = await startCliMarket(t);
+  const run = async (...args: string[]) => (await quorate(["job", ...args, ...FLAGS], { ...user, cwd: folder })).stderr;
+  const files = {
+    "a.py": "import sys\nassert sys.version_info.minor >= int(sys.argv[-1][-2:])\nprint(1)",
+    "minors.csv": "minor\n11\n12\n",
+    "2026-11.txt": "a",
+    "2026-12.txt": "b",
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+
+  const map = ["map", "a.py", "--each", "minors.csv", "--arg", "{minor}", "--out", "out"];
+  assert.doesNotMatch(await run(...map, "--no-preview"), /earlier results/);
+  assert.match(await run(...map, "--retry"), /runs on Python 3.13, but the earlier results/);
+
+  const series = ["repeat", "a.py", "--every", "month", "--from", "2026-11-01", "--budget", "20", "--publish", "site"];
+  const log = await run(...series, "--data", "{period}.txt", "--arg", "{period}");
+  assert.match(log, /2026-12: This runs on Python 3.13, but the earlier results/);
 });

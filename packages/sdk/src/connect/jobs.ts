@@ -162,7 +162,8 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
         return loaded.draft;
       };
 
-      const series = await runSeriesDraft(call.client, { ...request, budget, getJob }, { ...defaults, ...options });
+      const draft = { ...request, budget, getJob, warn: call.warn };
+      const series = await runSeriesDraft(call.client, draft, { ...defaults, ...options });
       return { ...series, tables };
     },
 

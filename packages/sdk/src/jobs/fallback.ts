@@ -1,8 +1,11 @@
 // A preview can move a script to a newer interpreter. As with raised limits, a run is still identified by the package
-// that was loaded, and remembers the change. So a repeated call finds it, with or without a preview.
+// that was loaded, and remembers the change. So a repeated call finds it, with or without a preview. So does
+// a call that chooses the newer interpreter, by the run's second identity.
 import { FatalError, type Package } from "@quorate/core";
-import type { FittedRun } from "./fit-limits.ts";
+import { type FittedRun, withLimits } from "./fit-limits.ts";
 import type { AutoLimits } from "./limits.ts";
+
+const DEFAULT_INTERPRETERS = ["python-3.11.2.wasm", "python-pandas-1.5.3.wasm"];
 
 /** As in `@quorate/runtimes`, which the slim package doesn't have. */
 export type Fallback = {
@@ -33,9 +36,26 @@ export function fitWithFallback(
   });
 }
 
-/** The interpreter's file name, if a preview has changed it. */
-export function getChangedInterpreter(loaded: Pick<Package, "manifest">, { manifest }: Package): string | undefined {
-  return manifest.program === loaded.manifest.program ? undefined : manifest.program;
+/** The file of a package's Python, unless that's the default one. Releases had no other, and saved none. */
+export function getNewerInterpreter({ manifest: { program, shared } }: Pick<Package, "manifest">): string | undefined {
+  const isPython = program.startsWith("python-") && shared?.[program] !== undefined;
+  return isPython && !DEFAULT_INTERPRETERS.includes(program) ? program : undefined;
+}
+
+/** If a preview has changed the interpreter, the package that choosing that one would have loaded. */
+export function getMovedPackage({ manifest }: Pick<Package, "manifest">, planned: Package): Package | undefined {
+  return planned.manifest.program === manifest.program ? undefined : withLimits(planned, manifest.limits);
+}
+
+/** A warning, if a package's results join earlier ones from another version of Python. */
+export function describeInterpreterChange(earlier: string | undefined, pkg: Package): string | undefined {
+  if ((earlier === undefined) === (getNewerInterpreter(pkg) === undefined)) return undefined;
+
+  const [change, runtime] =
+    earlier === undefined
+      ? ["This runs on Python 3.13, but the earlier results aren't from it", "python-3.11"]
+      : ["The earlier results are from Python 3.13, but this doesn't run on it", "python-3.13"];
+  return `${change}, so they may not be comparable. To keep their version, choose the runtime ${runtime}.`;
 }
 
 /**

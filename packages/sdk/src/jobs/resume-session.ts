@@ -65,7 +65,8 @@ async function toLocalState(
   { fallback, localRun }: JobCall,
   pkg: Package,
 ): Promise<LocalState> {
-  if (interpreter === undefined) return { package: pkg, result: typeof localRun === "object" ? localRun : undefined };
+  if (interpreter === undefined || interpreter === pkg.manifest.program)
+    return { package: pkg, result: typeof localRun === "object" ? localRun : undefined };
 
   const moved = await fallback?.apply(pkg);
   return moved?.manifest.program === interpreter ? { package: moved } : {};

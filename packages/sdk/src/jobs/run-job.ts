@@ -1,3 +1,4 @@
+import { FatalError } from "@quorate/core";
 import type { Hex } from "viem";
 import { checkArguments, pickOptions } from "../internal/check-arguments.ts";
 import { encodeFiles, toPackage } from "../internal/encode-files.ts";
@@ -8,12 +9,12 @@ import { assertNotCanceled } from "../requester/storage/update-record.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { requireFunds } from "./engine/checks.ts";
-import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
-import { hasPackage, identifyDraft } from "./engine/match-run.ts";
+import { claimById, claimPaid, claimUnfinished, idReused, requireLock } from "./engine/claim.ts";
+import { findRunsOfPackage, hasPackage, identifyDraft, identifyMoved, type PackagedDraft } from "./engine/match-run.ts";
 import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
 import { loadState, toRun } from "./engine/saved-state.ts";
-import type { RunState } from "./engine/state.ts";
-import { getChangedInterpreter } from "./fallback.ts";
+import { getFirstJob, type RunState } from "./engine/state.ts";
+import { getMovedPackage, getNewerInterpreter } from "./fallback.ts";
 import { finishJob } from "./finish-job.ts";
 import { isSameLimits } from "./fit-limits.ts";
 import { adoptJob, createJobSession, isNew, type JobSession } from "./job-session.ts";
@@ -148,6 +149,7 @@ async function withJob<T>(
   try {
     const status = saved?.parts[0]?.length === 1 ? await readPartStatus(runtime, saved, 0, signal) : undefined;
     if (saved !== undefined && !status?.isUnpaid) {
+      requireSameInterpreter(saved, packaged);
       const own = (await hasPackage(client, saved, packaged)) ? pkg : undefined;
       return await use(await repeatSession(client, saved, { draft, pkg: own }, call));
     }
@@ -158,9 +160,16 @@ async function withJob<T>(
 
     const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
     const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
+    const movedPackage = getMovedPackage(pkg, plan.pkg);
+    const moved = movedPackage && { ...draft, package: movedPackage };
+
+    // A call that chose this interpreter may have paid already.
+    const paid = moved && id === undefined && (await claimPaid(client, await findRunsOfPackage(client, moved), signal));
+    if (paid)
+      return await repeatSession(client, paid.saved, { draft, pkg: movedPackage }, call).then(use).finally(paid.unlock);
+
     const isRaised = !isSameLimits(plan.pkg.manifest.limits, pkg.manifest.limits);
-    const interpreter = getChangedInterpreter(pkg, plan.pkg);
-    const prepared = isRaised || interpreter !== undefined ? await context.makePackage(plan.pkg) : given;
+    const prepared = isRaised || moved !== undefined ? await context.makePackage(plan.pkg) : given;
 
     if (saved !== undefined && status !== undefined) {
       // It may have been canceled during the preparation.
@@ -169,12 +178,15 @@ async function withJob<T>(
     }
 
     const terms = resolveRunTerms({ ...draft, options: plan.options });
+    const interpreter = getNewerInterpreter(plan.pkg);
+    const hasMoved = moved !== undefined || (interpreter !== undefined && saved?.moved !== undefined);
     const state: RunState = {
       version: 2,
       key,
       fingerprint: identifyDraft(client, packaged).fingerprints[0],
       callHash,
       interpreter,
+      moved: hasMoved ? identifyMoved(client, moved ?? packaged) : undefined,
       createdAt: context.clock.now(),
       secondPanel: terms.secondPanel,
       maxTotal: terms.maxTotal,
@@ -201,4 +213,19 @@ async function withJob<T>(
   } finally {
     await unlock();
   }
+}
+
+/** A call that chooses the default Python loads the same package as one whose preview moved it to another. */
+function requireSameInterpreter(saved: RunState, { id, fallback, package: { manifest } }: PackagedDraft): void {
+  const { interpreter = manifest.program } = saved;
+  if (interpreter === manifest.program || fallback !== undefined) return;
+
+  const jobId = getFirstJob(saved);
+  if (id !== undefined) throw idReused(jobId, `the interpreter ${interpreter}`);
+  throw new FatalError(
+    "USAGE_RUNTIME",
+    `Job ${jobId} began on ${interpreter}, but this call asks for ${manifest.program}. Nothing more was paid. ` +
+      "Finish it first, by repeating the call that began it.",
+    { details: { jobId } },
+  );
 }

@@ -34,7 +34,7 @@ export type MapState = MarketDomain & {
   readonly pricing?: MapPricing | undefined;
   /** A job's limits, if the preview raised them. */
   readonly limits?: RunLimits | undefined;
-  /** The file that its jobs start, if the preview chose another interpreter. */
+  /** The file that its jobs start, if that's a newer Python than the default. */
   readonly interpreter?: string | undefined;
   readonly perJob: number;
   /** Keyed by job number. */
@@ -91,6 +91,11 @@ function parseState(file: string): z.infer<typeof stateSchema> {
  */
 export function readProgramId(folder: string): Pick<MapState, "programId"> | undefined {
   return existsSync(getFilePath(folder)) ? { programId: parseState(getFilePath(folder)).programId } : undefined;
+}
+
+/** The interpreter of a folder's batch, which has to exist. */
+export function readInterpreter(folder: string): MapState["interpreter"] {
+  return parseState(getFilePath(folder)).interpreter;
 }
 
 /** The hashes of a folder's batch, or undefined if it has none. */

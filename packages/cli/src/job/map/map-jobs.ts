@@ -6,7 +6,8 @@ import type { Package } from "@quorate/core";
 import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
 import {
-  getChangedInterpreter,
+  describeInterpreterChange,
+  getNewerInterpreter,
   isSameLimits,
   MAX_LABEL,
   type RunPlan,
@@ -40,7 +41,7 @@ import { createOptionFormatter, showSuggestedPrice } from "../request/terms.ts";
 import { advise } from "../run/run.ts";
 import { forecast } from "./forecast.ts";
 import { showBatchEvent } from "./map-events.ts";
-import { type MapState, readTaskResults, saveTaskResult, writeMap } from "./map-folder.ts";
+import { type MapState, readInterpreter, readTaskResults, saveTaskResult, writeMap } from "./map-folder.ts";
 import { pluralize, showTrial, warnAboutRepeats } from "./task-trial.ts";
 import type { TaskOptions } from "./tasks.ts";
 
@@ -174,6 +175,10 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
       await showTrial(context, map, wanted, await run());
     },
     async confirmPlan(plan, { takers }) {
+      const keepsResults = wanted.length < map.work.tasks.length;
+      const change = keepsResults ? describeInterpreterChange(readInterpreter(map.folder), plan.pkg) : undefined;
+      if (change !== undefined) context.output.warn(change);
+
       await confirmStart(context, map, { ...plan, takers }, request);
       if (isRetry) rmSync(join(map.folder, "failed.csv"), { force: true });
 
@@ -183,7 +188,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
         ...identity,
         pricing: { price: String(plan.options.priceCeiling), isCapped },
         limits: isSameLimits(limits, pkg.manifest.limits) ? undefined : limits,
-        interpreter: getChangedInterpreter(pkg, plan.pkg),
+        interpreter: getNewerInterpreter(plan.pkg),
         perJob: plan.perJob as number,
         jobs: new Map(),
         only: isRetry ? wanted : undefined,

@@ -2,15 +2,19 @@ import type { Package } from "@quorate/core";
 import { toPackage } from "../../internal/encode-files.ts";
 import { toPreviousVersion } from "../../legacy/previous-version.ts";
 import type { JobClient } from "../client.ts";
-import { BATCH_PREFIX, identifyBatch } from "../engine/identity.ts";
+import { BATCH_PREFIX, identifyBatch, toAlias } from "../engine/identity.ts";
 import { loadState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";
+import { getNewerInterpreter } from "../fallback.ts";
 import type { BatchDraft } from "../prepare/types.ts";
 import { listKeysOfCall } from "../storage/run-index.ts";
 
-/** Points a draft to the batch that its call began before an update, when it loaded as another package. */
+/** Points a draft to the batch that began as another package: before an update, or on the default Python. */
 export async function withEarlierBatch(client: JobClient, draft: BatchDraft): Promise<BatchDraft> {
   if ((await findOfPackage(client, draft)) !== undefined) return draft;
+
+  const moved = await findMoved(client, draft);
+  if (moved !== undefined) return { ...draft, fingerprint: moved.fingerprint };
 
   // It continues with the version of its ready program that it began with.
   const previous = await toPreviousVersion(toPackage(draft.package));
@@ -37,6 +41,18 @@ async function findOfPackage(client: JobClient, draft: BatchDraft): Promise<RunS
   const { key, fingerprint } = identifyBatch(client, draft);
   const saved = await loadState(client.runStore, key);
   return saved?.fingerprint === fingerprint ? saved : undefined;
+}
+
+/** The batch that its preview moved to the interpreter that this draft chooses. */
+async function findMoved(client: JobClient, draft: BatchDraft): Promise<RunState | undefined> {
+  if (getNewerInterpreter(draft.package) === undefined) return undefined;
+
+  const { key, fingerprint } = identifyBatch(client, draft);
+  for (const each of draft.id === undefined ? await listKeysOfCall(client.runStore, toAlias(key)) : [key]) {
+    const saved = await loadState(client.runStore, each);
+    if (saved?.moved?.fingerprint === fingerprint) return saved;
+  }
+  return undefined;
 }
 
 async function findOfCall(client: JobClient, draft: BatchDraft): Promise<RunState | undefined> {

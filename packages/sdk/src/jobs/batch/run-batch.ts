@@ -6,12 +6,12 @@ import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
 import { drive } from "../engine/drive.ts";
-import { identifyBatch } from "../engine/identity.ts";
+import { identifyBatch, toAlias } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
-import { getChangedInterpreter, withSavedInterpreter } from "../fallback.ts";
+import { getMovedPackage, getNewerInterpreter, withSavedInterpreter } from "../fallback.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
@@ -58,11 +58,20 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
   const { saved, unlock } = await claim(client, identity.key, options.signal);
   try {
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
+    const movedPackage = saved === undefined ? getMovedPackage(draft.package, pkg) : undefined;
+    const asChosen = { ...draft, package: movedPackage ?? draft.package };
+    const chosen = movedPackage && identifyBatch(client, asChosen);
+
+    // A call that chose this interpreter may have begun the batch already.
+    if (chosen !== undefined && (await client.runStore.get(chosen.key)) !== undefined)
+      return await runBatchDraft(client, asChosen, options);
+
     const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
     const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
-    const interpreter = getChangedInterpreter(draft.package, pkg);
+    const interpreter = getNewerInterpreter(pkg);
+    const moved = chosen && { fingerprint: chosen.fingerprint, alias: toAlias(chosen.key) };
 
-    const state = await agreeOnBatch(client, { ...identity, limits, interpreter, saved }, parameters, options);
+    const state = await agreeOnBatch(client, { ...identity, limits, interpreter, moved, saved }, parameters, options);
     if (saved === undefined && draft.id === undefined) await indexCall(client.runStore, state);
     return await finishBatch(client, state, parameters, options);
   } finally {

@@ -91,8 +91,9 @@ export function joinIdentities(own: JobIdentity, other: JobIdentity | undefined)
 }
 
 /** Whether a saved run has this identity. */
-export function hasIdentity(run: Pick<RunState, "key" | "fingerprint">, identity: JobIdentity): boolean {
+export function hasIdentity(run: Pick<RunState, "key" | "fingerprint" | "moved">, identity: JobIdentity): boolean {
   const { fingerprints, keyPrefixes } = identity;
+  if (run.moved?.alias === toAlias(keyPrefixes[0])) return true;
   return fingerprints.includes(run.fingerprint) || keyPrefixes.some((prefix) => run.key.startsWith(prefix));
 }
 
@@ -105,6 +106,11 @@ export function identifyBatch(
   const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };
   const hash = hashJson([client.chainId, client.market.toLowerCase(), name]);
   return { key: BATCH_PREFIX + hash.slice(0, 32), fingerprint };
+}
+
+/** What the index lists a run under, if a call would look for it at another key or prefix than its own. */
+export function toAlias(key: string): string {
+  return hashJson(key).slice(0, 32);
 }
 
 /** Where the run with an idempotency key is stored. */

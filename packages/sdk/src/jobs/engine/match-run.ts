@@ -4,6 +4,7 @@ import type { Package } from "@quorate/core";
 import { toPreviousVersion } from "../../legacy/previous-version.ts";
 import type { JobRecord } from "../../requester/storage/record.ts";
 import type { JobClient } from "../client.ts";
+import { getNewerInterpreter } from "../fallback.ts";
 import { withLimits } from "../fit-limits.ts";
 import { withGivenPrice } from "../prepare/price.ts";
 import type { JobDraft } from "../prepare/types.ts";
@@ -11,7 +12,7 @@ import { resolveRunTerms } from "../pricing/prices.ts";
 import { readOpenRuns } from "../storage/open-runs.ts";
 import { listKeysOfCall, listUnclosedKeys } from "../storage/run-index.ts";
 import { findChangedTerm } from "./changed-terms.ts";
-import { getRunKey, hasIdentity, identifyJob, type JobIdentity, joinIdentities } from "./identity.ts";
+import { getRunKey, hasIdentity, identifyJob, type JobIdentity, joinIdentities, toAlias } from "./identity.ts";
 import { loadState } from "./saved-state.ts";
 import { getFirstJob, type RunState } from "./state.ts";
 
@@ -51,11 +52,17 @@ export async function findRunsOfPackage(client: JobClient, draft: PackagedDraft)
     return saved !== undefined && (await findDifference(client, saved, draft)) === undefined ? [saved] : [];
   }
 
-  const { keyPrefixes } = await identifyVersions(client, draft);
+  const identity = await identifyVersions(client, draft);
+  const { keyPrefixes } = identity;
   const keys = await Promise.all(keyPrefixes.map((prefix) => listUnclosedKeys(client.runStore, prefix)));
+  if (getNewerInterpreter(draft.package) !== undefined)
+    keys.push(await listKeysOfCall(client.runStore, toAlias(keyPrefixes[0])));
 
   const runs: RunState[] = [];
   for (const run of await readOpenRuns(client, new Set(keys.flat()))) {
+    // An alias outlives an unpaid request that another one has replaced.
+    if (!hasIdentity(run, identity)) continue;
+
     const record = await readFirstJob(client, run);
     const changed = record && (await findChangedTerm(record, withGivenPrice(draft), "sufficient"));
     if (changed === undefined) runs.push(run);
@@ -77,7 +84,8 @@ export async function findDifference(
   if (changed !== undefined) return changed;
 
   const { fingerprints } = await identifyVersions(client, asked);
-  return fingerprints.includes(saved.fingerprint) ? undefined : OTHER_WORK;
+  const isSame = fingerprints.includes(saved.fingerprint) || fingerprints[0] === saved.moved?.fingerprint;
+  return isSame ? undefined : OTHER_WORK;
 }
 
 /** Whether a run has a draft's package, apart from its limits and its engine's version. */
@@ -89,6 +97,12 @@ export function identifyDraft(client: JobClient, draft: PackagedDraft): JobIdent
   // Two local runs may choose different limits, and mustn't lead to two payments.
   const unsized = withLimits(draft.package, draft.autoLimits ?? {});
   return identifyJob(client, unsized, resolveRunTerms(withGivenPrice(draft)).options, draft);
+}
+
+/** The second identity of a run that its preview has moved to this draft's interpreter. */
+export function identifyMoved(client: JobClient, draft: PackagedDraft): RunState["moved"] {
+  const { fingerprints, keyPrefixes } = identifyDraft(client, draft);
+  return { fingerprint: fingerprints[0], alias: toAlias(keyPrefixes[0]) };
 }
 
 /** Also covers the previous version of a ready program. */

@@ -52,8 +52,10 @@ export type RunState = {
   readonly fingerprint: string;
   /** Hash of what the caller passed to a connection. Releases up to 0.4.0 saved none. */
   readonly callHash?: string | undefined;
-  /** The file that its jobs start, if the local run chose another interpreter than the call's package has. */
+  /** The file that its jobs start, if that's a newer Python than the default. */
   readonly interpreter?: string | undefined;
+  /** If the local run chose that one, how a call that asks for it knows this run. `alias` is indexed like `callHash`. */
+  readonly moved?: { readonly fingerprint: string; readonly alias: string } | undefined;
   /** In Unix milliseconds. */
   readonly createdAt: number;
   secondPanel: boolean;

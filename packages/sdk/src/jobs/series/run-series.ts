@@ -10,9 +10,11 @@ import type { JobClient } from "../client.ts";
 import { formatAmount } from "../engine/checks.ts";
 import { requireLock } from "../engine/claim.ts";
 import { hashForAccount } from "../engine/identity.ts";
+import { loadState } from "../engine/saved-state.ts";
+import { describeInterpreterChange } from "../fallback.ts";
 import { getJobResult } from "../get-job-result.ts";
 import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
-import type { JobDraft } from "../prepare/types.ts";
+import type { JobDraft, PrepareHooks } from "../prepare/types.ts";
 import { resumeRun, startDraft } from "../run-job.ts";
 import { getRuntime } from "../runtime.ts";
 import { findRun, findRuns, getRunCost } from "../storage/run-record.ts";
@@ -108,6 +110,7 @@ export async function runSeries(
 /** A series whose jobs may still lack a price or a seed. */
 export type SeriesDraft = Omit<SeriesParameters, "getJob"> & {
   readonly getJob: (period: string, budgetLeft: bigint) => Promise<JobDraft | undefined>;
+  readonly warn?: (message: string) => void;
 };
 
 /** {@link runSeries} for a connection. */
@@ -201,7 +204,12 @@ function createPorts(series: SeriesCall, period: string): PeriodPorts {
 
       const dishonest = await findDishonest(client, series.state);
       const excluded = uniqueAddresses([...(job.excluded ?? []), ...dishonest]);
-      return requestWithin(client, { ...job, excluded }, budget - spent, call);
+      return requestWithin(
+        client,
+        { ...job, excluded, hooks: withVersionCheck(series, period, job) },
+        budget - spent,
+        call,
+      );
     },
 
     async certify(jobId) {
@@ -217,6 +225,28 @@ function createPorts(series: SeriesCall, period: string): PeriodPorts {
     async save(next) {
       series.state = { ...series.state, periods: { ...series.state.periods, [period]: next } };
       await store.save(series.state);
+    },
+  };
+}
+
+/** Warns before a period is paid for on another version of Python than the last certified one. */
+function withVersionCheck(
+  { client, parameters, state }: SeriesCall,
+  period: string,
+  { hooks }: JobDraft,
+): PrepareHooks {
+  const { runStore } = client;
+  const last = Object.values(state.periods).findLast((each) => each.state === "certified");
+
+  return {
+    ...hooks,
+    async confirmPlan(plan, providers) {
+      const run = last && (await findRun(runStore, last.jobId));
+      const earlier = run && (await loadState(runStore, run.key));
+      const change = earlier && describeInterpreterChange(earlier.interpreter, plan.pkg);
+      if (change !== undefined) parameters.warn?.(`${period}: ${change}`);
+
+      await hooks?.confirmPlan?.(plan, providers);
     },
   };
 }

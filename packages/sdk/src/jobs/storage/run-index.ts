@@ -18,7 +18,7 @@ const MARKER = JSON.stringify({ version: 1 });
 
 const jobEntrySchema = z.object({ version: z.literal(1), key: z.string().regex(/^job-[a-z0-9-]{1,100}$/) });
 
-type Indexed = Pick<RunState, "key" | "callHash">;
+type Indexed = Pick<RunState, "key" | "callHash" | "moved">;
 
 /** Saves which run a job belongs to. */
 export async function indexJob(store: RunStore, jobId: Hex, key: string): Promise<void> {
@@ -40,8 +40,8 @@ export async function findKeyOfJob(store: RunStore, jobId: Hex): Promise<string 
 }
 
 /** Saves which call started a run or batch that has no idempotency key. */
-export async function indexCall(store: RunStore, { key, callHash }: Indexed): Promise<void> {
-  if (callHash !== undefined) await store.put(toCallPrefix(callHash) + key, MARKER);
+export async function indexCall(store: RunStore, run: Indexed): Promise<void> {
+  for (const entry of toCallEntries(run)) await store.put(entry, MARKER);
 }
 
 /** The keys of the runs or batches that a call started. */
@@ -51,11 +51,11 @@ export async function listKeysOfCall(store: RunStore, callHash: string): Promise
 }
 
 /** Saves that no call will continue a run. One with an idempotency key, and a batch, can always be asked for again. */
-export async function markClosed(store: RunStore, { key, callHash }: Indexed): Promise<void> {
-  if (!isRunWithoutId(key)) return;
+export async function markClosed(store: RunStore, run: Indexed): Promise<void> {
+  if (!isRunWithoutId(run.key)) return;
 
-  await store.put(CLOSED_PREFIX + key, MARKER);
-  if (callHash !== undefined) await store.delete(toCallPrefix(callHash) + key);
+  await store.put(CLOSED_PREFIX + run.key, MARKER);
+  for (const entry of toCallEntries(run)) await store.delete(entry);
 }
 
 /** The keys of the runs without an idempotency key that aren't marked as closed. */
@@ -79,6 +79,10 @@ function isRunWithoutId(key: string): boolean {
 
 function toJobEntry(jobId: Hex): string {
   return `run-of-${jobId.toLowerCase()}`;
+}
+
+function toCallEntries({ key, callHash, moved }: Indexed): string[] {
+  return [callHash, moved?.alias].flatMap((hash) => (hash === undefined ? [] : toCallPrefix(hash) + key));
 }
 
 function toCallPrefix(callHash: string): string {
