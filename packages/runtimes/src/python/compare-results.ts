@@ -1,10 +1,11 @@
 import { equalBytes, readProgramResult } from "@quorate/core";
 
-/** The first line in which two results differ. */
+/** A line in which two results differ. */
 export type Difference = {
   /** Undefined for the standard output. */
   readonly file: string | undefined;
-  readonly line: number;
+  /** Undefined for a file that isn't text. */
+  readonly line: number | undefined;
   /** A quoted excerpt from each result. Undefined where it has no such line. */
   readonly excerpts: readonly (string | undefined)[];
 };
@@ -18,13 +19,22 @@ const CONTEXT_BYTES = 50;
  *
  * @param reseeded The first run with other random numbers. Lines that they change are skipped.
  */
-export function findDifference(one: Uint8Array, other: Uint8Array, reseeded: Uint8Array = one): Difference | undefined {
+export function* findDifferences(
+  one: Uint8Array,
+  other: Uint8Array,
+  reseeded: Uint8Array = one,
+): Generator<Difference> {
   const results = [one, other, reseeded].map((bytes) => readProgramResult(bytes));
   const names = new Set(results.flatMap(({ files }) => [...files.keys()]));
 
   for (const file of [undefined, ...names]) {
     const contents = results.map(({ output, files }) => (file === undefined ? output : files.get(file)));
     if (isSame(contents[0], contents[1])) continue;
+
+    if (file !== undefined && contents.every((bytes) => bytes?.includes(0))) {
+      if (isSame(contents[0], contents[2])) yield { file, line: undefined, excerpts: [] };
+      continue;
+    }
 
     const readers = contents.map(readLines);
     for (let line = 1; ; line++) {
@@ -33,10 +43,9 @@ export function findDifference(one: Uint8Array, other: Uint8Array, reseeded: Uin
       if (isSame(first, second) || !isSame(first, again)) continue;
 
       const column = countCommonBytes(first, second);
-      return { file, line, excerpts: [first, second].map((bytes) => bytes && quoteLine(bytes, column)) };
+      yield { file, line, excerpts: [first, second].map((bytes) => bytes && quoteLine(bytes, column)) };
     }
   }
-  return undefined;
 }
 
 /** Each line includes its newline. An empty file has one line, and a missing file has none. */

@@ -77,6 +77,8 @@ test("a comparison says what differs, or why it can't tell", async () => {
     ["open('b.txt', 'w').write(str(minor))", /Line 1 of b.txt differs:\n.*"11"\n.*"13"/],
     ["if minor == 13: open('b.txt', 'w').write('x')", /b.txt differs:\n.*no such line\n.*"x"/],
     ["for line in range(minor): print(line)", /Line 12 .*\n.*no such line\n.*"11"/],
+    ["for line in range(9): print(minor)", /Line 5 .*\n.*\n.*\nMore lines differ/],
+    ["open('b.xlsx', 'wb').write(bytes(minor))", /The file b.xlsx differs.*\nTo choose/],
     ["print('a' * 999, minor, 'b' * 999)", /: "…a{48} 11 b{48}…"/],
     ["assert minor == 11, 'gone'", /On Python 3.13.5, it fails with: AssertionError: gone/],
     ["while minor == 13: pass", /wasn't compared/],

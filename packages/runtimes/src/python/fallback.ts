@@ -4,7 +4,7 @@ import { isQuorateError, type Package } from "@quorate/core";
 import { loadRuntime } from "../catalog.ts";
 import { interpretedBy, withoutInterpreter } from "../interpreted-by.ts";
 import type { LoadedRuntime, Runtime } from "../runtime.ts";
-import { type Difference, findDifference } from "./compare-results.ts";
+import { type Difference, findDifferences } from "./compare-results.ts";
 import { listFittingPythons } from "./header.ts";
 import { listOutcomes, type Outcome, type PreviewRun } from "./outcomes.ts";
 import { readPythonScript } from "./script.ts";
@@ -46,6 +46,7 @@ type Choice = Pick<Fallback, "apply" | "advice"> & {
   readonly isCompared: boolean;
 };
 
+const MAX_DIFFERENCES = 5;
 const HEADER = `# /// script\n# requires-python = "${CURRENT_PYTHON.range}"\n# ///`;
 
 /**
@@ -132,21 +133,27 @@ async function compare<Run extends PreviewRun>(
     if (error !== undefined) return wording.describeNewerFailure(older, newer, error);
     if (other === undefined) return wording.describeUncompared(older, newer);
 
-    if (findDifference(output, other) === undefined) continue;
+    if (findDifferences(output, other).next().done) continue;
 
     // The package seeds the random numbers, so those always differ between interpreters.
     reseeded ??= listOutcomes(await run(withOtherSeed(first.pkg), { mayRaiseLimits: false }), isBatch);
-    const difference = findDifference(output, other, reseeded[at]?.output);
-    if (difference !== undefined) return formatDifference(difference, older, newer);
+    const lines = formatDifferences(findDifferences(output, other, reseeded[at]?.output), [older, newer]);
+    if (lines.length > 0) return [wording.describeDifference(older), ...lines].join("\n");
   }
   return reseeded && wording.describeRandomResult(older, newer);
 }
 
-function formatDifference({ file, line, excerpts }: Difference, older: string, newer: string): string {
-  return [
-    `${wording.describeDifference(older)} ${wording.describeLine(line, file)}`,
-    ...[older, newer].map((versions, at) => `  ${versions}: ${excerpts[at] ?? wording.NO_LINE}`),
-  ].join("\n");
+/** Shows several, since the first is often only a label, and a changed number comes later. */
+function formatDifferences(differences: Iterable<Difference>, versions: readonly string[]): readonly string[] {
+  const lines: string[] = [];
+  let count = 0;
+  for (const { file, line, excerpts } of differences) {
+    if (++count > MAX_DIFFERENCES) return [...lines, wording.MORE_DIFFERENCES];
+
+    lines.push(line === undefined ? wording.describeBinaryFile(file ?? "") : wording.describeLine(line, file));
+    lines.push(...excerpts.map((excerpt, at) => `  ${versions[at]}: ${excerpt ?? wording.NO_LINE}`));
+  }
+  return lines;
 }
 
 /** The fuel limit is part of the seed, and a script can't see it in any other way. */

@@ -43,6 +43,12 @@ export function describeLine(line: number, file: string | undefined): string {
   return file === undefined ? `Line ${line} of the output differs:` : `Line ${line} of ${file} differs:`;
 }
 
+export function describeBinaryFile(file: string): string {
+  return `The file ${file} differs, in its values or only in its formatting.`;
+}
+
+export const MORE_DIFFERENCES = "More lines differ. Preview each version, and compare the numbers in their results.";
+
 export const NO_LINE = "no such line";
 
 export function describeNewerFailure(older: string, newer: string, error: string): string {

@@ -60,7 +60,7 @@ export async function showRules(context: Context, program: string, options: Rule
     ...(draw === undefined && pkg.isRehearsal
       ? ["To cover the draw's name and account too, add --announce NAME."]
       : []),
-    ...(ready === undefined ? ["That includes the limits. If job preview raises them, give them here too."] : []),
+    ...(ready === undefined ? ["It also covers the limits. If job preview raises them, give them here too."] : []),
     ...describeTables(ready, options),
     ...(runnableData.length === 0 ? [] : [describeRunnable(runnableData)]),
     "Publish it with this command before the job runs. Readers then check the certificate with",
