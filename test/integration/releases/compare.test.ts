@@ -13,7 +13,9 @@ const calls = listCalls();
 const listFaults = (differences: readonly Difference[]): readonly string[] =>
   differences.filter(({ correction }) => correction === undefined).map(formatDifference);
 
-test("every call keeps its result, its rules hash and its run, except for the corrected results", async (t) => {
+test("every call keeps its result, its rules hash and its run, except for the corrected results", {
+  timeout: 1_800_000,
+}, async (t) => {
   t.diagnostic(`SEED=${SEED}: ${calls.size} calls`);
   const differences = await compareCalls(root, calls);
   assert.deepEqual(listFaults(differences), []);
