@@ -51,7 +51,7 @@ export async function checkPrivacy(
       `${found.length} found`,
   );
 
-  const hits = guess(collectKnowledge(services, observed), splitIntoWords(onChain), answers);
+  const hits = await guess(collectKnowledge(services, observed), splitIntoWords(onChain), answers);
   for (const { what, word } of hits) narrator.item("LEAK", `${what} is guessed: ${word}`);
   narrator.item(
     "guessed",

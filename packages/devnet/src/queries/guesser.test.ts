@@ -13,10 +13,10 @@ const knowledge: Knowledge = {
 };
 const subjectId = hash(21n, 22n, 11n);
 
-test("finds nothing if all secrets are random", () => {
+test("finds nothing if all secrets are random", async () => {
   const [k, query] = [999_999n, 888_888n];
   const words = new Set([query, cipherOf(true, k, query), hash(k), hash(subjectId, 777_777n)]);
-  assert.deepEqual(guess(knowledge, words, [{ query, cipher: cipherOf(true, k, query) }]), []);
+  assert.deepEqual(await guess(knowledge, words, [{ query, cipher: cipherOf(true, k, query) }]), []);
 });
 
 for (const [what, word] of [
@@ -30,14 +30,14 @@ for (const [what, word] of [
   ["a leaf", hash(subjectId, 31n, 51n, 61n, 0n)],
   ["a query", hash(0n, hash(subjectId, 0n), 11n, 31n, 41n, hash(0n))],
 ] as const) {
-  test(`finds ${what} that has no secret in it`, () => {
-    assert.deepEqual(guess(knowledge, new Set([word]), []), [{ what, word }]);
+  test(`finds ${what} that has no secret in it`, async () => {
+    assert.deepEqual(await guess(knowledge, new Set([word]), []), [{ what, word }]);
   });
 }
 
-test("decrypts an answer whose key is a known number", () => {
+test("decrypts an answer whose key is a known number", async () => {
   const query = 888_888n;
   const cipher = cipherOf(false, 12n, query);
-  const hits = guess(knowledge, new Set([query, cipher]), [{ query, cipher }]);
+  const hits = await guess(knowledge, new Set([query, cipher]), [{ query, cipher }]);
   assert.deepEqual(hits, [{ what: "an answer", word: 12n }]);
 });

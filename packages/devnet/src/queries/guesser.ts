@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { cipherOf, hash, SECRET_BITS } from "@quorate/proofs";
 
 /** What an attacker knows: every person and every statement, but no secret. */
@@ -27,11 +28,11 @@ export type Hit = { readonly what: string; readonly word: bigint };
  * and nullifiers without a nullifier key, and queries without nonces. Then tries every known number as each answer's
  * key. Any hit is a privacy leak.
  */
-export function guess(
+export async function guess(
   knowledge: Knowledge,
   words: ReadonlySet<bigint>,
   questions: readonly PublicQuestion[],
-): readonly Hit[] {
+): Promise<readonly Hit[]> {
   const hits: Hit[] = [];
   const candidates = new Set<bigint>();
   const attempt = (what: string, number: bigint): void => {
@@ -71,8 +72,10 @@ export function guess(
   }
   // Longer numbers can't be answer keys, and skipping one saves two hashes per query.
   const keys = [...candidates].filter((number) => number >> SECRET_BITS === 0n);
-  for (const { query, cipher } of questions) {
-    for (const key of keys) {
+  for (const key of keys) {
+    // The job scenarios run in this thread too.
+    await setImmediate();
+    for (const { query, cipher } of questions) {
       const isOpen = [false, true].some((answer) => cipherOf(answer, key, query) === cipher);
       if (isOpen) hits.push({ what: "an answer", word: key });
     }

@@ -40,6 +40,15 @@ test("finds text as is, in hex and in base64", async () => {
   assert.equal((await findLeaks([text(Buffer.from("NADIA PARK!").toString("base64"))], canaries))[0]?.form, "base64");
 });
 
+test("tells apart secrets that begin alike, and ignores one that is cut off", async () => {
+  const canaries = ["NADIA PARK", "NADIA PETROV", "NADIA ROSSI"].map((value) => ({ name: value, value }));
+  const leaks = await findLeaks([text("NADIA PETROV, NADIA PARK, NADIA ROSS")], canaries);
+  assert.deepEqual(
+    leaks.map(({ canary }) => canary),
+    ["NADIA PARK", "NADIA PETROV"],
+  );
+});
+
 test("reports each copy of a file", async () => {
   const copies = ["relay 1", "relay 2"].map((where) => ({ ...text("120205"), where }));
   const leaks = await findLeaks(copies, [{ name: "income", value: 120_205n }]);

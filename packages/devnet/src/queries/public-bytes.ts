@@ -70,12 +70,12 @@ export async function findLeaks(all: readonly PublicBytes[], canaries: readonly 
   const leaks: Leak[] = [];
   const forms = canaries.flatMap(({ name, value }) => listEncodings(value).map((form) => ({ canary: name, ...form })));
   // The relays hold the same files, which are searched once.
-  const matchesByHash = new Map<string, typeof forms>();
+  const matchesByHash = new Map<string, Readonly<typeof forms>>();
 
   for (const { where, bytes } of all) {
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     const key = createHash("sha256").update(buffer).digest("hex");
-    const matches = matchesByHash.get(key) ?? forms.filter(({ needle, isDigits }) => occurs(buffer, needle, isDigits));
+    const matches = matchesByHash.get(key) ?? findForms(buffer, forms);
     matchesByHash.set(key, matches);
     for (const { canary, form } of matches) leaks.push({ canary, form, where });
 
@@ -89,6 +89,7 @@ type Form = { readonly form: string; readonly needle: Buffer; readonly isDigits:
 
 /** Shorter texts occur by chance, so they aren't searched for. */
 const MIN_CHARACTERS = 5;
+const ANCHOR_BYTES = 4;
 /** The length of the shortest number that is written in hex: 16 bytes. */
 const HEX_KEY_DIGITS = 32;
 
@@ -109,18 +110,40 @@ function listEncodings(value: bigint | string): readonly Form[] {
   return decimal.needle.length >= MIN_CHARACTERS ? [word, hexWord, decimal] : [word, hexWord];
 }
 
-function occurs(buffer: Buffer, needle: Buffer, isDigits: boolean): boolean {
-  // Words start with zeros, and files are full of them. Searching for the rest is many times faster.
-  const padding = Math.max(
-    0,
-    needle.findIndex((byte) => byte !== needle[0]),
-  );
-  const rest = needle.subarray(padding);
-  for (let at = buffer.indexOf(rest, padding); at >= 0; at = buffer.indexOf(rest, at + 1)) {
-    const [from, to] = [at - padding, at + rest.length];
-    if (needle.compare(buffer, from, to) === 0 && !(isDigits && isPartOfNumber(buffer, from, to))) return true;
+/** Finds the forms that occur in a buffer in one pass, by looking up each four bytes among the forms' anchors. */
+function findForms<F extends Form>(buffer: Buffer, forms: readonly F[]): readonly F[] {
+  const byAnchor = Map.groupBy(forms, ({ needle }) => needle.readInt32BE(getAnchorOffset(needle)));
+  // A Bloom filter, because a map lookup for every byte takes seconds.
+  const filter = new Uint8Array(2 ** 16);
+  for (const anchor of byAnchor.keys()) filter[hashAnchor(anchor)] = 1;
+
+  const found = new Set<F>();
+  let window = 0;
+  for (let end = 1; end <= buffer.length; end++) {
+    window = (window << 8) | (buffer[end - 1] ?? 0);
+    if (filter[hashAnchor(window)] === 0) continue;
+
+    for (const form of byAnchor.get(window) ?? []) {
+      if (occursAt(buffer, form, end - ANCHOR_BYTES - getAnchorOffset(form.needle))) found.add(form);
+    }
   }
-  return false;
+  return forms.filter((form) => found.has(form));
+}
+
+/** Skips a word's leading zeros, because files are full of them. */
+function getAnchorOffset(needle: Buffer): number {
+  const padding = needle.findIndex((byte) => byte !== needle[0]);
+  return Math.min(Math.max(0, padding), needle.length - ANCHOR_BYTES);
+}
+
+/** Fibonacci hashing, to 16 bits. */
+function hashAnchor(anchor: number): number {
+  return Math.imul(anchor, 0x9e3779b1) >>> 16;
+}
+
+function occursAt(buffer: Buffer, { needle, isDigits }: Form, from: number): boolean {
+  const to = from + needle.length;
+  return from >= 0 && needle.equals(buffer.subarray(from, to)) && !(isDigits && isPartOfNumber(buffer, from, to));
 }
 
 /** Five digits inside a hex key, a signature or a longer decimal can match an income by chance. */
