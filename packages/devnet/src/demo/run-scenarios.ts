@@ -121,7 +121,7 @@ async function runScenario(
   try {
     requester.send({ type: "run", story: scenario });
     const { jobId } = await requester.until("opened", SCENARIO_TIMEOUT_MS, signal);
-    if (silent !== undefined) await passCommitDeadline(market, clock, jobId, signal);
+    if (silent !== undefined) await passCommitDeadline(market, clock, jobId, narrator, signal);
 
     await requester.until("settled", SCENARIO_TIMEOUT_MS, signal);
     const result = await requester.until("result", SCENARIO_TIMEOUT_MS, signal);
@@ -142,6 +142,7 @@ async function passCommitDeadline(
   market: LocalMarket,
   clock: DemoClock,
   jobId: Hex,
+  narrator: Narrator,
   signal: AbortSignal,
 ): Promise<void> {
   const { openedAt, terms } = (await observe(market, jobId)).facts;
@@ -159,6 +160,7 @@ async function passCommitDeadline(
     const places = messages.flatMap((message) => (message.kind === "commitment" ? message.body.place : []));
     return new Set(places).size;
   });
+  narrator.item("waiting", "the others give it until the commit deadline");
   await clock.passDeadline(Math.floor(((await getTime()) + deadline) / 2), signal);
 
   await waitForSeats(async () => (await observe(market, jobId)).facts.committed.length);
