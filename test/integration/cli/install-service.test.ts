@@ -98,6 +98,15 @@ test("installs a service with its passphrase, and overwrites only when told to",
   assert.match(printed, /systemctl --user enable --now quorate-provider/);
   await install(contextOf(), server, {}, place);
 
+  // A service that `join` installed keeps a passphrase of its own, whichever one the variable holds.
+  await install(contextOf(), server, { copiesKey: true }, place);
+  await install(contextOf(), server, { force: true }, place);
+  const own = readFileSync(secret, "utf8");
+  assert.match(own, /^service-/);
+  process.env.QUORATE_PASSPHRASE = own.trim();
+  await install(contextOf(), server, { force: true }, place);
+  assert.equal(readFileSync(secret, "utf8"), own);
+
   await assertCode(install(contextOf(typed), server, {}, place), "SERVICE_EXISTS");
   assert.equal(readFileSync(file, "utf8"), text);
   await install(contextOf(typed), server, { force: true }, place);

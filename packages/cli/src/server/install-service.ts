@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { FatalError, shellWord } from "@quorate/core";
 import type { Command } from "commander";
-import { createServiceKey } from "../account/service-key.ts";
+import { createServiceKey, isServicePassphrase } from "../account/service-key.ts";
 import { type Context, isPassphraseTyped, reloadContext } from "../framework/context.ts";
 import { getProxyVariables } from "../framework/proxy.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
@@ -12,7 +12,7 @@ import { renderEnvironment, renderUnit, type ServiceUnit } from "./service-unit.
 export type InstallOptions = {
   readonly print?: boolean;
   readonly force?: boolean;
-  /** Whether the service gets a passphrase of its own. By default, only in place of one that is typed. */
+  /** Whether the service gets a passphrase of its own. By default, if it has one, or in place of a typed one. */
   readonly copiesKey?: boolean;
 };
 
@@ -67,10 +67,12 @@ export async function install(
   const { isSystem } = place;
   const unit = `quorate-${name}`;
   const file = join(place.units, `${unit}.service`);
-  const { copiesKey = isPassphraseTyped(context) } = options;
+
+  const savedFile = join(place.secrets, `${unit}.passphrase`);
+  const { copiesKey = isPassphraseTyped(context) || keepsOwnPassphrase(context, savedFile) } = options;
   const givenFile = copiesKey ? undefined : context.options.passphraseFile;
-  const passphraseFile =
-    key === undefined ? undefined : resolve(givenFile ?? join(place.secrets, `${unit}.passphrase`));
+  const passphraseFile = key === undefined ? undefined : resolve(givenFile ?? savedFile);
+
   const folders = [home, ...(folder === undefined || folder.startsWith(join(home, "/")) ? [] : [folder])];
   const owner = statSync(home, { throwIfNoEntry: false });
   const variables = getProxyVariables(process.env);
@@ -150,6 +152,12 @@ function buildStartCommand(context: Context, { name, options = [] }: Server): Se
   return [process.execPath, launcher, "--home", context.home, ...chosen, name, "start", ...options];
 }
 
+/** The operator's passphrase may open the account's key, so it replaces the service's own only if its file is named. */
+function keepsOwnPassphrase({ options }: Context, savedFile: string): boolean {
+  if (options.passphraseFile !== undefined || !existsSync(savedFile)) return false;
+  return isServicePassphrase(readFileSync(savedFile, "utf8").trim());
+}
+
 /** A service can't prompt, so the passphrase goes into a private file. */
 async function savePassphrase(context: Context, key: string, file: string, copiesKey: boolean): Promise<void> {
   const agent = reloadContext(context, { account: key });
@@ -157,7 +165,8 @@ async function savePassphrase(context: Context, key: string, file: string, copie
   const passphrase = await agent.passphrase();
 
   if (copiesKey) {
-    safeWriteFile(file, `${await createServiceKey(context.home, key, passphrase)}\n`);
+    const own = isServicePassphrase(passphrase) ? passphrase : await createServiceKey(context.home, key, passphrase);
+    safeWriteFile(file, `${own}\n`);
     context.output.step(`wrote a passphrase that opens only ${key} to ${file}, which only you can read`);
   } else if (context.options.passphraseFile === undefined) {
     safeWriteFile(file, `${passphrase}\n`);
