@@ -221,6 +221,7 @@ test("the same installation runs a worker, and moves an agent's data to PostgreS
   });
   const ended = once(worker, "exit");
   assert.match(String(await Promise.race([once(worker.stdout, "data"), ended])), /"ready":true/);
+  assert.match(String(await once(worker.stderr, "data")), /add --isolation bubblewrap/);
   assert.equal((await until(() => quorate("worker", "list").workers[0], { timeoutMs: 60_000 })).slots, 1);
   worker.kill("SIGTERM");
   await ended;

@@ -11,6 +11,7 @@ import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parseInteger, parseSize, toSizeFlag } from "../input/units.ts";
 import { dataFolder, loadAgent } from "../provider/agent-config.ts";
+import { describeWeakIsolation } from "../provider/isolation-advice.ts";
 import { countProgramsThatFit } from "../provider/memory.ts";
 import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
 import {
@@ -86,10 +87,16 @@ function resolveCapacity(options: WorkerOptions): { readonly slots: number; read
   );
 }
 
+async function warnOfWeakIsolation({ output }: Context, { isolation }: WorkerOptions): Promise<void> {
+  if (isolation !== "bubblewrap") output.warn(await describeWeakIsolation(undefined, "add --isolation bubblewrap"));
+}
+
 async function start(context: Context, options: WorkerOptions): Promise<void> {
   const { home, output } = context;
   const url = await getDatabaseUrl(context, options);
   const { slots, memoryBytes } = resolveCapacity(options);
+  await warnOfWeakIsolation(context, options);
+
   const [{ runWorker }, { runTasks }, { proofTasks }, { createProver }] = await Promise.all([
     import("@quorate/cluster"),
     loadAgent(),
@@ -129,6 +136,8 @@ async function installWorker(context: Context, options: WorkerOptions & InstallO
   const { slots, memory, isolation, prover, provingKeys } = options;
   const { url, variables } = await getServiceUrl(context, options);
   resolveCapacity(options);
+  await warnOfWeakIsolation(context, options);
+
   const settings = omitUndefined({
     slots,
     memory,

@@ -12,9 +12,11 @@ export type SandboxHost = {
 const APPARMOR_SETTING = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
 
 /** Says why programs run without bubblewrap, and how to change that. */
-export async function describeWeakIsolation(host?: SandboxHost): Promise<string> {
+export async function describeWeakIsolation(
+  host?: SandboxHost,
+  setting = 'set "isolation" to "bubblewrap" in provider/provider.json',
+): Promise<string> {
   const { works, isInstalled, isRestrictedByAppArmor } = host ?? (await inspectHost());
-  const setting = 'set "isolation" to "bubblewrap" in provider/provider.json';
   const weak = "Programs run in a restricted process, which isolates them less than bubblewrap does.";
   if (works) return `${weak} To use bubblewrap, ${setting}.`;
   if (!isInstalled) return `${weak} Install bubblewrap (Linux only), then ${setting}.`;
