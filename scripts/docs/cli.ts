@@ -20,9 +20,6 @@ function getEpilog(command: Command): string {
 function renderOption(command: Command, option: Option): readonly string[] {
   // Every switch is off by default.
   const description = quoteFlags(command.createHelp().optionDescription(option)).replace(" (default: false)", "");
-  // Old names keep working, hidden from the help.
-  const isUnmarked = option.hidden && !/deprecated/i.test(description);
-  if (isUnmarked) return [code(option.flags), `(deprecated) ${description}`];
   return [code(option.flags), option.mandatory ? `(required) ${description}` : description];
 }
 
@@ -37,9 +34,11 @@ function renderOptions(command: Command, printedUnder: PrintedUnder): readonly s
   const name = getName(command);
   const getRow = (option: Option): readonly string[] => renderOption(command, option);
 
-  const byCommand = Map.groupBy(command.options, (option) => printedUnder.get(getRow(option).join()) ?? name);
+  // The help hides old names, which keep working, and options that a command takes only to explain its refusal.
+  const listed = command.options.filter(({ hidden, description }) => !hidden || /deprecated/i.test(description));
+  const byCommand = Map.groupBy(listed, (option) => printedUnder.get(getRow(option).join()) ?? name);
   const elsewhere = [...byCommand].filter(([other, options]) => other !== name && options.length >= MIN_SHARED);
-  const own = command.options.filter((option) => !elsewhere.some(([, options]) => options.includes(option)));
+  const own = listed.filter((option) => !elsewhere.some(([, options]) => options.includes(option)));
   for (const option of byCommand.get(name) ?? []) printedUnder.set(getRow(option).join(), name);
 
   const hasGroups = command.options.some(({ helpGroupHeading }) => helpGroupHeading !== undefined);

@@ -52,7 +52,8 @@ describe("references", () => {
       .alias("go")
       .description("run a job")
       .requiredOption("--price <amount>", "a | b, unlike --fee")
-      .addOption(new Option("--fee <amount>", "old price").hideHelp())
+      .addOption(new Option("--fee <amount>", "deprecated alias of --price").hideHelp())
+      .addOption(new Option("--refused", "only for other commands").hideHelp())
       .addHelpText("after", "\nAn example.");
     const page = renderCli(program);
     for (const line of [
@@ -60,10 +61,11 @@ describe("references", () => {
       "Deprecated alias: `tool job go`.",
       "tool job run [options] <file>",
       "| `--price <amount>` | (required) a \\| b, unlike `--fee` |",
-      "| `--fee <amount>` | (deprecated) old price |",
+      "| `--fee <amount>` | deprecated alias of `--price` |",
       "An example.",
     ])
       assert.ok(page.split("\n").includes(line), line);
+    assert.doesNotMatch(page, /--refused/);
   });
 
   it("describe a set of shared options once, but repeat a single one", () => {
