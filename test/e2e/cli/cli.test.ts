@@ -812,6 +812,20 @@ test("a provider is set up, earns from a job, replaces its key and leaves", asyn
     const { authorization } = await ok(["provider", "status"], provider);
     assert.equal((authorization as { maxBondPerSeat: string }).maxBondPerSeat, "250000000");
   });
+
+  await step(t, "the hint for lowering the key's highest bond keeps its other limits", async () => {
+    const readLimits = async () => (await ok(["provider", "status"], provider)).authorization as { validUntil: number };
+    await withAutomine(() => ok("provider agent add --max-bond 250 --min-window 7m --valid 400d".split(" "), provider));
+    const before = await readLimits();
+
+    const { stderr } = await withAutomine(() => quorate(["provider", "setup", "--max-bond", "240", "--yes"], provider));
+    const [hint] = /provider agent add .*0x\w{40}/.exec(stderr) ?? assert.fail(stderr);
+    await withAutomine(() => ok(hint.split(" "), provider));
+
+    const after = await readLimits();
+    assert.deepEqual(after, { ...before, maxBondPerSeat: "240000000", validUntil: after.validUntil });
+    assert.ok(after.validUntil >= before.validUntil);
+  });
 });
 
 test("runs a relay for the network's market until it's stopped, one per folder", async (t) => {

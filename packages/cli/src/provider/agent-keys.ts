@@ -1,10 +1,11 @@
-// What a provider keeps from the agent keys that it has replaced.
+// A provider's agent keys, and the limits that carry over when one is replaced or changed.
 import type { Address } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
 import { getAgentReserve, getAuthorization } from "@quorate/sdk/actions";
 import { profileSchema } from "@quorate/wire";
-import { isAddressEqual } from "viem";
+import { formatUnits, isAddressEqual } from "viem";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
+import type { Token } from "../chain/token.ts";
 import type { Limits } from "../server/funding.ts";
 import { dataFolder, loadAgent } from "./agent-config.ts";
 import { type ProviderSettings, readProvider } from "./settings.ts";
@@ -48,6 +49,25 @@ export async function readInheritedLimits(
     return maxBondPerSeat === 0n ? { reserve } : { reserve, maxBondPerSeat, minCommitWindow };
   }
   return {};
+}
+
+/**
+ * The command that lowers a key's highest bond, unless it's low enough. It repeats the key's other limits, which
+ * `agent add` would reset to its defaults.
+ */
+export async function getLowerLimitCommand(
+  reader: MarketClient,
+  key: { readonly provider: Address; readonly agent: Address },
+  token: Token,
+  maxBond: bigint,
+): Promise<string | undefined> {
+  const limits = await getAuthorization(reader, { ...key, token: token.address });
+  const { timestamp } = await reader.public.getBlock();
+  const days = Math.ceil((limits.validUntil - Number(timestamp)) / 86_400);
+  if (limits.maxBondPerSeat <= maxBond || days <= 0) return undefined;
+
+  const kept = `--min-window ${limits.minCommitWindow}s --valid ${days}d --token ${token.address}`;
+  return `provider agent add --max-bond ${formatUnits(maxBond, token.decimals)} ${kept}`;
 }
 
 function findKeyAddress(home: string, name: string): Address | undefined {

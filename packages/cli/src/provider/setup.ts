@@ -19,7 +19,7 @@ import { ask, beginSetup, type GuidedOptions } from "../server/guided-setup.ts";
 import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
 import { dataFolder, loadAgent } from "./agent-config.ts";
-import { readInheritedLimits } from "./agent-keys.ts";
+import { getLowerLimitCommand, readInheritedLimits } from "./agent-keys.ts";
 import { requireProviderKey } from "./agents.ts";
 import { createProvider } from "./init.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
@@ -175,8 +175,8 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     writeAmount(home, token.address, ["bond", "most"], max);
     output.step(`your highest bond is ${token.format(max)} from the agent's next start`);
     // Offers that are already out need the key's limit on chain.
-    if (max < terms.bond.most)
-      output.step(`to lower its key's limit too: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`);
+    const command = await getLowerLimitCommand(reader, { provider, agent }, token, max);
+    if (command !== undefined) output.step(`to lower its key's limit too: ${typed.next(command)}`);
   }
 
   // The agent's authorization expires per token. Only the selected token is deposited.
