@@ -13,6 +13,7 @@ import { readHealth } from "../server/read-health.ts";
 import { findAgent } from "../server/running.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
+import { findFinalityWarning } from "./finality.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
 import { findRotationWarning, policyFile, providerFolder, readProvider } from "./settings.ts";
@@ -57,6 +58,9 @@ export async function status(context: Context, options: { token?: string }): Pro
       : `running ${place}, ${health ?? "not taking jobs yet"}`;
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
+  const finalityWarning = policy && findFinalityWarning(policy, context.network().network);
+  if (finalityWarning !== undefined) output.warn(finalityWarning);
+
   const gasForDay =
     chain === undefined || policy === undefined ? undefined : estimateDailyGasCost(policy, dailyGas, chain.gasPrice);
   const { lines, ...machines } = await readMachines(home, running !== undefined && running.healthUrl === undefined);
