@@ -9,6 +9,7 @@ import { expect, test } from "./fixtures.ts";
 
 const BROKEN = 'export default () => { throw new Error("No rate was given."); };';
 const MENDED = 'export default ({ files }) => [{ note: "=1+1", line: files.text("may.csv").split("\\n")[1] }];';
+const NEWER_SYNTAX = "type Row = dict\nprint(Row, 3 ** 13)";
 const TABLE = Buffer.from("Straße;Stand\r\nMühlweg;10,5\r\n", "latin1");
 
 const linkTo = (name: string, text: string): string => `#/request?code=${toDenseLinkPart({ name, text, args: "" })}`;
@@ -110,7 +111,7 @@ test("a script that needs the current Python is paid for on it, without download
     for (const name of request.url().match(/python-.*(?=\.wasm)/) ?? []) interpreters.add(name);
   });
 
-  await open(linkTo("alias.py", "type Row = dict\nprint(Row, 3 ** 13)"));
+  await open(linkTo("alias.py", NEWER_SYNTAX));
   await connect();
   await page.getByRole("button", { name: "Run it here" }).click();
   await expect(page.getByText("The script fails on Python 3.11.2, so it runs on Python 3.13.5.")).toBeVisible();
@@ -122,4 +123,26 @@ test("a script that needs the current Python is paid for on it, without download
   await expect(page.getByText("3 of 3 providers agreed").first()).toBeVisible();
   await expect(page.getByText("Row 1594323").first()).toBeVisible();
   expect([...interpreters]).toStrictEqual(["python-3.11.2", "python-3.13.5"]);
+});
+
+test("undoing an edit doesn't bring back a preview whose Python is forgotten", async ({ visit }) => {
+  const { page, open, connect } = await visit({ wallet: "funded" });
+  const replaceSource = async (text: string): Promise<void> => {
+    await page.getByRole("textbox", { name: "Source of alias.py" }).press("ControlOrMeta+a");
+    await page.keyboard.insertText(text);
+  };
+
+  await open(linkTo("alias.py", NEWER_SYNTAX));
+  await connect();
+  await page.getByRole("button", { name: "Run it here" }).click();
+  await expect(page.getByText("Row 1594323").first()).toBeVisible();
+  await replaceSource("1 / 0");
+  await expect(page.getByText("ZeroDivisionError").first()).toBeVisible();
+
+  // After a reload, no preview starts by itself.
+  await reloadWhenSaved(page);
+  await replaceSource(NEWER_SYNTAX);
+  await selectProviders(page);
+  await expect(page.getByRole("button", { name: "Run it here" })).toBeVisible();
+  await expect(page.getByRole("button", { name: /^Pay .+ and start$/ })).toBeHidden();
 });

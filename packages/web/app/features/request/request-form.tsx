@@ -70,15 +70,16 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   };
   const waitsFor = describeMissing();
 
+  // A preview passed with its own file names and Python, so `tried` ends when another one replaces those.
   const live = useLiveRun(
     waitsFor === undefined && key !== undefined ? content : undefined,
     tasks,
     names,
     ({ kept, isGuess }) => {
-      if (key !== undefined) change({ fileNames: { key, kept: [...kept.keys()], isGuess } });
+      if (key !== undefined) change({ fileNames: { key, kept: [...kept.keys()], isGuess }, tried: trial });
     },
     (choice) => {
-      if (key !== undefined) change({ python: { key, ...choice } });
+      if (key !== undefined) change({ python: { key, ...choice }, tried: tried === "skipped" ? trial : undefined });
     },
     (plan) => {
       if (key !== undefined) change({ tried: { key, how: "ran", plan } });
