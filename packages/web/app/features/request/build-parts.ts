@@ -77,5 +77,15 @@ export async function getContentKey(
   const own = tasks.flatMap(({ files = {} }) => Object.entries(files as Readonly<Record<string, Uint8Array>>));
   const digests = await Promise.all([...parts.files, ...own].map(async ([name, bytes]) => [name, await hash(bytes)]));
   const all = await hash(utf8(JSON.stringify(tasks.map(({ args }) => args))));
-  return JSON.stringify([parts.manifest, digests, ...(tasks.length === 0 ? [] : [all]), ...names]);
+  const { manifest } = await applyHeader(parts);
+  return JSON.stringify([manifest, digests, ...(tasks.length === 0 ? [] : [all]), ...names]);
+}
+
+/** Earlier releases ignored a script's header, so their saved previews may be from another Python. */
+async function applyHeader(parts: Parts): Promise<Parts> {
+  if (parts.manifest.engine.name === "quickjs") return parts;
+
+  // The preview and the payment need this module too, and report a failed download.
+  const module = await import("./choose-python.ts").catch(() => undefined);
+  return module?.withPython(parts) ?? parts;
 }

@@ -89,6 +89,17 @@ describe("the parts of a package", () => {
     assert.notEqual(await keyOf("b", data), key);
     assert.notEqual(await keyOf("a", [{ name: "prices.csv", bytes: utf8("1\n3\n") }]), key);
   });
+
+  it("name the interpreter in their key only if a header chooses the current Python", async () => {
+    const getKey = async (range: string): Promise<string> => {
+      const bytes = utf8(`# /// script\n# requires-python = "${range}"\n# ///\nprint(1)`);
+      const parts = buildParts(emptyDraft, { program: { name: "a.py", bytes }, data }, engines);
+      assert.ok(parts.problems === undefined);
+      return await getContentKey(parts);
+    };
+    assert.match(await getKey(">=3.12"), /python-3\.13/);
+    assert.match(await getKey("<3.12"), /"program":"a\.py"/);
+  });
 });
 
 it("a stored draft is read with defaults, and one of another version is not", () => {
