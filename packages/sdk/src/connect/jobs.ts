@@ -60,7 +60,7 @@ export type JobCalls = {
   ): Promise<JobEstimate & WithWarnings & WithTables & LocalPreview>;
   /**
    * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call
-   * continues, and pays for no job twice.
+   * continues, and pays for no job twice. On replicas, that takes an `id`.
    *
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins`,
    *   `loadProgram` and `runJob` throw.

@@ -39,9 +39,9 @@ export type JobOptions = {
   readonly calloutBps?: number;
   /** Standby fee of an unused spare, in basis points of its price. Default 500. */
   readonly standbyBps?: number;
-  /** Seconds. Default 3600. The workflows fit it to the program's limits, the chain and the providers. */
+  /** Seconds. `runJob` and `runBatch` fit the default to the program, chain and providers. Otherwise it's 3600. */
   readonly commitWindow?: number;
-  /** Seconds. Default 3600. The workflows fit it to the chain and the providers. */
+  /** Seconds. `runJob` and `runBatch` fit the default to the chain and providers. Otherwise it's 3600. */
   readonly revealWindow?: number;
   /** Seats and spares may be on probation. Default false. */
   readonly acceptProbation?: boolean;
