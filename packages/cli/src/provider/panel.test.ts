@@ -6,7 +6,7 @@ import type { FoundingProvider } from "@quorate/sdk";
 import { buildPlaces, buildTerms, testAddress } from "@quorate/testkit";
 import { createToken } from "../chain/token.ts";
 import { createDefaultPolicy } from "./init.ts";
-import { describeFraming } from "./panel.ts";
+import { describeFraming, findPanelWarning } from "./panel.ts";
 
 const own = testAddress(0xaa);
 const founders = Array.from({ length: 8 }, (_, n) => ({ provider: testAddress(0xf0 + n), name: `Founder ${n % 4}` }));
@@ -54,6 +54,17 @@ test("without other founders, a new policy accepts strangers and explains the ri
     assert.match(describeFraming(policy, { foundingProviders }, own), /open to framing.*180 days.*names no other/);
   }
   assert.match(describeFraming(createPolicy([]), { foundingProviders: founders }, own), /list the network's founding/);
+});
+
+test("warns of a policy that declines to work with every founder", () => {
+  const find = (known: FoundingProvider[], foundingProviders = founders) =>
+    findPanelWarning(createPolicy(known), { foundingProviders }, own);
+  const outsider = { provider: testAddress(0x500), name: "Outsider" };
+
+  assert.match(find([outsider]) ?? "", /none of this market's founders/);
+  assert.equal(find([outsider, ...founders.slice(0, 1)]), undefined);
+  assert.equal(find([outsider], []), undefined);
+  assert.equal(find([]), undefined, "it accepts strangers");
 });
 
 test("in a joined market, a new provider only has to confirm the founders", () => {

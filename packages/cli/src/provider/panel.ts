@@ -25,6 +25,19 @@ export function awaitsFounders({ panel }: Policy, isJoined: boolean): boolean {
   return isJoined && panel.unknown === "accept" && panel.known.length === 0;
 }
 
+/** Requesters mostly hire founders, and leave out a provider that would decline to work with them. */
+export function findPanelWarning({ panel }: Policy, network: Founders, own: Address): string | undefined {
+  const known = panel.known.flatMap(({ providers }) => providers.map((provider) => provider.toLowerCase()));
+  const founders = getOthers(network, own);
+  const knowsFounder = founders.some(({ provider }) => known.includes(provider.toLowerCase()));
+  if (panel.unknown !== "no-veto" || founders.length === 0 || knowsFounder) return undefined;
+
+  return (
+    "Your policy knows none of this market's founders, so you won't be hired along with them. " +
+    "Add those that you trust to panel.known. To list them, run: quorate network export"
+  );
+}
+
 /** Says whether a policy is open to framing, and what to do about it. */
 export function describeFraming(policy: Policy, network: Founders, own: Address, isJoined = false): string {
   const { panel, requesters } = policy;

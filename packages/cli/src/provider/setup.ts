@@ -21,11 +21,11 @@ import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/
 import { dataFolder, loadAgent } from "./agent-config.ts";
 import { getLowerLimitCommand, readInheritedLimits } from "./agent-keys.ts";
 import { requireProviderKey } from "./agents.ts";
-import { findFinalityWarning } from "./finality.ts";
 import { createProvider } from "./init.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem } from "./memory.ts";
 import { awaitsFounders, describeFraming } from "./panel.ts";
+import { warnOfPolicy } from "./policy-warnings.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
 import {
   findRotationWarning,
@@ -85,8 +85,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   for (const problem of [...problems, findMemoryProblem(policy)]) if (problem !== undefined) output.warn(`${problem}.`);
 
   if (!isNew && isolation !== "bubblewrap") output.warn(await describeWeakIsolation());
-  const finalityWarning = findFinalityWarning(policy, context.network().network);
-  if (finalityWarning !== undefined) output.warn(finalityWarning);
+  warnOfPolicy(context, policy, provider);
 
   // Warn about framing before the provider deposits.
   const isJoined = findDirectory(context) !== undefined;

@@ -13,8 +13,8 @@ import { readHealth } from "../server/read-health.ts";
 import { findAgent } from "../server/running.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
-import { findFinalityWarning } from "./finality.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
+import { warnOfPolicy } from "./policy-warnings.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
 import { findRotationWarning, policyFile, providerFolder, readProvider } from "./settings.ts";
 import { describeTrackRecord, readTrackRecord } from "./track-record.ts";
@@ -58,8 +58,7 @@ export async function status(context: Context, options: { token?: string }): Pro
       : `running ${place}, ${health ?? "not taking jobs yet"}`;
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
-  const finalityWarning = policy && findFinalityWarning(policy, context.network().network);
-  if (finalityWarning !== undefined) output.warn(finalityWarning);
+  if (policy !== undefined) warnOfPolicy(context, policy, provider);
 
   const gasForDay =
     chain === undefined || policy === undefined ? undefined : estimateDailyGasCost(policy, dailyGas, chain.gasPrice);

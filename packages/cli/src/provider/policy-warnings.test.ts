@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findFinalityWarning } from "./finality.ts";
+import { findFinalityWarning } from "./policy-warnings.ts";
 
 test("warns of a policy that believes one of several RPC endpoints, unless they're the operator's own", () => {
   const [first, second] = ["https://a.invalid", "https://b.invalid"];
