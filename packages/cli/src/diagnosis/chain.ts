@@ -60,7 +60,11 @@ export async function checkClock(context: Context): Promise<readonly Finding[]> 
 
   const problems = await findClockProblems({ ...context, output: { ...context.output, warn } });
   for (const problem of problems) findings.push({ status: "failed", subject, text: `${problem}.` });
-  return findings.length > 0 ? findings : [{ status: "ok", subject, text: "in step with the market" }];
+  if (findings.length > 0) return findings;
+
+  // A local chain's time isn't compared, and its relays may be down.
+  const text = isLocal(context.network().network) ? "no relay reports another time" : "in step with the market";
+  return [{ status: "ok", subject, text }];
 }
 
 export async function checkContracts(context: Context): Promise<readonly Finding[]> {
