@@ -1,5 +1,5 @@
 import type { SharedFile } from "@quorate/core";
-import { importRuntimes } from "./package-files.ts";
+import { importRuntimes } from "./import-runtimes.ts";
 
 /**
  * Returns a shared file if it's part of an installed interpreter.

@@ -12,11 +12,10 @@ import type { Fallback } from "../jobs/fallback.ts";
 import { resolveLimits } from "../jobs/limits.ts";
 import { cacheFolder } from "./cache-folder.ts";
 import type { SpacedNames } from "./file-names.ts";
+import { importRuntimes, type Runtimes } from "./import-runtimes.ts";
 import { type ProgramFiles, readFiles } from "./read-files.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadContext, LoadedProgram, OptionSpelling, ProgramSource } from "./types.ts";
-
-type Runtimes = typeof import("@quorate/runtimes");
 
 type PackedFiles = Pick<ProgramFiles, "givenNames"> & {
   readonly pkg: Package;
@@ -29,16 +28,6 @@ const ENGINES: ReadonlyMap<string, Manifest["engine"]["name"]> = new Map([
   ["wasi", "wasi-p1"],
   ["js", "quickjs"],
 ]);
-
-/** The slim package has no interpreters. */
-export async function importRuntimes(): Promise<Runtimes | undefined> {
-  try {
-    return await import("@quorate/runtimes");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ERR_MODULE_NOT_FOUND") return undefined;
-    throw error;
-  }
-}
 
 /** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
 export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {

@@ -2,7 +2,7 @@ import { parse } from "node:path";
 import { type Package, programHashOf } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import type { RunResult } from "@quorate/sandbox";
-import { importRuntimes } from "./package-files.ts";
+import { importRuntimes } from "./import-runtimes.ts";
 import type { FileReport } from "./types.ts";
 
 const LOG_OMITTED =
