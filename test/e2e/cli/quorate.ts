@@ -57,12 +57,9 @@ export function startCommand(
   child.stderr.on("data", (chunk: Buffer) => err.push(chunk));
   const stdout = (): string => Buffer.concat(out).toString("utf8");
   const stderr = (): string => Buffer.concat(err).toString("utf8");
-  // A server among them lives through several tests.
-  const timer = setTimeout(() => child.kill("SIGKILL"), COMMAND_MS * 5);
   const end = new Promise<Ended>((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code, signal) => {
-      clearTimeout(timer);
       if (code === null && signal !== "SIGKILL")
         reject(new Error(`quorate ${args.join(" ")} died of ${signal}: ${stderr()}`));
       else resolve({ code: code ?? 137, stdout: Buffer.concat(out), stderr: stderr() });
@@ -87,7 +84,11 @@ export function startCommand(
       assert.ok(seen.found, `quorate ${args.join(" ")} ended without ${pattern}: ${stdout()}${stderr()}`);
       return seen.found;
     },
-    ended: () => end,
+    ended() {
+      // The timeout starts here, because a server lives through a whole scenario.
+      const timer = setTimeout(() => child.kill("SIGKILL"), COMMAND_MS * 5);
+      return end.finally(() => clearTimeout(timer));
+    },
   };
 }
 
