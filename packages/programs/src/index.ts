@@ -16,4 +16,5 @@ export type { ReadySetting } from "./ready-description.ts";
 export { getHolderReward, type Reward, rewardOf } from "./reward-proof.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
 export { getSettingName } from "./setting-aliases.ts";
+export { findSettingWarnings } from "./setting-warnings.ts";
 export { type ResultSummary, summarizeResult } from "./summaries.ts";

@@ -7,7 +7,7 @@ import { rewriteTexts } from "./texts.ts";
 /** With forward slashes on Windows too, like the ids of modules. */
 const app: string = `${normalizePath(dirname(import.meta.dirname))}/app/`;
 /** Ready programs describe themselves, so the modules that lead to their descriptions are translated too. */
-const PROGRAMS = /\/programs\/src\/(index|catalog|summaries|descriptions\/.+)\.ts$/;
+const PROGRAMS = /\/programs\/src\/(index|catalog|setting-warnings|summaries|descriptions\/.+)\.ts$/;
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
 const VERDICT =
   /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules|tables)\/wording)\.ts$/;

@@ -22,7 +22,8 @@ export const rewardRoot: ReadyDescription = {
     { name: "twice", about: "What happens to an account with several lines: refuse or add.", otherwise: "refuse" },
     {
       name: "tree",
-      about: "standard, as OpenZeppelin's contracts and tools know it, or packed, as merkletreejs makes it.",
+      about:
+        "standard, as in OpenZeppelin's tools, or packed, which hashes account, beneficiary and amount. The beneficiary defaults to the account.",
       otherwise: "standard",
     },
     { name: "for", about: "An address: the result is its amount and proof in place of the root.", otherwise: "nobody" },

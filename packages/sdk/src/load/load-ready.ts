@@ -1,6 +1,13 @@
 import { basename } from "node:path";
 import { FatalError, isSafeFileName } from "@quorate/core";
-import { argumentsOf, extraFiles, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
+import {
+  argumentsOf,
+  extraFiles,
+  findSettingWarnings,
+  markTypedSeed,
+  type Program,
+  settingsProblem,
+} from "@quorate/programs";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { requireHolders } from "../origins/require-holders.ts";
 import { requireAmounts } from "./add-origins.ts";
@@ -73,6 +80,8 @@ export async function loadReady(ready: Program, source: ProgramSource, context: 
   // Rules can be announced before there is any data.
   const hasData = pkg.files.size > 1;
   const warning = isForHolders && hasData ? await requireHolders(origins, pkg.manifest.args) : undefined;
-  if (warning !== undefined) return { ...pkg, notes: [...(pkg.notes ?? []), warning] };
-  return isRehearsal ? { ...pkg, isRehearsal } : pkg;
+  const warnings = [warning ?? [], findSettingWarnings(ready, pkg.manifest.args)].flat();
+
+  const noted = warnings.length === 0 ? pkg : { ...pkg, notes: [...(pkg.notes ?? []), ...warnings] };
+  return isRehearsal ? { ...noted, isRehearsal } : noted;
 }

@@ -1,5 +1,5 @@
 import { programHashOf } from "@quorate/core";
-import { programOfHash } from "@quorate/programs";
+import { findSettingWarnings, programOfHash } from "@quorate/programs";
 import {
   describeVersions,
   explainScriptError,
@@ -31,7 +31,7 @@ export default function ScriptNotes({
   const versions = useMemo(() => describeVersions(pkg), [pkg]);
   const warnings = useMemo(() => {
     const choice = python ?? (isSkipped ? findFallback(pkg) : undefined);
-    return [choice?.warning ?? [], findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat();
+    return [choice?.warning ?? [], findReadyWarnings(pkg), findScriptWarnings(pkg), findRunWarnings(pkg, run)].flat();
   }, [pkg, python, isSkipped, run]);
 
   return (
@@ -44,6 +44,12 @@ export default function ScriptNotes({
       ))}
     </>
   );
+}
+
+function findReadyWarnings(parts: Parts): readonly string[] {
+  const { engine, args } = parts.manifest;
+  const ready = engine.name === "quickjs" ? programOfHash(programHashOf(parts)) : undefined;
+  return ready === undefined ? [] : findSettingWarnings(ready, args);
 }
 
 function findRunWarnings(parts: Parts, run: TriedRun | undefined): readonly string[] {
