@@ -9,3 +9,8 @@ test("reports a repeated RuntimeWarning once", () => {
     "Check the result, because the script warned: RuntimeWarning: overflow",
   ]);
 });
+
+test("reports an assignment that pandas 3 ignores", () => {
+  const log = "a.py:7: ChainedAssignmentError: A value is being set on a copy\n";
+  assert.match(findOutputWarnings(packageScript(""), new Uint8Array(), log).join(), /at a.py:7 changes nothing/);
+});

@@ -29,7 +29,9 @@ export {
   describeInterpreterChange,
   type Fallback,
   fitWithFallback,
+  getInterpreterToSave,
   getNewerInterpreter,
+  reuseRuns,
   withSavedInterpreter,
 } from "./jobs/fallback.ts";
 export {
@@ -58,6 +60,7 @@ export { findLockedPackage } from "./legacy/locked-version.ts";
 export { guessSpacedNames } from "./legacy/spaced-names.ts";
 export { chooseFileNames, type NameChoice } from "./load/choose-file-names.ts";
 export { renameFiles, type SpacedNames } from "./load/file-names.ts";
+export { tryScript } from "./load/try-script.ts";
 export { requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
@@ -65,9 +68,9 @@ export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
 export { readHistory } from "./requester/tracking/read-history.ts";
-export { getFormatOptions, isPlainReading, parseTableMapping } from "./tables/record.ts";
+export { getFormatOptions, isPlainReading, NO_ORIGINAL, parseTableMapping, readTableRecord } from "./tables/record.ts";
 export { areBallotsSorted, sortBallots } from "./tables/sort-ballots.ts";
-export { encodeTableRecord } from "./tables/write-record.ts";
+export { encodeTableRecord, withoutTotalLine } from "./tables/write-record.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";
 export { findCreditedNewcomer, getKnownAccounts, type KnownAccounts, PROVING_JOBS } from "./trust/track-record.ts";
 export { verifyRecord } from "./trust/verify-record.ts";

@@ -73,6 +73,28 @@ test("a batch's remaining jobs get the interpreter that its preview chose", asyn
   assert.deepEqual((await connection.runBatch(other, NO_PAYMENT)).jobs, chosen.jobs);
 });
 
+test("a job or batch that moved to the default Python is paid once, however its call is repeated", async (t) => {
+  const connection = await connectToMarket(t);
+  const script = '# /// script\n# requires-python = "==3.12.*"\n# ///\nimport xdrlib\nprint(11)';
+  const job = { ...JOB, files: { "a.py": script } };
+  const older = { runtime: "python-3.11" };
+
+  const stop = new AbortController();
+  const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
+  await assert.rejects(connection.runJob(job, { signal: stop.signal, onEvent }), { name: "AbortError" });
+  await assert.rejects(connection.runJob({ ...job, ...NEWER }), { code: "USAGE_RUNTIME" });
+  assert.equal((await connection.runJob({ ...job, ...older }, NO_PAYMENT)).text, "11\n");
+
+  const batch = { ...job, tasks: [{}] };
+  const early = new AbortController();
+  const stopping = { signal: early.signal, onProgress: () => early.abort() };
+  await assert.rejects(connection.runBatch(batch, stopping), { name: "AbortError" });
+
+  const { results, jobs } = await connection.runBatch({ ...batch, localRun: false });
+  assert.partialDeepStrictEqual(results, [{ text: "11\n" }]);
+  assert.deepEqual((await connection.runBatch({ ...batch, ...older }, NO_PAYMENT)).jobs, jobs);
+});
+
 test("job rules warns of a fallback, and names that job's rules once the version is chosen", async (t) => {
   const { user, folder } = await startCliMarket(t);
   const options = { ...user, cwd: folder };

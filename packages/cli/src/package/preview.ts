@@ -25,6 +25,7 @@ import {
   fitWithFallback,
   isSameLimits,
   requireOutput,
+  reuseRuns,
 } from "@quorate/sdk/internal";
 import { findRunWarnings, nameInPackage, withFileLines } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
@@ -168,7 +169,7 @@ async function runWithAutoLimits(
   run: typeof preview,
   fit: FitPackage = (onRaise) =>
     fitWithFallback({ manifest, files }, { autoLimits, fallback, isBatch: false }, (given, auto) =>
-      fitLimits(given, auto, { run: (pkg) => run(pkg, signal), onRaise }),
+      fitLimits(given, auto, { run: reuseRuns(fallback, (pkg) => run(pkg, signal)), onRaise }),
     ),
 ): Promise<FittedRun> {
   const onRaise = (limits: RunLimits): void =>

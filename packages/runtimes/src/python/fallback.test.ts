@@ -9,6 +9,8 @@ const [OLDER, NEWER] = ["Python 3.11.2", "Python 3.13.5"];
 const MINOR = "import sys\nminor = sys.version_info.minor\n";
 /** No interpreter meets this header, so both are compared, and faster than with pandas. */
 const COMPARED = toHeader('requires-python = "<3.9"') + MINOR;
+/** None meets this one either, and it starts on the current Python. */
+const BETWEEN = toHeader('requires-python = "==3.12.*"') + MINOR;
 
 async function preview(script: string, tasks?: readonly string[], options?: Parameters<typeof findFallback>[1]) {
   const { manifest, files } = await loadScript(script);
@@ -78,13 +80,13 @@ test("a comparison says what differs, or why it can't tell", async () => {
     ["if minor == 13: open('b.txt', 'w').write('x')", /b.txt differs:\n.*no such line\n.*"x"/],
     ["for line in range(minor): print(line)", /Line 12 .*\n.*no such line\n.*"11"/],
     ["for line in range(9): print(minor)", /Line 5 .*\n.*\n.*\nMore lines differ/],
-    ["open('b.xlsx', 'wb').write(bytes(minor))", /The file b.xlsx differs.*\nTo choose/],
+    ["open('b.xlsx', 'wb').write(bytes(minor))", /The file b.xlsx differs.*\nNo interpreter/],
     ["print('a' * 999, minor, 'b' * 999)", /: "…a{48} 11 b{48}…"/],
     ["assert minor == 11, 'gone'", /On Python 3.13.5, it fails with: AssertionError: gone/],
     ["while minor == 13: pass", /wasn't compared/],
     ["import random; print(random.random())", /no fixed seed/],
     ["import random; print(random.random()); print(minor)", /Line 2 of the output differs/],
-    ["import random; random.seed(1); print(random.random()); print(minor, file=sys.stderr)", /^$/],
+    ["import random; random.seed(1); print(random.random()); print(minor, file=sys.stderr)", /^No interpreter meets/],
   ] as const) {
     const { versions, warning } = await preview(COMPARED + code);
     assert.equal(versions, OLDER, code);
@@ -98,6 +100,34 @@ test("a batch only moves if a trial task gains a result and none loses one", asy
   assert.equal((await preview(script, ["11 13", "13", "neither"])).versions, NEWER);
   assert.equal((await preview(script, ["11", "13", "13"])).versions, OLDER);
   assert.equal((await preview(script, ["11 13", "neither"])).versions, OLDER);
+});
+
+test("a header that neither version meets leaves the current Python only after a crash", async () => {
+  const works = await preview(`${BETWEEN}print(minor)`, undefined, { spellOption: (name) => `--runtime ${name}` });
+  assert.deepEqual([works.versions, works.mayRaise], [NEWER, [true]]);
+  assert.match(works.warning, /^No interpreter meets.*\n.*--runtime python-3.11/);
+
+  const { versions, warning } = await preview(`${BETWEEN}assert minor == 11`);
+  assert.equal(versions, OLDER);
+  assert.match(warning, /^The script fails on Python 3.13.5, so it runs on Python 3.11.2/);
+});
+
+test("a batch tries a downgrade for a task that lacks a feature, and not for one with bad input", async () => {
+  const script = `${BETWEEN}if int(sys.argv[1]): import xdrlib`;
+
+  assert.equal((await preview(script, ["0", "1"])).versions, OLDER);
+  assert.equal((await preview(script, ["0", "x"])).mayRaise.length, 1);
+});
+
+test("a downgrade gives the same package as choosing the default Python, for any pin between the versions", async () => {
+  for (const pin of ["pandas==2.2.3", "pandas~=2.2", "pandas>=2,<3", "numpy==1.26.4"]) {
+    const script = `${toHeader(`dependencies = ["${pin}"]`)}resample("ME")`;
+    const pkg = await loadScript(script);
+    const moved = await (findFallback(pkg) ?? assert.fail(pin)).apply(pkg);
+
+    assert.deepEqual(encodePackage(moved), encodePackage(await loadScript(script, "python-3.11")));
+    assert.equal(findFallback(pkg, { runtime: "python-3.13" }), undefined);
+  }
 });
 
 test("a batch compares each trial task", async () => {

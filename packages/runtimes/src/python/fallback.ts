@@ -1,12 +1,15 @@
 // A script that chooses no version gets the default Python, so that it keeps its result and its rules hash. Its author
-// probably has a newer one, so the preview tries that too.
+// probably has a newer one, so the preview tries that too. A header that neither version meets chooses none either, but may
+// start on the current one. It only leaves that after a crash.
 import { isQuorateError, type Package } from "@quorate/core";
 import { loadRuntime } from "../catalog.ts";
+import { chooseRuntime } from "../choose-runtime.ts";
 import { interpretedBy, withoutInterpreter } from "../interpreted-by.ts";
 import type { LoadedRuntime, Runtime } from "../runtime.ts";
 import { type Difference, findDifferences } from "./compare-results.ts";
 import { listFittingPythons } from "./header.ts";
-import { listOutcomes, type Outcome, type PreviewRun } from "./outcomes.ts";
+import { lacksFeature, listOutcomes, type Outcome, type PreviewRun } from "./outcomes.ts";
+import { hasRemovedCall } from "./removed-calls.ts";
 import { readPythonScript } from "./script.ts";
 import { CURRENT_PYTHON, DEFAULT_PYTHON, findNamedPython, getCurrentRuntime, listVersions } from "./versions.ts";
 import * as wording from "./wording.ts";
@@ -17,16 +20,30 @@ type Runner<Run> = {
   readonly isBatch: boolean;
 };
 
-/** The current Python, for a script that chooses no version. */
+/** The other Python, for a script that chooses no version. */
 export type Fallback = {
   /** Moves the script's package to it. */
   readonly apply: (pkg: Package) => Promise<Package>;
   /** Runs the script on the versions that matter, and returns the run that its job should repeat. */
   readonly preview: <Run extends PreviewRun>(pkg: Package, runner: Runner<Run>) => Promise<Warned<Run>>;
-  /** For a job without a preview, if one would have compared the versions. */
+  /** For a job without a preview, if one would have compared the versions, or its header isn't met. */
   readonly warning: string | undefined;
   /** How to choose a version. */
   readonly advice: string;
+  /** For a job that has moved. */
+  readonly moveWarning: string;
+  /** Whether neither version meets the script's header. */
+  readonly isHeaderUnmet: boolean;
+  /** Whether it leads from the current Python to the default one. */
+  readonly isDowngrade: boolean;
+  /** Whether the script's text suggests that it needs that downgrade. */
+  readonly hasRemovedCall: boolean;
+  /** Whether a run crashed in a way that makes the preview try the other Python. */
+  readonly mayMove: (run: PreviewRun, isBatch: boolean) => boolean;
+  /** Whether a run crashed on syntax, a name or an argument that its interpreter doesn't have. */
+  readonly lacksFeature: (run: PreviewRun, isBatch: boolean) => boolean;
+  /** Whether the second run avoids a crash of the first, and loses no result. It may still need higher limits. */
+  readonly avoidsCrash: (first: PreviewRun, second: PreviewRun, isBatch: boolean) => boolean;
 };
 
 type Warned<Run> = Run & { readonly warning?: string | undefined };
@@ -40,9 +57,9 @@ type Options = {
   readonly spellOption?: ((name: string) => string) | undefined;
 };
 
-type Choice = Pick<Fallback, "apply" | "advice"> & {
-  readonly older: string;
-  readonly newer: string;
+type Choice = Pick<Fallback, "apply" | "advice" | "mayMove" | "isHeaderUnmet"> & {
+  readonly from: string;
+  readonly to: string;
   readonly isCompared: boolean;
 };
 
@@ -50,34 +67,58 @@ const MAX_DIFFERENCES = 5;
 const HEADER = `# /// script\n# requires-python = "${CURRENT_PYTHON.range}"\n# ///`;
 
 /**
- * Offers the current Python to a script that chooses no version. Undefined for any other program.
+ * Offers the other Python to a script that chooses no version. Undefined for any other program.
  *
  * @param pkg Its program may be the script or its interpreter.
  */
 export function findFallback(pkg: Package, options: Options = {}): Fallback | undefined {
   const { load = ({ name }) => loadRuntime(name), spellOption } = options;
   const script = readPythonScript(pkg);
-  if (script?.python !== DEFAULT_PYTHON || findNamedPython(options.runtime) !== undefined) return undefined;
+  if (script === undefined || findNamedPython(options.runtime) !== undefined) return undefined;
 
+  const { runtime, python, hasPandas } = script;
   const fitting = listFittingPythons(script);
-  if (fitting.length === 1) return undefined;
+  const isHeaderUnmet = fitting.length === 0;
+  const isDowngrade = python === CURRENT_PYTHON;
+  if (fitting.length === 1 || (isDowngrade && !isHeaderUnmet)) return undefined;
 
-  const { runtime, hasPandas } = script;
-  const apply = async (given: Package): Promise<Package> =>
-    interpretedBy(await load(getCurrentRuntime(hasPandas)), withoutInterpreter(runtime, given));
+  const apply = async (given: Package): Promise<Package> => {
+    const own = withoutInterpreter(runtime, given);
+    const target = isDowngrade
+      ? (chooseRuntime(own.manifest.program, own.files, DEFAULT_PYTHON.name) as Runtime)
+      : getCurrentRuntime(hasPandas);
+    return interpretedBy(await load(target), own);
+  };
 
+  const from = listVersions(python, hasPandas);
+  const to = listVersions(isDowngrade ? DEFAULT_PYTHON : CURRENT_PYTHON, hasPandas);
+  const byHeader = isHeaderUnmet
+    ? wording.describeUnmetHeader(from, to)
+    : `${wording.describeChoice(`"${DEFAULT_PYTHON.range}"`)}\n${HEADER}`;
   const byOption =
     spellOption && `\nOr use ${spellOption(CURRENT_PYTHON.name)} or ${spellOption(DEFAULT_PYTHON.name)}.`;
-  const advice = `${wording.describeChoice(`"${DEFAULT_PYTHON.range}"`)}\n${HEADER}${byOption ?? ""}`;
+  const advice = `${byHeader}${byOption ?? ""}`;
 
-  const older = listVersions(DEFAULT_PYTHON, hasPandas);
-  const newer = listVersions(CURRENT_PYTHON, hasPandas);
-  const isCompared = hasPandas || fitting.length === 0;
+  const mayDiffer = hasPandas || isHeaderUnmet;
+  const isSuspect = isDowngrade && hasRemovedCall(script.code);
+  const mayMove = (run: PreviewRun, isBatch: boolean): boolean => {
+    const outcomes = listOutcomes(run, isBatch);
+    // Some of a batch's tasks may fail on their input, which is no reason for a downgrade.
+    const isInputFault = isDowngrade && !isSuspect && outcomes.some(isOk) && !outcomes.some(lacksFeature);
+    return outcomes.some(isCrash) && !isInputFault;
+  };
+
+  const shared = { apply, advice, mayMove, isHeaderUnmet };
   return {
-    apply,
-    advice,
-    warning: isCompared ? `${wording.describeUncompared(older, newer)}\n${advice}` : undefined,
-    preview: (given, runner) => preview(given, runner, { apply, advice, older, newer, isCompared }),
+    ...shared,
+    isDowngrade,
+    hasRemovedCall: isSuspect,
+    warning: mayDiffer ? `${wording.describeUncompared(from, to)}\n${advice}` : undefined,
+    moveWarning: `${wording.describeFallback(from, to)}\n${advice}`,
+    lacksFeature: (run, isBatch) => listOutcomes(run, isBatch).some(lacksFeature),
+    avoidsCrash: (first, second, isBatch) =>
+      isGain(listOutcomes(first, isBatch), listOutcomes(second, isBatch), (outcome) => !isCrash(outcome)),
+    preview: (given, runner) => preview(given, runner, { ...shared, from, to, isCompared: mayDiffer && !isDowngrade }),
   };
 }
 
@@ -86,35 +127,41 @@ async function preview<Run extends PreviewRun>(
   runner: Runner<Run>,
   choice: Choice,
 ): Promise<Warned<Run>> {
-  const { older, newer, advice } = choice;
-  const withWarning = (run: Run, text: string | undefined): Warned<Run> =>
-    text === undefined ? run : { ...run, warning: `${text}\n${advice}` };
+  const { from, to, advice } = choice;
+  const withWarning = (run: Run, text?: string): Warned<Run> => {
+    if (text !== undefined) return { ...run, warning: `${text}\n${advice}` };
+    return choice.isHeaderUnmet ? { ...run, warning: advice } : run;
+  };
 
   const first = await runner.run(pkg, { mayRaiseLimits: true });
   const before = listOutcomes(first, runner.isBatch);
-  const hasCrashed = before.some(({ error }) => error !== undefined);
+  const hasCrashed = choice.mayMove(first, runner.isBatch);
   const isCompared = choice.isCompared && before.some(isOk);
-  if (!hasCrashed && !isCompared) return first;
+  if (!hasCrashed && !isCompared) return withWarning(first);
 
   // A run that is only compared gets no more room, since it may never end.
   const second = await choice
     .apply(hasCrashed ? pkg : first.pkg)
     .then((moved) => runner.run(moved, { mayRaiseLimits: hasCrashed }))
     .catch(ignoreMissingInterpreter);
-  if (second === undefined) return withWarning(first, wording.describeUncompared(older, newer));
+  if (second === undefined) return withWarning(first, wording.describeUncompared(from, to));
 
   const after = listOutcomes(second, runner.isBatch);
-  const mendsCrash = before.some(({ error }, at) => error !== undefined && isOk(after[at]));
-  const losesResult = before.some((outcome, at) => isOk(outcome) && !isOk(after[at]));
-  if (mendsCrash && !losesResult) return withWarning(second, wording.describeFallback(older, newer));
+  if (isGain(before, after, isOk)) return withWarning(second, wording.describeFallback(from, to));
 
   if (isCompared) return withWarning(first, await compare(first, after, runner, choice));
-  if (before.some(isOk)) return first;
+  if (before.some(isOk)) return withWarning(first);
 
   // The first error may only be about newer syntax, and hide the real fault.
   const error = after[0]?.error;
-  if (error === undefined) return withWarning(first, wording.describeUnfinished(newer));
-  return error === before[0]?.error ? first : withWarning(first, wording.describeSecondFailure(newer, error));
+  if (error === undefined) return withWarning(first, wording.describeUnfinished(to));
+  return withWarning(first, error === before[0]?.error ? undefined : wording.describeSecondFailure(to, error));
+}
+
+function isGain(before: readonly Outcome[], after: readonly Outcome[], isMended: typeof isOk): boolean {
+  const mendsCrash = before.some((outcome, at) => isCrash(outcome) && isMended(after[at]));
+  const losesResult = before.some((outcome, at) => isOk(outcome) && !isOk(after[at]));
+  return mendsCrash && !losesResult;
 }
 
 /** Says how the current Python's outcomes differ from a run on the default one, if they do. */
@@ -122,7 +169,7 @@ async function compare<Run extends PreviewRun>(
   first: Run,
   after: readonly Outcome[],
   { run, isBatch }: Runner<Run>,
-  { older, newer }: Choice,
+  { from, to }: Choice,
 ): Promise<string | undefined> {
   let reseeded: readonly Outcome[] | undefined;
 
@@ -130,17 +177,17 @@ async function compare<Run extends PreviewRun>(
     if (output === undefined) continue;
 
     const { output: other, error } = after[at] ?? {};
-    if (error !== undefined) return wording.describeNewerFailure(older, newer, error);
-    if (other === undefined) return wording.describeUncompared(older, newer);
+    if (error !== undefined) return wording.describeNewerFailure(from, to, error);
+    if (other === undefined) return wording.describeUncompared(from, to);
 
     if (findDifferences(output, other).next().done) continue;
 
     // The package seeds the random numbers, so those always differ between interpreters.
     reseeded ??= listOutcomes(await run(withOtherSeed(first.pkg), { mayRaiseLimits: false }), isBatch);
-    const lines = formatDifferences(findDifferences(output, other, reseeded[at]?.output), [older, newer]);
-    if (lines.length > 0) return [wording.describeDifference(older), ...lines].join("\n");
+    const lines = formatDifferences(findDifferences(output, other, reseeded[at]?.output), [from, to]);
+    if (lines.length > 0) return [wording.describeDifference(from), ...lines].join("\n");
   }
-  return reseeded && wording.describeRandomResult(older, newer);
+  return reseeded && wording.describeRandomResult(from, to);
 }
 
 /** Shows several, since the first is often only a label, and a changed number comes later. */
@@ -164,6 +211,10 @@ function withOtherSeed({ manifest, files }: Package): Package {
 /** A failed download of the second interpreter mustn't stop a job that doesn't need it. */
 function ignoreMissingInterpreter(error: unknown): undefined {
   if (!isQuorateError(error, "RUNTIME_DAMAGED")) throw error;
+}
+
+function isCrash(outcome: Outcome | undefined): boolean {
+  return outcome?.error !== undefined;
 }
 
 function isOk(outcome: Outcome | undefined): boolean {

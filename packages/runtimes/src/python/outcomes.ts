@@ -14,6 +14,7 @@ export type Outcome = { readonly output?: Uint8Array; readonly error?: string };
 
 const CRASHES = ["NonZeroExit", "Trap"] as const;
 const MAX_ERROR_LENGTH = 300;
+const MISSING_FEATURE = /^(Syntax|Import|ModuleNotFound)Error|^AttributeError: (?!'NoneType')|keyword argument/;
 
 /** One outcome for a job, or one for each trial task of a batch. */
 export function listOutcomes({ result }: PreviewRun, isBatch: boolean): readonly Outcome[] {
@@ -31,6 +32,11 @@ export function listOutcomes({ result }: PreviewRun, isBatch: boolean): readonly
     const log = logs.find((text) => text.startsWith(`${index + 1}: `))?.replace(/^\d+: /, "");
     return CRASHES.some((name) => name === task.cause) ? { error: findError(log ?? "") ?? task.cause } : {};
   });
+}
+
+/** Whether it crashed on syntax, a name or an argument that the interpreter doesn't have. */
+export function lacksFeature({ error = "" }: Outcome): boolean {
+  return MISSING_FEATURE.test(error);
 }
 
 /** Notes may follow an exception, so it isn't always the last line. */

@@ -1,8 +1,9 @@
-// A preview can move a script to a newer interpreter. As with raised limits, a run is still identified by the package
+// A preview can move a script to another interpreter. As with raised limits, a run is still identified by the package
 // that was loaded, and remembers the change. So a repeated call finds it, with or without a preview. So does
-// a call that chooses the newer interpreter, by the run's second identity.
+// a call that chooses the other interpreter, by the run's second identity.
 import { FatalError, type Package } from "@quorate/core";
-import { type FittedRun, withLimits } from "./fit-limits.ts";
+import type { RunResult } from "@quorate/sandbox";
+import { type FitLimitsOptions, type FittedRun, withLimits } from "./fit-limits.ts";
 import type { AutoLimits } from "./limits.ts";
 
 const DEFAULT_INTERPRETERS = ["python-3.11.2.wasm", "python-pandas-1.5.3.wasm"];
@@ -19,7 +20,32 @@ export type Fallback = {
   ) => Promise<FittedRun>;
   readonly warning: string | undefined;
   readonly advice: string;
+  /** The result of a run that the loader has made already. */
+  readonly recall?: ((pkg: Package) => RunResult | undefined) | undefined;
 };
+
+/** With the members that only the loader needs. */
+export type LoadedFallback = Fallback & {
+  readonly moveWarning: string;
+  readonly isHeaderUnmet: boolean;
+  readonly isDowngrade: boolean;
+  readonly hasRemovedCall: boolean;
+  readonly mayMove: (run: FittedRun, isBatch: boolean) => boolean;
+  readonly lacksFeature: (run: FittedRun, isBatch: boolean) => boolean;
+  readonly avoidsCrash: (first: FittedRun, second: FittedRun, isBatch: boolean) => boolean;
+};
+
+/** By a loaded program's files, which its copies share. The program itself stays plain data. */
+const carried = new WeakMap<object, LoadedFallback>();
+
+/** Keeps a fallback with a loaded program, for the calls that only get its package. */
+export function carryFallback({ files }: Package, fallback: LoadedFallback): void {
+  carried.set(files, fallback);
+}
+
+export function getCarriedFallback({ files }: { readonly files: object }): LoadedFallback | undefined {
+  return carried.get(files);
+}
 
 /** Previews a package with `fit`, on both interpreters if it has a fallback and that matters. */
 export function fitWithFallback(
@@ -36,10 +62,26 @@ export function fitWithFallback(
   });
 }
 
-/** The file of a package's Python, unless that's the default one. Releases had no other, and saved none. */
-export function getNewerInterpreter({ manifest: { program, shared } }: Pick<Package, "manifest">): string | undefined {
-  const isPython = program.startsWith("python-") && shared?.[program] !== undefined;
-  return isPython && !DEFAULT_INTERPRETERS.includes(program) ? program : undefined;
+/** Skips the runs that the loader has made already. */
+export function reuseRuns(fallback: Fallback | undefined, run: FitLimitsOptions["run"]): FitLimitsOptions["run"] {
+  return async (pkg) => fallback?.recall?.(pkg) ?? (await run(pkg));
+}
+
+/** Whether a preview may have moved a run to this package's interpreter. */
+export function isPython({ manifest: { program, shared } }: Pick<Package, "manifest">): boolean {
+  return program.startsWith("python-") && shared?.[program] !== undefined;
+}
+
+/** The file of a package's Python, unless that's the default one. */
+export function getNewerInterpreter(pkg: Pick<Package, "manifest">): string | undefined {
+  const { program } = pkg.manifest;
+  return isPython(pkg) && !DEFAULT_INTERPRETERS.includes(program) ? program : undefined;
+}
+
+/** What a run saves as its interpreter. The default Python is left out, unless the preview moved the run there. */
+export function getInterpreterToSave(loaded: Pick<Package, "manifest">, planned: Package): string | undefined {
+  const { program } = planned.manifest;
+  return program === loaded.manifest.program ? getNewerInterpreter(planned) : program;
 }
 
 /** If a preview has changed the interpreter, the package that choosing that one would have loaded. */
@@ -49,12 +91,12 @@ export function getMovedPackage({ manifest }: Pick<Package, "manifest">, planned
 
 /** A warning, if a package's results join earlier ones from another version of Python. */
 export function describeInterpreterChange(earlier: string | undefined, pkg: Package): string | undefined {
-  if ((earlier === undefined) === (getNewerInterpreter(pkg) === undefined)) return undefined;
+  const wasDefault = earlier === undefined || DEFAULT_INTERPRETERS.includes(earlier);
+  if (wasDefault === (getNewerInterpreter(pkg) === undefined)) return undefined;
 
-  const [change, runtime] =
-    earlier === undefined
-      ? ["This runs on Python 3.13, but the earlier results aren't from it", "python-3.11"]
-      : ["The earlier results are from Python 3.13, but this doesn't run on it", "python-3.13"];
+  const [change, runtime] = wasDefault
+    ? ["This runs on Python 3.13, but the earlier results aren't from it", "python-3.11"]
+    : ["The earlier results are from Python 3.13, but this doesn't run on it", "python-3.13"];
   return `${change}, so they may not be comparable. To keep their version, choose the runtime ${runtime}.`;
 }
 

@@ -6,11 +6,10 @@ import { guessSpacedNames, searchSpacedNames } from "../legacy/spaced-names.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 import { buildTrialPackage, sampleTasks } from "../tasks/trial.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
+import type { Run } from "./remember-runs.ts";
 
 /** The files that keep their spaces. */
 export type NameChoice = { readonly kept: SpacedNames; readonly isGuess: boolean };
-
-type Run = (pkg: Package) => Promise<RunResult>;
 
 /** A run with some files renamed. `opened` has their names with underscores. */
 type Trial = { readonly kept: SpacedNames; readonly result: RunResult; readonly opened: ReadonlySet<string> };
@@ -33,7 +32,7 @@ export async function chooseFileNames(
   const guess = guessSpacedNames(pkg, names, tasks);
   if (run === undefined) return { kept: guess, isGuess: true };
 
-  const sample = tasks.length === 0 ? [] : sampleTasks(tasks).map((number) => tasks[number] as MapTask);
+  const sample = listSample(tasks);
   const attempt = (kept: SpacedNames): Promise<Trial> => runRenamed(pkg, kept, run, sample);
   const opensAll = ({ opened }: Trial): boolean => [...names.keys()].every((name) => opened.has(name));
 
@@ -64,6 +63,36 @@ export async function chooseFileNames(
   const onlyPrintsNames = best.some((trial) => isSame(trial.kept, names) && matchesFirst(trial, withUnderscores));
   const guessed = onlyPrintsNames ? undefined : best.find(({ kept }) => isSame(kept, guess));
   return { kept: (guessed ?? first).kept, isGuess: true };
+}
+
+/**
+ * Checks a choice that was made on another interpreter. Its rules hash may be published, so it stands unless the
+ * program crashes with it, or misses a file that matters.
+ */
+export async function reviseFileNames(
+  pkg: Package,
+  names: SpacedNames,
+  earlier: NameChoice,
+  run: Run,
+  tasks: readonly MapTask[],
+): Promise<NameChoice> {
+  const sample = listSample(tasks);
+  const held = await runRenamed(pkg, earlier.kept, run, sample);
+  if (hasCrashed(held)) return await chooseFileNames(pkg, names, run, tasks);
+
+  const missed = [...names.keys()].filter((name) => !held.opened.has(name));
+  if (missed.length === 0) return earlier;
+
+  const respelled = new Map([...names].filter(([name]) => earlier.kept.has(name) !== missed.includes(name)));
+  const other = await runRenamed(pkg, respelled, run, sample);
+  const findsMore = missed.some((name) => other.opened.has(name));
+  const matters = findsMore && !hasSameOutput(held.result, other.result, (output) => output);
+  return matters ? await chooseFileNames(pkg, names, run, tasks) : earlier;
+}
+
+/** The tasks that a trial runs. */
+export function listSample(tasks: readonly MapTask[]): readonly MapTask[] {
+  return tasks.length === 0 ? [] : sampleTasks(tasks).map((number) => tasks[number] as MapTask);
 }
 
 async function runRenamed(pkg: Package, kept: SpacedNames, run: Run, sample: readonly MapTask[]): Promise<Trial> {

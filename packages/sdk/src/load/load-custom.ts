@@ -1,28 +1,57 @@
 import type { Package } from "@quorate/core";
-import { chooseFileNames, type NameChoice } from "./choose-file-names.ts";
+import { carryFallback, isPython, type LoadedFallback } from "../jobs/fallback.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
-import { packageFiles } from "./package-files.ts";
+import { loadFallback, packageFiles } from "./package-files.ts";
 import { previewOwn } from "./preview.ts";
+import { type ScriptTrial, tryScript } from "./try-script.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
 import { WORKBOOK } from "./warnings.ts";
 
+type LoadedCustom = LoadedProgram & {
+  /** The package before any trial on another Python, if that changed it. 0.5.0 stored its runs under this one. */
+  readonly superseded?: Package;
+};
+
 /** Makes the package of a script or a WebAssembly module, with its data under the names that it opens. */
-export async function loadCustom(source: ProgramSource, context: LoadContext): Promise<LoadedProgram> {
-  const { released } = context;
+export async function loadCustom(source: ProgramSource, context: LoadContext): Promise<LoadedCustom> {
+  const { released, keepsInterpreter, spelling } = context;
   const { pkg, givenNames, spacedNames } = await packageFiles(source, context);
   const converted = await convertTables(pkg, source, context);
 
-  const { kept, isGuess } =
-    released === undefined
-      ? await previewNames(converted, spacedNames, context)
-      : { kept: released.keepSpaces(pkg, spacedNames), isGuess: false };
-  const named = renameConverted(converted, kept);
+  const applyNames = (kept: SpacedNames, isGuess: boolean): LoadedProgram => {
+    const notes = [...givenNames].flatMap(([name, given]) => {
+      if (isGuess && spacedNames.has(name)) return describeGuess(given, name, kept.has(name), context);
+      return kept.has(name) ? [] : `The program finds "${given}" under the name ${name}.`;
+    });
+    return withNotes(renameConverted(converted, kept), notes);
+  };
+  if (released !== undefined) return applyNames(released.keepSpaces(pkg, spacedNames), false);
 
-  const notes = [...givenNames].flatMap(([name, given]) => {
-    if (isGuess && spacedNames.has(name)) return describeGuess(given, name, kept.has(name), context);
-    return kept.has(name) ? [] : `The program finds "${given}" under the name ${name}.`;
-  });
-  return notes.length === 0 ? named : { ...named, notes: [...notes, ...(named.notes ?? [])] };
+  const fallback = isPython(converted) ? await loadFallback(converted, source.runtime, spelling) : undefined;
+  const { kept, keptAtFirst, isGuess, needsMove, recall } = await tryConverted(
+    converted,
+    spacedNames,
+    fallback,
+    context,
+  );
+  const named = applyNames(kept, isGuess);
+  if (fallback === undefined) return named;
+
+  const { manifest, files } = renameConverted(converted, keptAtFirst);
+  const superseded = { manifest, files };
+  if (needsMove && !keepsInterpreter)
+    return { ...withNotes(named, [fallback.moveWarning]), ...(await fallback.apply(named)), superseded };
+
+  // The low-level calls compare no versions, which a downgrade never does.
+  if (keepsInterpreter || fallback.isDowngrade) carryFallback(named, { ...fallback, recall });
+
+  const noted = withNotes(named, fallback.isHeaderUnmet && !keepsInterpreter ? [fallback.advice] : []);
+  const isRenamed = [...files.keys()].some((name) => !named.files.has(name));
+  return isRenamed ? { ...noted, superseded } : noted;
+}
+
+function withNotes(pkg: LoadedProgram, notes: readonly string[]): LoadedProgram {
+  return notes.length === 0 ? pkg : { ...pkg, notes: [...notes, ...(pkg.notes ?? [])] };
 }
 
 async function convertTables(
@@ -36,17 +65,19 @@ async function convertTables(
   return await withConvertedCopies(pkg, table, context);
 }
 
-async function previewNames(converted: Package, names: SpacedNames, context: LoadContext): Promise<NameChoice> {
-  const { preview = (pkg) => previewOwn(pkg, new AbortController().signal), tasks } = context;
-  const { kept, isGuess } = await chooseFileNames(
-    converted,
-    followCopies(converted, names),
-    preview || undefined,
-    tasks,
-  );
+async function tryConverted(
+  converted: Package,
+  names: SpacedNames,
+  fallback: LoadedFallback | undefined,
+  context: LoadContext,
+): Promise<ScriptTrial> {
+  const { preview = (pkg) => previewOwn(pkg, new AbortController().signal), tasks, keepsInterpreter = false } = context;
+  const options = { run: preview || undefined, tasks, fallback, previewFollows: keepsInterpreter };
+  const trial = await tryScript(converted, followCopies(converted, names), options);
 
-  const isKept = (name: string): boolean => kept.has(converted.files.has(name) ? name : toCopy(name));
-  return { kept: new Map([...names].filter(([name]) => isKept(name))), isGuess };
+  const toOriginals = (kept: SpacedNames): SpacedNames =>
+    new Map([...names].filter(([name]) => kept.has(converted.files.has(name) ? name : toCopy(name))));
+  return { ...trial, kept: toOriginals(trial.kept), keptAtFirst: toOriginals(trial.keptAtFirst) };
 }
 
 /** Also renames the files in what the conversion says about them. */

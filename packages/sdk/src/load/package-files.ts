@@ -8,7 +8,7 @@ import {
   shellWord,
 } from "@quorate/core";
 import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
-import type { Fallback } from "../jobs/fallback.ts";
+import { getCarriedFallback, type LoadedFallback } from "../jobs/fallback.ts";
 import { resolveLimits } from "../jobs/limits.ts";
 import { cacheFolder } from "./cache-folder.ts";
 import type { SpacedNames } from "./file-names.ts";
@@ -34,12 +34,15 @@ export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly 
   return (await importRuntimes())?.cautionsOf(pkg) ?? [];
 }
 
-/** The newer interpreter that a preview tries, for a script that chooses none by `runtime` or its header. */
+/** The other interpreter that a preview tries, for a script that chooses none by `runtime` or its header. */
 export async function loadFallback(
   pkg: Package,
   runtime: ProgramSource["runtime"],
   spelling: OptionSpelling = SOURCE_SPELLING,
-): Promise<Fallback | undefined> {
+): Promise<LoadedFallback | undefined> {
+  const carried = getCarriedFallback(pkg);
+  if (carried !== undefined) return carried;
+
   const runtimes = await importRuntimes();
   return runtimes?.findFallback(pkg, {
     runtime,

@@ -11,7 +11,7 @@ import {
   type TriedTask,
 } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
-import { fitWithFallback } from "../fallback.ts";
+import { fitWithFallback, reuseRuns } from "../fallback.ts";
 import { fitLimits } from "../fit-limits.ts";
 import { requireSuccess, runLocally } from "../local-run.ts";
 import type { BatchDraft, SizedWork, TaskTrial } from "./types.ts";
@@ -74,9 +74,10 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
+  const run = reuseRuns(fallback, (trial) => runLocally(client, trial, signal));
   const fitted = await fitWithFallback(pkg, { autoLimits: raisable, fallback, isBatch: true }, (given, auto) =>
     fitLimits(given, auto, {
-      run: (raised) => runLocally(client, buildTrialPackage(raised, sample), signal),
+      run: (raised) => run(buildTrialPackage(raised, sample)),
       findExceeded: findExceededByTasks,
     }),
   );

@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { JobClient } from "../client.ts";
-import { fitWithFallback } from "../fallback.ts";
+import { fitWithFallback, reuseRuns } from "../fallback.ts";
 import { type FittedRun, fitLimits } from "../fit-limits.ts";
 import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
 import { requireOutput } from "../require-output.ts";
@@ -31,10 +31,11 @@ export async function sizeJob(
     return { pkg, jobs: 1, result: localRun };
   }
 
+  const run = reuseRuns(fallback, (raised) => runLocally(client, raised, signal));
   let fitting: Promise<FittedRun> | undefined;
   const fit: FitPackage = (onRaise) => {
     fitting ??= fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
-      fitLimits(given, auto, { run: (raised) => runLocally(client, raised, signal), onRaise }),
+      fitLimits(given, auto, { run, onRaise }),
     );
     return fitting;
   };

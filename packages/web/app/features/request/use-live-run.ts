@@ -79,24 +79,20 @@ export function useLiveRun(
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
       const onStart = (): void => show({ kind: "running" });
-      const { previewVersions, withPython } = await import("./choose-python.ts");
+      const { previewNames, previewVersions } = await import("./choose-python.ts");
+      let run = (pkg: Parts): Promise<RunResult> => runInWorker(pkg, { signal, onStart });
       let named = parts;
       if (names.size > 0) {
-        const { chooseFileNames } = await import("./choose-file-names.ts");
-        const choice = await chooseFileNames(
-          parts,
-          names,
-          (pkg) => runInWorker(withPython(pkg), { signal, onStart }),
-          tasks?.tasks,
-        );
+        const { choice, runOnce } = await previewNames(parts, names, run, tasks?.tasks);
         signal.throwIfAborted();
         report.current.onNamed(choice);
         named = renameFiles(parts, choice.kept);
+        run = runOnce;
       }
 
       const { result, choice } = await previewVersions(
         named,
-        (pkg) => runInWorker(some === undefined ? pkg : buildTrialPackage(pkg, some), { signal, onStart }),
+        (pkg) => run(some === undefined ? pkg : buildTrialPackage(pkg, some)),
         some !== undefined,
       );
       signal.throwIfAborted();
