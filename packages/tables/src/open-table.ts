@@ -26,6 +26,8 @@ export type OpenTable = {
   readonly leftOut: readonly LeftOut[];
   /** The last totals and remarks among those lines, with their cells. */
   readonly asides: readonly Aside[];
+  /** The last line that isn't blank, whether or not it counts. Known once all rows were read. */
+  readonly getLastRow?: () => RawRow | undefined;
   /** The raw rows, in chunks. */
   rows(): AsyncGenerator<readonly RawRow[], void>;
 };
@@ -80,6 +82,7 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
   const asides: Aside[] = [];
   const rowDoubts: TableDoubt[] = [];
   const tally: Tally = { blankLines: 0, keptLines: [], hiddenLines: [] };
+  let lastRow: RawRow | undefined;
   return {
     known: { ...source.known, headerLine: layout.headerLine },
     evidence: source.evidence,
@@ -92,6 +95,7 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
     leftOut,
     asides,
     tally,
+    getLastRow: () => lastRow,
     async *rows() {
       const body = createBody(layout, { ...options, expected }, isTentative);
       for await (const rows of source.rows()) yield body.take(rows);
@@ -100,6 +104,7 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
       refill(asides, end.asides);
       refill(rowDoubts, isTentative ? [] : end.doubts);
       Object.assign(tally, end.tally);
+      lastRow = end.lastRow;
       if (end.rows.length > 0) yield end.rows;
     },
   };

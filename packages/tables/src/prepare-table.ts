@@ -12,6 +12,7 @@ import type { UsedColumn } from "./internal/columns/require-comparable.ts";
 import { TableProblem } from "./internal/formats/split-csv.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
+import { type FinalTotal, findFinalTotal, requireStatedEnd, withoutStatedTotal } from "./mapping/final-total.ts";
 import { type LeftOutRows, listFilteredRows } from "./mapping/left-out-rows.ts";
 import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
@@ -66,8 +67,10 @@ export type PreparedTable = {
     readonly stale?: readonly ("decimal" | "dates")[];
     /** The rows that the filters leave out, by value. */
     readonly filtered?: readonly LeftOutRows[];
-    /** What to send instead of the filters whose values could identify people. */
+    /** What to send instead of the private filters. */
     readonly privateFilters?: Readonly<Record<string, LineFilter>>;
+    /** The last line, if it's left out as a total. */
+    readonly total?: FinalTotal | undefined;
   };
 };
 
@@ -95,16 +98,22 @@ export function expectTable({ columns }: TableProgram, settings: Readonly<Record
  * @throws FatalError `TABLE_UNREADABLE`, and `USAGE_PROGRAM` for a choice of columns that don't exist.
  */
 export function prepareTable(cells: Cells, program: TableProgram, options: PrepareOptions = {}): PreparedTable {
-  const { source, rows } = cells;
+  const { mapping } = options;
+  const table = withoutStatedTotal(cells, mapping);
+  const { source, rows } = table;
   requireLineCount(rows.length, program, options.name);
   const early = source.doubts.length > 0 ? source.doubts : source.rowDoubts;
   if (early.length > 0) return { choice: {}, doubts: early };
   if (rows.length === 0) throw unusable(options.name, "it has no lines of data");
 
   try {
-    const { mapping } = options;
-    if (mapping === undefined) return applyProposal(cells, program, options);
-    return applyMapping(cells, program, mapping, options);
+    const prepared = mapping ? applyMapping(table, program, mapping, options) : applyProposal(table, program, options);
+    const { input } = prepared;
+    if (input === undefined) return prepared;
+
+    const total = findFinalTotal(cells, input.mapping);
+    requireStatedEnd(input.mapping, total);
+    return { ...prepared, input: { ...input, total } };
   } catch (error) {
     throw error instanceof TableProblem ? unusable(options.name, error.message) : error;
   }

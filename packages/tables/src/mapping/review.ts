@@ -9,12 +9,13 @@ import { neededColumns, type PrepareOptions, prepareTable, readFilters, type Tab
 import type { Cells } from "../read-table.ts";
 import type { LeftOut, TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
+import { findFinalTotal, withoutStatedTotal } from "./final-total.ts";
 import { groupByReason, type LeftOutRows, listFilteredRows } from "./left-out-rows.ts";
 import { isPrivateColumn, listOtherValues } from "./private-filters.ts";
 import { proposeMapping } from "./propose.ts";
-import { assignRole, ignoreRest, LAYOUTS, listRoles, respell } from "./roles.ts";
+import { assignRole, ignoreRest, LAYOUTS, listRoles, matchHeading, respell } from "./roles.ts";
 import { listCells, toRowFilter } from "./row-filter.ts";
-import type { RowFilters, TableMapping } from "./types.ts";
+import type { RowFilter, RowFilters, TableMapping } from "./types.ts";
 
 /** A column on the screen that confirms a mapping. It holds the table's values, so don't log it. */
 export type ReviewedColumn = ValueCounts & {
@@ -23,7 +24,9 @@ export type ReviewedColumn = ValueCounts & {
   readonly role: string;
   /** The values whose rows count, if it filters them. */
   readonly keep?: readonly string[] | undefined;
-  /** It could identify people, so a job names lines instead of its filter's values. */
+  /** Its whole filter, as the mapping has it. */
+  readonly filter?: RowFilter | undefined;
+  /** A job names lines instead of its filter's values. That's a guess, unless the filter has `public`. */
   readonly isPrivate?: boolean | undefined;
 };
 
@@ -38,6 +41,8 @@ export type MappingView = {
   readonly rows: number;
   readonly counted: number;
   readonly leftOut: readonly LeftOutRows[];
+  /** The last line, if it's left out as a total and adds up. A mapping can state that with `endsWithTotal`. */
+  readonly totalLine?: number | undefined;
   /** Why the mapping can't be accepted. */
   readonly problem?: string | undefined;
 };
@@ -53,6 +58,8 @@ export type MappingReview = {
   setFilter(mapping: TableMapping, column: string, keep: readonly string[] | undefined): TableMapping;
   /** Sets a filter that keeps all of a column's values but these. */
   exclude(mapping: TableMapping, column: string, values: readonly string[]): TableMapping;
+  /** States whether a column's filter is public. */
+  setPublic(mapping: TableMapping, column: string, isPublic: boolean): TableMapping;
 };
 
 /**
@@ -83,9 +90,10 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
   };
 
   const countRows = (mapping: TableMapping): Pick<MappingView, "rows" | "counted" | "leftOut" | "problem"> => {
-    const { lines = cells.source.leftOut, problem } = tryMapping(mapping);
+    const table = withoutStatedTotal(cells, mapping);
+    const { lines = table.source.leftOut, problem } = tryMapping(mapping);
     const unfiltered = lines.filter(({ why }) => why !== LEFT_OUT_REASONS.filtered);
-    const leftOut = [...groupByReason(unfiltered), ...listFilteredRows(cells, mapping.where)];
+    const leftOut = [...groupByReason(unfiltered), ...listFilteredRows(table, mapping.where)];
 
     const rows = cells.rows.length + cells.source.leftOut.length;
     return { rows, counted: leftOut.reduce((rest, { lines }) => rest - lines.length, rows), leftOut, problem };
@@ -94,8 +102,18 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
   const setFilter: MappingReview["setFilter"] = (given, column, keep) => {
     const mapping = respell(given, names);
     const filters = Object.entries(mapping.where ?? {}).filter(([name]) => name !== column);
-    if (keep !== undefined) filters.push([column, toRowFilter(keep, listCells(cells, column))]);
+    if (keep !== undefined)
+      filters.push([column, { ...mapping.where?.[column], ...toRowFilter(keep, listCells(cells, column)) }]);
     return ignoreRest({ ...mapping, where: filters.length === 0 ? undefined : Object.fromEntries(filters) }, names);
+  };
+
+  // Headings keep their spelling here, because an announced hash depends on it.
+  const setPublic: MappingReview["setPublic"] = (mapping, column, isPublic) => {
+    const filters = Object.entries(mapping.where ?? {}).map(([name, filter]) => [
+      name,
+      matchHeading(name, names) === column ? { ...filter, public: isPublic } : filter,
+    ]);
+    return { ...mapping, where: Object.fromEntries(filters) };
   };
 
   return {
@@ -104,23 +122,28 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
     view(given) {
       const mapping = respell(given, names);
       const roles = new Map(listRoles(mapping, names).map(({ column, role }) => [column, role]));
+      const filters = new Map(Object.entries(mapping.where ?? {}));
       const isOpen = ({ name, seriesUpTo }: ProgramColumn): boolean =>
         !mapping.columns[name] && (seriesUpTo === undefined || mapping.ranking === undefined);
+      const total = findFinalTotal(cells, mapping);
 
       return {
         columns: counts.map((column) => ({
           ...column,
           role: roles.get(column.name) ?? "ignore",
-          keep: mapping.where?.[column.name]?.keep,
-          isPrivate: column.isPartial || isPrivateColumn(cells, mapping, column.name),
+          keep: filters.get(column.name)?.keep,
+          filter: filters.get(column.name),
+          isPrivate: isPrivateColumn(cells, mapping, column.name),
         })),
         roles: listChoices(needed, mapping),
         open: needed.filter(isOpen),
+        totalLine: total?.isSum ? total.line : undefined,
         ...countRows(mapping),
       };
     },
     setRole: (mapping, column, role) => assignRole(respell(mapping, names), names, column, role),
     setFilter,
+    setPublic,
     exclude: (mapping, column, values) => setFilter(mapping, column, listOtherValues(listCells(cells, column), values)),
   };
 }

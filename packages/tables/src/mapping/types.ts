@@ -6,6 +6,11 @@ export type RowFilter = {
   readonly keep: readonly string[];
   /** The values that don't count. If it's present, a value in neither list is an error. */
   readonly skip?: readonly string[] | undefined;
+  /**
+   * Whether a job may show these values to providers and readers. Only then does a rules hash cover the filter.
+   * Default: a guess from the table, with a warning.
+   */
+  readonly public?: boolean | undefined;
 };
 
 /** Filters by column. A row counts if it passes all of them. */
@@ -36,6 +41,8 @@ export type TableMapping = Omit<ReadOptions, "name" | "expected" | "keepLines" |
   /** A column in which no value may appear twice, such as the voters' email addresses. */
   readonly unique?: string | undefined;
   readonly where?: RowFilters | undefined;
+  /** Whether the last line is a total, which doesn't count. A table that ends otherwise is an error. Default: detected. */
+  readonly endsWithTotal?: boolean | undefined;
   /** All other columns. */
   readonly ignore: readonly string[];
 };

@@ -21,6 +21,7 @@ type End = {
   readonly asides: readonly Aside[];
   readonly doubts: readonly TableDoubt[];
   readonly tally: Tally;
+  readonly lastRow: RawRow | undefined;
 };
 
 type Kind = DoubtfulLine["kind"];
@@ -55,6 +56,7 @@ export function createBody(
   const [keptLines, hiddenLines]: [number[], number[]] = [[], []];
   let blankLines = 0;
   let next = 1;
+  let lastRow: RawRow | undefined;
   let kept: RawRow[] = [];
   let held: { readonly row: RawRow; readonly verdict: Verdict }[] = [];
 
@@ -91,6 +93,7 @@ export function createBody(
     const isAfterGap = row.line > next;
     blankLines += row.line - next;
     next = lineAfter(row);
+    lastRow = row;
     if (row.line === headerLine) return;
     const lead = leading.get(row.line);
     if (lead !== undefined) {
@@ -172,6 +175,7 @@ export function createBody(
         rows: kept,
         leftOut: leftOut.sort((a, b) => a.line - b.line),
         asides,
+        lastRow,
         doubts: hiddenRows === undefined && hiddenLines.length > 0 ? [hiddenDoubt(hiddenLines), ...doubts] : doubts,
         tally: { blankLines, keptLines, hiddenLines, ...(guessedLines.length > 0 && { guessedLines }) },
       };
