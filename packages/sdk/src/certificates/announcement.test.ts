@@ -42,11 +42,24 @@ Rules hash: 0xb7a2e087205d89e6859d9b430d6c59122ce17fdc0d827427d781cc737d29e1ea`;
 test("an announcement states its rules in words, and has the hash of hashRules", async () => {
   assert.equal(writeAnnouncement({ program: stv, settings, mapping }), COUNT);
   const count = await loadProgram({ program: "stv@1.1", settings, table: { mapping } });
-  assert.deepEqual(readAnnouncement(COUNT), { rules: hashRules(count).hash, isDraw: false });
+  const withoutTable = hashRules(await loadProgram({ program: "stv@1.1", settings })).hash;
+  assert.deepEqual(readAnnouncement(COUNT), { rules: hashRules(count).hash, withoutTable, isDraw: false });
 
   assert.equal(writeAnnouncement({ program: findProgram("draw@1.2") as Program, settings: {}, draw }), DRAW);
   const raffle = await loadProgram({ program: "draw@1.2" }, { rehearse: true });
-  assert.deepEqual(readAnnouncement(DRAW), { rules: hashRules(raffle, { draw }).hash, isDraw: true });
+  const rules = hashRules(raffle, { draw }).hash;
+  assert.deepEqual(readAnnouncement(DRAW), { rules, withoutTable: rules, isDraw: true });
+});
+
+test("an announcement says how its table ends", () => {
+  for (const [endsWithTotal, words] of [
+    [true, "a total"],
+    [false, "not a total"],
+  ] as const) {
+    const text = writeAnnouncement({ program: stv, settings, mapping: { ...mapping, endsWithTotal } });
+    assert.ok(text.includes(`Last line of the table: “${words}”`));
+    assert.partialDeepStrictEqual(readAnnouncement(text), { rules: text.slice(-66) });
+  }
 });
 
 test("every ready program's announcement can be read back", () => {
@@ -83,5 +96,5 @@ test("a heading can't pass for a line, and survives rewrapping", () => {
   assert.doesNotMatch(text, /\u202e|“9|"/);
 
   const mailed = text.replaceAll(" ", "\r\n ").replace(/[“”]/g, '"');
-  assert.deepEqual(readAnnouncement(mailed), { rules: text.slice(-66), isDraw: false });
+  assert.partialDeepStrictEqual(readAnnouncement(mailed), { rules: text.slice(-66), isDraw: false });
 });

@@ -11,7 +11,7 @@ import { normalizeChoices, parseTableMapping } from "../tables/record.ts";
 import { toChoices } from "../tables/write-record.ts";
 import { flatten, formatLines, type Line, parseLines, quote, unquote } from "./announcement-text.ts";
 
-/** What an organizer announces. All of it becomes public. */
+/** What an organizer announces. All of it becomes public, except a filter that says otherwise. */
 export type Announcement = Pick<PrepareOptions, "mapping" | "keepLines" | "skipLines"> & {
   readonly program: Program;
   readonly settings: Readonly<Record<string, string>>;
@@ -20,6 +20,9 @@ export type Announcement = Pick<PrepareOptions, "mapping" | "keepLines" | "skipL
 
 const HEADING = "Quorate announcement";
 const MAX_LENGTH = 100_000;
+
+const TOTAL = "a total";
+const NO_TOTAL = "not a total";
 
 const LAYOUTS = {
   ranks: "Candidates, with 1 as the best rank",
@@ -47,6 +50,7 @@ const LABELS = {
   skip: "Rows left out, by ",
   unique: "No value twice in",
   ignore: "Ignored columns",
+  end: "Last line of the table",
   keepLines: "Lines that count as data",
   skipLines: "Lines left out",
   totals: "Lines that look like totals count as",
@@ -63,9 +67,7 @@ export function writeAnnouncement(announcement: Announcement): string {
   const draw = announcement.draw && { ...announcement.draw, name: parseDrawName(announcement.draw.name) };
   const deciding = Object.fromEntries(listDecidingSettings(program, settings));
   const choices = toChoices({ mapping, settings, keepLines, skipLines }, []);
-
-  const parts = Object.keys(deciding).length === 0 ? {} : { args: deciding };
-  const hash = addTableRules(hashRuleParts(program.sha256, parts, draw), choices);
+  const hash = addTableRules(hashWithoutTable({ program, settings, draw }), choices);
 
   const lines: Line[] = [
     [LABELS.program, [nameProgram(program)]],
@@ -87,11 +89,15 @@ export function writeAnnouncement(announcement: Announcement): string {
 /**
  * Reads an untrusted announcement. It passes only if writing its rules again gives the same text.
  *
- * @returns The hash for `accepts.rules`, or what's wrong with the text.
+ * @returns The hash for `accepts.rules`, also without the rules for the table, or what's wrong with the text.
  */
 export function readAnnouncement(
   text: string,
-): { readonly rules: Hex; readonly isDraw: boolean } | "incomplete" | "unknownProgram" | "altered" {
+):
+  | { readonly rules: Hex; readonly withoutTable: Hex; readonly isDraw: boolean }
+  | "incomplete"
+  | "unknownProgram"
+  | "altered" {
   const flat = flatten(text);
   const rules = / (0x[0-9a-f]{64})$/.exec(flat)?.[1] as Hex | undefined;
   if (flat.length > MAX_LENGTH || !flat.startsWith(HEADING) || rules === undefined) return "incomplete";
@@ -104,27 +110,37 @@ export function readAnnouncement(
   try {
     const announcement = parseRules(program, lines);
     const isSame = flatten(writeAnnouncement(announcement)) === flat;
-    return isSame ? { rules, isDraw: announcement.draw !== undefined } : "altered";
+    if (!isSame) return "altered";
+
+    return { rules, withoutTable: hashWithoutTable(announcement), isDraw: announcement.draw !== undefined };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return "altered";
   }
 }
 
+function hashWithoutTable({ program, settings, draw }: Announcement): Hex {
+  const deciding = listDecidingSettings(program, settings);
+  return hashRuleParts(program.sha256, deciding.length === 0 ? {} : { args: Object.fromEntries(deciding) }, draw);
+}
+
 function describeMapping(mapping: TableMapping): readonly Line[] {
-  const { ranking, unique, where = {}, ignore } = mapping;
+  const choices = toChoices({ mapping }, []);
+  const { ranking, unique, ignore = [], endsWithTotal } = choices;
+  const filters = Object.entries(mapping.where ?? {}).filter(([, filter]) => filter.public !== false);
   // The hash leaves out a role that its column's heading names.
-  const { columns = {} } = normalizeChoices(toChoices({ mapping }, [])) as Partial<TableMapping>;
+  const { columns = {} } = normalizeChoices(choices) as Partial<TableMapping>;
 
   return [
     ...(ranking === undefined ? [] : [[LAYOUTS[ranking.layout], ranking.columns] as const]),
     ...Object.entries(columns).map(([role, name]): Line => [LABELS.column + quote(role), [name]]),
-    ...Object.entries(where).flatMap(([column, { keep, skip = [] }]): Line[] => [
+    ...filters.flatMap(([column, { keep, skip = [] }]): Line[] => [
       [LABELS.keep + quote(column), keep.toSorted()],
       [LABELS.skip + quote(column), skip.toSorted()],
     ]),
     [LABELS.unique, toList(unique)],
     [LABELS.ignore, ignore.toSorted()],
+    [LABELS.end, endsWithTotal === undefined ? [] : [endsWithTotal ? TOTAL : NO_TOTAL]],
     ...Object.entries(FORMATS).map(([name, label]): Line => [label, toList(mapping[name as keyof typeof FORMATS])]),
   ];
 }
@@ -167,6 +183,7 @@ function parseMapping(lines: ReadonlyMap<string, readonly string[]>): TableMappi
     unique: lines.get(LABELS.unique)?.[0],
     where: Object.fromEntries(filters),
     ignore: lines.get(LABELS.ignore),
+    endsWithTotal: lines.get(LABELS.end)?.includes(TOTAL),
   });
 }
 

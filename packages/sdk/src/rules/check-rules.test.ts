@@ -11,7 +11,7 @@ import type { IdentifiedJob } from "./coverage.ts";
 import { addTableRules, getRulesHash } from "./hash-rules.ts";
 import { rulesWording as wording } from "./wording.ts";
 
-const { unmet } = wording;
+const { unmet, table } = wording;
 const requester = testAddress(1);
 const partly = { isWhole: false };
 
@@ -72,8 +72,9 @@ for (const [what, found, expected] of [
   ["another seed", () => check(draw, { settings: { seats: "1", seed: "1" } }), unmet.settings("seed")],
   ["a script that hides files", () => check(script, { rules: getRulesHash(script) }, partly), unmet.hiddenFiles],
   ["a script with other rules", () => check(script, { rules: testHash(1) }), unmet.rules],
-  ["another mapping", () => check(mapped, { rules: addTableRules(getRulesHash(plain), { header: 2 }) }), unmet.rules],
-  ["hidden data without a mapping", () => check(plain, { rules: mappedHash }, partly), unmet.rules],
+  ["another mapping", () => check(mapped, { rules: addTableRules(getRulesHash(plain), { header: 2 }) }), table.differs],
+  ["hidden data without a mapping", () => check(plain, { rules: mappedHash }, partly), table.differs],
+  ["a hidden mapping", () => check(mapped, { rules: mappedHash }, partly), table.hidden],
   ["a hidden mapping with other rules", () => check(mapped, { rules: testHash(1) }, partly), unmet.rules],
   [
     "a draw of another name",
@@ -90,20 +91,35 @@ for (const [what, found, expected] of [
 }
 
 test("a hidden program is no refusal if nothing is required", () => {
-  assert.deepEqual(accept(script, {}, { program: { kind: "hidden" } }).met, []);
+  assert.deepEqual(accept(script, {}, { program: { kind: "hidden" } }).describe([]).met, []);
 });
 
-test("a table's reading counts as required only if the hash covers it and the data is shown", () => {
-  const withoutSkips = addTableRules(getRulesHash(plain), { where: choices.where });
-  for (const [rules, isWhole, isReadingRequired, isReadingHidden] of [
-    [mappedHash, true, true, false],
-    [withoutSkips, true, true, false],
-    [getRulesHash(plain), true, false, false],
-    [undefined, true, false, false],
-    [mappedHash, false, false, true],
-    [getRulesHash(plain), false, false, false],
-  ] as const)
-    assert.partialDeepStrictEqual(accept(mapped, { rules }, { isWhole }), { isReadingRequired, isReadingHidden });
+test("a job is only said to have a hash that covers all of it", () => {
+  const base = getRulesHash(plain);
+  const withoutSkips = addTableRules(base, { where: choices.where });
+  const [has, label] = [wording.met.rules, wording.facts.rules];
+
+  for (const [job, rules, isWhole, reasons, expected] of [
+    [mapped, mappedHash, true, [], [has, label, mappedHash]],
+    [mapped, withoutSkips, true, [], [has, label, withoutSkips]],
+    [plain, base, false, [], [has, label, base]],
+    [mapped, base, true, [], [table.partly, label, mappedHash]],
+    [mapped, base, false, [], [table.partly, table.partialHash, base]],
+    [mapped, mappedHash, true, ["tableUnsafe"], [table.partly, table.partialHash, mappedHash]],
+    [mapped, undefined, true, ["tableChosen"], [label, mappedHash]],
+    [mapped, undefined, true, ["tableRows", "tableChosen"], [table.partialHash, mappedHash]],
+  ] as const) {
+    const { met, facts } = accept(job, { rules }, { isWhole }).describe(reasons.map((reason) => ({ reason })));
+    assert.deepEqual([...met, facts.at(-1)?.label, facts.at(-1)?.text], expected);
+  }
+  assert.deepEqual(accept(mapped, { settings: {} }, partly).describe([]).met, [wording.met.settings]);
+});
+
+test("a private filter excuses no other hash, also in a translation for an earlier release", () => {
+  const options = { privateFilters: { Name: { action: "skip", lines: [] } } };
+  const job = { ...plain, ...withDataNote(plain, JSON.stringify({ version: 2, options, tables: [] })) };
+  const { table: _, ...released } = wording;
+  assert.equal(check(job, { rules: mappedHash }, { wording: released }), table.privateFilter);
 });
 
 test("a hash that names a draw requires that draw", () => {
@@ -115,7 +131,11 @@ test("a hash that names a draw requires that draw", () => {
 
 test("the facts have a script's limits, and a hash only if all that it covers is shown", () => {
   const list = (...given: Parameters<typeof check>) =>
-    Object.fromEntries(accept(...given).facts.map(({ id, text }) => [id, text]));
+    Object.fromEntries(
+      accept(...given)
+        .describe([])
+        .facts.map(({ id, text }) => [id, text]),
+    );
   const imitation = buildJob("print(1)", {}, { args: draw.manifest.args });
   const unnamed = buildJob("draw", {}, { args: getDrawArguments({ ...BY_BEACON, id: { unnamed: "0".repeat(16) } }) });
   for (const job of [imitation, unnamed]) assert.equal(list(job).rules, getRulesHash(job));

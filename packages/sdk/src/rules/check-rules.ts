@@ -10,10 +10,10 @@ import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import { getReadyProgram, type IdentifiedJob, listDecidingSettings, listRules } from "./coverage.ts";
 import { listRunnableData } from "./data-as-code.ts";
 import { formatEngine, isCurrentEngine } from "./engines.ts";
-import { type AnnouncedDraw, differsOnlyInTable, getRulesHash } from "./hash-rules.ts";
+import { type AnnouncedDraw, addTableRules, differsOnlyInTable, getRulesHash } from "./hash-rules.ts";
 import { findUnmetRule } from "./requirements.ts";
-import { findTableCoverage, listTableHashes, type TableCoverage } from "./table-rules.ts";
-import type { RulesWording, RuleTopic } from "./wording.ts";
+import { findTableCoverage, readChoices, type TableCoverage } from "./table-rules.ts";
+import { type RulesWording, type RuleTopic, rulesWording } from "./wording.ts";
 
 /** A choice of the requester's that the reader didn't require. */
 type RuleCaveat = CaveatWords & {
@@ -37,14 +37,16 @@ export type CheckRulesParameters = {
 export type RuleFindings = {
   /** The reader's requirements, with the program and draw that their rules hash stands for. */
   readonly accepts: CertificateAccepts;
-  /** A sentence for each requirement that was met. */
-  readonly met: readonly string[];
-  /** The required hash covers every choice about the job's table. */
-  readonly isReadingRequired?: boolean;
   readonly tableCoverage?: TableCoverage | undefined;
-  /** It covers some, but they're hidden with the data. */
-  readonly isReadingHidden?: boolean;
-  readonly facts: readonly CertificateFact<string>[];
+  /**
+   * A sentence for each requirement that was met, and the job's rules.
+   *
+   * @param tableCaveats What the check of its tables found, which a hash then doesn't cover.
+   */
+  describe(tableCaveats: readonly { readonly reason: string }[]): {
+    readonly met: readonly string[];
+    readonly facts: readonly CertificateFact<string>[];
+  };
   listCaveats(draw: VerifiedDraw | undefined): readonly RuleCaveat[];
 };
 
@@ -54,12 +56,16 @@ export type RuleFindings = {
  * @returns The findings, or why the certificate isn't accepted.
  */
 export function checkRules(parameters: CheckRulesParameters): RuleFindings | string {
-  const { accepts, pkg, program, isWhole, requester, wording } = parameters;
-  const required = { rules: accepts.rules, settings: accepts.settings ?? accepts.args, engine: accepts.engine };
-  const met = (["rules", "settings", "engine"] as const).flatMap((name) => (required[name] ? wording.met[name] : []));
+  const { accepts, pkg, program, isWhole, requester } = parameters;
+  const wording = completeRulesWording(parameters.wording);
+  const given = { rules: accepts.rules, settings: accepts.settings ?? accepts.args, engine: accepts.engine };
+  const required = (["rules", "settings", "engine"] as const).filter((name) => given[name]);
+
   // The verdict already says that such a program could have printed anything.
-  if (pkg === undefined || program.kind === "hidden" || program.kind === "unidentified")
-    return met.length > 0 ? wording.unmet.unknown : { accepts, met, facts: [], listCaveats: () => [] };
+  if (pkg === undefined || program.kind === "hidden" || program.kind === "unidentified") {
+    if (required.length > 0) return wording.unmet.unknown;
+    return { accepts, describe: () => ({ met: [], facts: [] }), listCaveats: () => [] };
+  }
 
   const job = { ...pkg, program };
   const unmet = findUnmetRule(accepts, job, wording);
@@ -72,26 +78,40 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
   const announced = isUnnamed ? undefined : findAnnouncedDraw(job, accepts.chainId, requester);
   const base = getRulesHash(job, announced);
   const hasTable = isWhole && program.kind === "ready";
-  const hashes = hasTable ? listTableHashes(job, base) : [base];
-  const hash = isWhole || program.kind === "ready" ? hashes[0] : undefined;
+  const choices = hasTable ? readChoices(job).choices : {};
+  const isReadingHidden = !isWhole && readDataNote(job) !== undefined;
 
-  const isReadingHidden =
-    !isWhole && wanted !== base && differsOnlyInTable(base, wanted) && readDataNote(job) !== undefined;
   const tableCoverage = hasTable && wanted !== undefined ? findTableCoverage(job, base, wanted) : undefined;
-  const isMet = wanted === undefined || wanted === base || tableCoverage !== undefined || isReadingHidden;
-  if (!isMet) return wording.unmet.rules;
+  if (wanted !== undefined && wanted !== base && tableCoverage === undefined) {
+    if (!differsOnlyInTable(base, wanted)) return wording.unmet.rules;
+    if (isReadingHidden) return wording.table.hidden;
+    return choices.privateFilters === undefined ? wording.table.differs : wording.table.privateFilter;
+  }
+
+  const describe: RuleFindings["describe"] = (tableCaveats) => {
+    const isPartial = isReadingHidden || tableCoverage?.isComplete === false || tableCaveats.length > 0;
+    const met = required.map((name) => (name === "rules" && isPartial ? wording.table.partly : wording.met[name]));
+
+    const own = isWhole || program.kind === "ready" ? addTableRules(base, choices) : undefined;
+    const hash = isPartial ? own : (wanted ?? own);
+    const isCovered = !(isPartial && hash === wanted) && tableCaveats.every(({ reason }) => reason !== "tableRows");
+    const labels = isCovered ? wording.facts : { ...wording.facts, rules: wording.table.partialHash };
+    return { met, facts: listRuleFacts(job, hash, labels) };
+  };
 
   const implied =
     wanted === undefined ? accepts : { ...accepts, program: program.sha256, draw: accepts.draw ?? announced?.name };
   return {
     accepts: implied,
-    met,
-    isReadingRequired: tableCoverage === "all" || tableCoverage === "allButSkips",
     tableCoverage,
-    isReadingHidden,
-    facts: listRuleFacts(job, wanted ?? hash, wording),
+    describe,
     listCaveats: (draw) => [...listRuleCaveats(job, draw, { ...parameters, accepts: implied })],
   };
+}
+
+/** Adds the English texts that a translation for an earlier release lacks. */
+export function completeRulesWording(wording: RulesWording): Required<RulesWording> {
+  return { table: rulesWording.table, ...wording };
 }
 
 /** The draw that a job claims to be. The check of its seed decides whether it is. */
@@ -103,12 +123,12 @@ function findAnnouncedDraw({ program }: IdentifiedJob, chainId: number, requeste
 function listRuleFacts(
   job: IdentifiedJob,
   hash: string | undefined,
-  { facts }: RulesWording,
+  labels: RulesWording["facts"],
 ): CertificateFact<string>[] {
   const limits = listRules(job).flatMap(({ part, topic, value }) => (topic === "limits" ? `${part}=${value}` : []));
   const texts = { engine: formatEngine(job.manifest.engine), limits: limits.join(" "), rules: hash ?? "" };
   return (["engine", "limits", "rules"] as const)
-    .map((id) => ({ id, label: facts[id], text: texts[id] }))
+    .map((id) => ({ id, label: labels[id], text: texts[id] }))
     .filter(({ text }) => text !== "");
 }
 

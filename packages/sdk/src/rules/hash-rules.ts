@@ -74,9 +74,9 @@ const SHARED_SUFFIX = 24;
 const MAPPING_SUFFIX = 40;
 
 /**
- * Extends a rules hash to how a table is read. The first 20 bytes cover everything. The last 12 stay, so that a
- * certificate that hides its data, and with it the mapping, still proves the other rules. If filters say what they
- * skip, the first 12 bytes cover that too, and the others are those of 0.4.0's hash, which didn't.
+ * Extends a rules hash to how a table is read. The first 20 bytes cover everything. The last 12 stay, so that a refusal
+ * can say that only the table's rules differ. If filters say what they skip, the first 12 bytes cover that too, and the
+ * others are those of 0.4.0's hash, which didn't.
  */
 export function addTableRules(hash: Hex, choices: TableChoices): Hex {
   if (isPlainReading(choices)) return hash;
@@ -91,11 +91,6 @@ export function addTableRules(hash: Hex, choices: TableChoices): Hex {
 
 function replacePrefix(rules: { readonly hash: Hex }, suffix: number): Hex {
   return (sha256(utf8(canonicalJson(rules))).slice(0, -suffix) + rules.hash.slice(-suffix)) as Hex;
-}
-
-/** Whether two hashes differ at most in the values that filters skip. */
-export function differsOnlyInSkips(hash: string, other: string): boolean {
-  return hash.slice(-MAPPING_SUFFIX) === other.slice(-MAPPING_SUFFIX);
 }
 
 /** Whether two hashes differ at most in how a table is read. */

@@ -1,61 +1,37 @@
 import { canonicalJson } from "@quorate/core";
 import { extraFiles, settingsOf } from "@quorate/programs";
 import type { Hex } from "viem";
-import { normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
+import { listSkipHashes, normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
 import { getReadyProgram, type IdentifiedJob } from "./coverage.ts";
-import { addTableRules, differsOnlyInSkips, differsOnlyInTable } from "./hash-rules.ts";
+import { addTableRules } from "./hash-rules.ts";
+
+/** What a rules hash says about a job's table. */
+export type TableCoverage = {
+  /** The choices that give exactly that hash. The job has all of them. */
+  readonly announced: TableChoices;
+  /** The job has no others, apart from what it says about the rows that it leaves out. */
+  readonly isComplete: boolean;
+};
 
 /**
- * How much of a job's reading a rules hash covers:
- *
- * - `all`: every choice.
- * - `allButSkips`: the same, but it doesn't say which values filters skip.
- * - `some`: it leaves choices open, or skips other values.
- * - `unknown`: it may have a filter that the job keeps private.
- */
-export type TableCoverage = "all" | "allButSkips" | "some" | "unknown";
-
-/** Bounds the work that a hostile record can cause. */
-const MAX_FILTERS = 10;
-
-/**
- * Lists the rules hashes that a job with a ready program meets. The first covers every choice about its table. The
- * others leave some open: the answers about one file, a filter, those given after the job began, or all.
+ * Recomputes a required hash from a job's own choices. Part of a hash never counts.
  *
  * @param base The hash of its other rules.
+ * @returns Undefined if the job has other rules, or doesn't show them.
  */
-export function listTableHashes(job: IdentifiedJob, base: Hex): readonly Hex[] {
+export function findTableCoverage(job: IdentifiedJob, base: Hex, wanted: string): TableCoverage | undefined {
   const { choices, options } = readChoices(job);
   const { keepLines, skipLines, ...anyLines } = choices;
-  const { encoding, delimiter, sheet, header, decimal, dates, hiddenRows, ...anyFile } = anyLines;
 
-  // In a small sample, a filter can be private, and so be missing from the announcement.
-  const { where = {}, ignore = [] } = anyFile;
-  const filters = Object.keys(where).slice(0, MAX_FILTERS);
-  const unfiltered = [filters, ...filters.map((column) => [column])].map((columns) => ({
-    ...anyFile,
-    where: Object.fromEntries(Object.entries(where).filter(([column]) => !columns.includes(column))),
-    ignore: [...ignore, ...columns],
-  }));
-
-  const met = [choices, anyLines, anyFile, ...unfiltered, ...(followsOptions(choices, options) ? [options] : [])];
-  return [...met.map((each) => addTableRules(base, each)), base];
+  // An announcement can leave open the answers about one file, those given after the job began, or all.
+  const partial = [anyLines, withoutFileAnswers(choices), ...(followsOptions(choices, options) ? [options] : []), {}];
+  return [choices, ...partial]
+    .flatMap((each) => listStatements(each).map((announced) => ({ announced, isComplete: each === choices })))
+    .find(({ announced }) => addTableRules(base, announced) === wanted);
 }
 
-/** Undefined if the job has other rules than the wanted ones. */
-export function findTableCoverage(job: IdentifiedJob, base: Hex, wanted: string): TableCoverage | undefined {
-  const { choices } = readChoices(job);
-  if (wanted === addTableRules(base, choices)) return "all";
-  if (wanted === addTableRules(base, { ...choices, skipHashes: undefined })) return "allButSkips";
-
-  const hashes = listTableHashes(job, base);
-  const hasFilter = choices.where !== undefined;
-  if (hashes.some((hash) => hash === wanted || (hasFilter && differsOnlyInSkips(hash, wanted)))) return "some";
-
-  return choices.privateFilters !== undefined && differsOnlyInTable(base, wanted) ? "unknown" : undefined;
-}
-
-function readChoices(job: IdentifiedJob): Record<"choices" | "options", TableChoices> {
+/** The choices about a job's main table, and the options that it was loaded with. */
+export function readChoices(job: IdentifiedJob): Record<"choices" | "options", TableChoices> {
   const { options = {}, tables = [] } = readTableRecord(job) ?? {};
   const extras = extraFiles(getReadyProgram(job), settingsOf(job.program.args)).map(({ file }) => file);
   const main = [...job.files.keys()].find((name) => name !== job.program.file && !extras.includes(name));
@@ -63,7 +39,22 @@ function readChoices(job: IdentifiedJob): Record<"choices" | "options", TableCho
   return { choices, options };
 }
 
-function followsOptions(choices: TableChoices, { columns = {}, ...others }: TableChoices): boolean {
+/** A hash needn't say what filters skip, or how the file ends. Rows that are left out that way then get a caveat. */
+function listStatements(choices: TableChoices): readonly TableChoices[] {
+  return [choices, { ...choices, endsWithTotal: undefined }].flatMap((each) => [
+    each,
+    { ...each, skipHashes: undefined },
+  ]);
+}
+
+function withoutFileAnswers(choices: TableChoices): TableChoices {
+  const { keepLines, skipLines, encoding, delimiter, sheet, header, decimal, dates, hiddenRows, ...rest } = choices;
+  return rest;
+}
+
+/** The requester writes both, so the options only count as far as the choices bear them out. */
+function followsOptions(choices: TableChoices, options: TableChoices): boolean {
+  const { columns = {}, ...others } = options;
   const made = normalizeChoices(choices);
   const hasRanks = choices.ranking !== undefined && choices.ranking.layout !== "reversed";
   const hasColumn = ([own, name]: readonly [string, string]): boolean =>
@@ -71,5 +62,16 @@ function followsOptions(choices: TableChoices, { columns = {}, ...others }: Tabl
   const hasOption = ([name, value]: readonly [string, unknown]): boolean =>
     canonicalJson(value) === canonicalJson(made[name] ?? null);
 
+  if (isMapping(options) && serializeMapping(options) !== serializeMapping(choices)) return false;
   return Object.entries(columns).every(hasColumn) && Object.entries(normalizeChoices(others)).every(hasOption);
+}
+
+/** Only a mapping has any of these. Unlike single options, it leaves no column or filter open. */
+function isMapping(options: TableChoices): boolean {
+  const { ignore, ranking, unique, endsWithTotal } = normalizeChoices(options);
+  return [ignore, ranking, unique, endsWithTotal, listSkipHashes(options)].some((each) => each !== undefined);
+}
+
+function serializeMapping(choices: TableChoices): string {
+  return canonicalJson([normalizeChoices(withoutFileAnswers(choices)), listSkipHashes(choices) ?? {}]);
 }

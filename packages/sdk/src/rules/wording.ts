@@ -26,10 +26,12 @@ export type RulesWording = {
   readonly unmet: Readonly<Record<"unknown" | "hiddenFiles" | "rules" | "engine" | "args" | "notReady", string>> & {
     settings(names: string): string;
   };
+  /** About a hash and the way that a table was read. Default: the English texts. */
+  readonly table?: Readonly<Record<"partly" | "partialHash" | "differs" | "privateFilter" | "hidden", string>>;
 };
 
 /** The English texts. */
-export const rulesWording: RulesWording = {
+export const rulesWording: Required<RulesWording> = {
   topics: {
     engine: "the engine",
     settings: "the settings",
@@ -77,5 +79,15 @@ export const rulesWording: RulesWording = {
     args: "The job's arguments aren't the ones that you require.",
     notReady: "You require settings, but the job ran custom code, which only has arguments.",
     settings: (names) => `These settings differ from what you require: ${names}.`,
+  },
+  table: {
+    partly: "The rules that you require cover only part of this job. They don't settle how its table was read.",
+    partialHash: "Hash of part of its rules",
+    differs:
+      "The job doesn't have the rules hash that you require. It has other columns, filters or options for its table.",
+    privateFilter:
+      "The job doesn't prove the rules hash that you require. Its table was read differently, or that hash covers a filter that the job keeps private. Only the original table can prove such a filter.",
+    hidden:
+      "The rules that you require say how the table is read, and the certificate hides that with the data. Ask for one that shows everything.",
   },
 };

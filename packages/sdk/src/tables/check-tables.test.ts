@@ -70,7 +70,7 @@ test("a certificate that hides the data hides the mapping, and still proves the 
 
   const rules = await announce({ mapping });
   const changed = { ...pkg, manifest: { ...pkg.manifest, args: ["decimal=comma"] } };
-  assert.equal(await judge(pkg, { rules }, "program"), "dataHidden");
+  assert.equal(await judge(pkg, { rules: await announce({}) }, "program"), "dataHidden");
   assert.match(await judge(changed, { rules }, "program"), /^Not accepted/);
   assert.match(await judge(pkg, { table: utf8(GIFTS) }, "program"), /can't be compared with your table/);
 });
@@ -116,8 +116,8 @@ test("only a table that yields the job's data is accepted", async () => {
 test("says so if a table yields the job's data, but isn't its original", async () => {
   const pkg = await load({ mapping });
   const isRemarked = async (text: string) =>
-    JSON.stringify(await check(pkg, { table: utf8(text) })).includes("names another file");
-  assert.deepEqual([await isRemarked(GIFTS), await isRemarked(GIFTS.replace("Refunded", "Pending"))], [false, true]);
+    JSON.stringify(await check(pkg, { table: utf8(text) })).includes("made from another file");
+  assert.deepEqual([await isRemarked(GIFTS), await isRemarked(`${GIFTS}South,9,Refunded,d\n`)], [false, true]);
 });
 
 test("a job without a note, as earlier releases made it, has its data checked by the reader", async () => {
@@ -168,8 +168,8 @@ test("rows with a value that wasn't announced are never green, however the job w
   const open = await load({ mapping: withSkip(undefined) }, text);
   const longer = await load({ mapping: withSkip(["Refunded", "P\u0430id"]) }, text);
 
-  assert.equal(await judge(open, { rules, table }), "tableChosen");
-  assert.equal(await judge(longer, { rules, table }), "tableChosen");
+  assert.match(await judge(open, { rules, table }), /^Not accepted/);
+  assert.match(await judge(longer, { rules, table }), /^Not accepted/);
   assert.equal(await judge(await load({ mapping }), { rules, table }), "tableRows");
   assert.equal(await judge(longer, { rules: RELEASED_HASH, table }), "tableRows");
   assert.equal(await getLeftOut(open, text), '"Status" = "P\\u{430}id" (2); "Status" = "Refunded" (1)');
@@ -200,7 +200,7 @@ test("one person can be left out, and a reader with the file sees who", async ()
   const picked = { ...mapping, where: { ...mapping.where, Remark: { keep: ["a", "b"], skip: ["c"] } }, ignore: [] };
   const [pkg, table] = [await load({ mapping: picked }), utf8(GIFTS)];
   assert.equal(await judge(pkg, { rules: await announce({ mapping }), table }), "tableRows");
-  assert.equal(await judge(pkg, { rules: await announce({ mapping: picked }), table }), "tableRows,tableChosen");
+  assert.match((await check(pkg, { rules: await announce({ mapping }), table })).sentence, /by a private filter\.$/);
   assert.match((await getLeftOut(pkg, GIFTS)) ?? "", /"Remark" = "c" \(1\)/);
 });
 
@@ -216,6 +216,7 @@ test("what can't be compared is told apart from what differs", async () => {
   const cases: [Partial<CertificateAccepts>, CertificateShows, RegExp][] = [
     [{ table: pkg.files.get("t.csv") }, "everything", /^Can't compare.*own copy/],
     [{ table: utf8(GIFTS) }, "program", /^Can't compare.*doesn't show its data/],
+    [{ rules }, "program", /^Can't compare.*how the table is read/],
     [{ rules }, "result", /^Can't compare.*hidden/],
     [{ program: "totals" }, "result", /^Can't compare.*doesn't show its program/],
     [{ table: utf8(GIFTS.replace("60", "61")) }, "everything", /^Not accepted/],
@@ -270,9 +271,9 @@ test("rows above the heading aren't taken for a harmless title", async () => {
   assert.deepEqual([await judgeUnder("Spring sales"), await judgeUnder("South")], ["", "tableRows"]);
 });
 
-test("a filter that the announcement lacks gets a caveat, and no refusal", async () => {
+test("a filter that the announcement lacks is refused", async () => {
   const rules = await announce({ mapping: { ...mapping, where: undefined, ignore: ["Remark", "Status"] } });
-  assert.equal(await judge(await load({ mapping }), { rules }), "tableChosen");
+  assert.match(await judge(await load({ mapping }), { rules }), /^Not accepted/);
 });
 
 test("names the masked row that a release dropped", async () => {
@@ -289,4 +290,66 @@ test("a filter that doesn't say what it skips is accepted, with a caveat for a r
   const options = { where: { Status: "Paid" } };
   const [pkg, rules] = [await load(options, text), await announce(options)];
   assert.deepEqual([await judge(pkg, { rules }), await judge(pkg, { rules, table: utf8(text) })], ["", "tableRows"]);
+});
+
+test("an announced filter that was guessed to be private is only met with a table that has its values", async () => {
+  const pick = (keep: string[], skip: string[]) => ({
+    mapping: { ...mapping, where: { ...mapping.where, Remark: { keep, skip } }, ignore: [] },
+  });
+  const announced = pick(["a", "b"], ["c"]);
+  const [pkg, rules, table] = [await load(announced), await announce(announced), utf8(GIFTS)];
+  const refusal = /^Not accepted.*keeps private/;
+
+  assert.equal(await judge(pkg, { rules, table }), "tableRows");
+  assert.match(await judge(pkg, { rules }), refusal);
+  assert.match(await judge(pkg, { rules, table: utf8(GIFTS.replace("60", "61")) }), refusal);
+  assert.match(await judge(await load(pick(["b", "c"], ["a"])), { rules, table }), refusal);
+});
+
+test("a private filter's caveat doesn't stand in for rows that nobody announced", async () => {
+  const where = { ...mapping.where, Remark: { keep: ["a", "b"], public: false } };
+  const pkg = await load({ mapping: { ...mapping, where, ignore: [] } });
+  const accepts = { rules: await announce({ mapping }), table: utf8(GIFTS.replace("Refunded", "Pending")) };
+  assert.match(
+    (await check(pkg, accepts)).sentence,
+    /1\.2, but rows were left out for a reason that wasn't announced\.$/,
+  );
+});
+
+test("stating that a filter is public keeps its hash, and a private one isn't hashed", async () => {
+  const state = (isPublic: boolean) => ({ ...mapping, where: { Status: { keep: ["Paid"], public: isPublic } } });
+  const unfiltered = { ...mapping, where: undefined, ignore: ["Remark", "Status"] };
+  assert.equal(await announce({ mapping: state(true) }), RELEASED_HASH);
+  assert.equal(await announce({ mapping: state(false) }), await announce({ mapping: unfiltered }));
+});
+
+test("nothing in a job depends on the cells that stay home", async () => {
+  const [one, other] = [
+    await load({ mapping }),
+    await load({ mapping }, GIFTS.replace("400", "7").replace(",c", ",z")),
+  ];
+  assert.deepEqual([one.manifest, one.files], [other.manifest, other.files]);
+});
+
+test("a final total is green if it's announced or evident, and adds up in the reader's table", async () => {
+  const plain = { version: 1, columns: { group: "Shop", amount: "Net" }, ignore: [] } as const;
+  const [silent, stated] = [{ mapping: plain }, { mapping: { ...plain, endsWithTotal: true } }];
+  const byLine = { ...stated, skipLines: [5] };
+
+  for (const [end, announced, used, expected] of [
+    ["Total,105", stated, stated, ["", ""]],
+    ["Everyone,105", stated, stated, ["", ""]],
+    ["Total,105", silent, silent, ["tableRows", ""]],
+    ["Total,105", silent, stated, ["tableRows", ""]],
+    ["Everyone,105", silent, stated, ["tableRows", "tableRows"]],
+    [",105", silent, silent, ["tableRows", "tableRows"]],
+    ["Grand total,99", stated, stated, ["", "tableRows"]],
+    ["Subtotal,7\nTotal,105", stated, stated, ["tableRows", "tableRows"]],
+    ["Subtotal,7\nTotal,105", byLine, byLine, ["", "tableRows"]],
+    ["Source: our tills,", silent, silent, ["tableRows", "tableRows"]],
+  ] as const) {
+    const text = `Shop,Net\nNorth,60\nSouth,45\n${end}\n`;
+    const [pkg, rules] = [await load(used, text), await announce(announced)];
+    assert.deepEqual([await judge(pkg, { rules }), await judge(pkg, { rules, table: utf8(text) })], expected, end);
+  }
 });

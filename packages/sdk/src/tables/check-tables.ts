@@ -1,4 +1,4 @@
-import { equalBytes, visibleText } from "@quorate/core";
+import { equalBytes, type Package, visibleText, withDataNote } from "@quorate/core";
 import { extraFiles, nativeFormat, settingsOf } from "@quorate/programs";
 import { sha256 } from "viem";
 import type { CaveatWords } from "../certificates/caveat-words.ts";
@@ -7,9 +7,9 @@ import { decodeOrigins } from "../origins/recipe.ts";
 import { getReadyProgram, type IdentifiedJob, normalizeSetting } from "../rules/coverage.ts";
 import type { TableCoverage } from "../rules/table-rules.ts";
 import { describeChoices } from "./describe-choices.ts";
-import { describeLeftOut, describeRows, hasPickedRows, hasUnannouncedValues } from "./left-out.ts";
-import { isPlainReading, type RecordedTable, readTableRecord } from "./record.ts";
-import { inspectData, type JobTable, rereadOriginal } from "./reread.ts";
+import { describeLeftOut, describeRows, hasDroppedRows, hasUnannouncedValues, listPickingFilters } from "./left-out.ts";
+import { isPlainReading, NO_ORIGINAL, type RecordedTable, readTableRecord, serializeRecord } from "./record.ts";
+import { inspectData, type JobTable, type RereadTable, rereadOriginal, withFilterValues } from "./reread.ts";
 import { type TableWording, tableWording } from "./wording.ts";
 import { recordTable } from "./write-record.ts";
 
@@ -27,17 +27,19 @@ type TableCheck = {
   readonly job: IdentifiedJob;
   /** The reader's copy of the main table. */
   readonly published: Uint8Array | undefined;
-  /** Whether the reader's rules hash covers every choice about the main table. */
-  readonly isReadingRequired: boolean;
+  /** What the reader's rules hash says about the main table. */
   readonly coverage?: TableCoverage | undefined;
   readonly wording: Required<TableWording>;
 };
 
-type Finding = { readonly reasons: readonly (Reason | undefined)[]; readonly facts: TableFindings["facts"] };
+type Finding = {
+  readonly reasons: readonly (Reason | "privateFilter" | undefined)[];
+  readonly facts: TableFindings["facts"];
+};
 
 /** Adds the English texts that a translation for an earlier release lacks. */
 export function completeWording(wording: TableWording): Required<TableWording> {
-  return { leftOut: { ...tableWording.leftOut, sum: wording.rows }, ...wording };
+  return { leftOut: { ...tableWording.leftOut, sum: wording.rows }, withheld: tableWording.withheld, ...wording };
 }
 
 /**
@@ -46,7 +48,7 @@ export function completeWording(wording: TableWording): Required<TableWording> {
  * @returns The findings, or why the certificate isn't accepted.
  */
 export async function checkTables(parameters: TableCheck): Promise<TableFindings | string> {
-  const { job, published, coverage, wording } = parameters;
+  const { job, published, wording } = parameters;
   const record = job.program.kind === "ready" ? readTableRecord(job) : { tables: [] };
   if (record === undefined) return wording.unmet.unreadable;
 
@@ -60,19 +62,40 @@ export async function checkTables(parameters: TableCheck): Promise<TableFindings
   const findings: Finding[] = [];
   for (const table of tables) {
     const claimed = record.tables.find(({ file }) => file === table.file);
-    const own = isExtra(table) ? { ...parameters, published: undefined, isReadingRequired: false } : parameters;
+    const own = isExtra(table) ? { ...parameters, published: undefined, coverage: undefined } : parameters;
     const found = await checkTable(table, claimed, own);
     if (typeof found === "string") return found;
     findings.push(found);
   }
 
   const reasons = new Set(findings.flatMap(({ reasons }) => reasons.flatMap((reason) => reason ?? [])));
-  const caveats = { ...wording.caveats, tableRows: wording.leftOut.caveat };
+  if (reasons.has("tableRows")) reasons.delete("privateFilter");
+
+  const caveats = { ...wording.caveats, tableRows: wording.leftOut.caveat, privateFilter: wording.withheld.filter };
   return {
-    met: [...(coverage === "unknown" ? [wording.leftOut.privateFilter] : []), ...(published ? [wording.met] : [])],
+    met: published ? [wording.met] : [],
     facts: findings.flatMap(({ facts }) => facts),
-    caveats: [...reasons].map((reason) => ({ id: "typedChoice", reason, ...caveats[reason] })),
+    caveats: [...reasons].map((reason) => ({
+      id: "typedChoice",
+      reason: reason === "privateFilter" ? "tableRows" : reason,
+      ...caveats[reason],
+    })),
   };
+}
+
+/**
+ * Gives a job's private filters the values that they have in the reader's table, for the comparison with a rules hash.
+ * That hash has them if its mapping didn't say that they're private.
+ */
+export async function revealFilters(job: IdentifiedJob, published: Uint8Array): Promise<Package> {
+  const { tables = [] } = readTableRecord(job) ?? {};
+  const main = listTables(job, tables).find((table) => !isExtra(table));
+  const claimed = tables.find(({ file }) => file === main?.file);
+  const read = main && (await rereadOriginal(main, published, claimed));
+  if (claimed === undefined || read === undefined) return job;
+
+  const choices = withFilterValues(claimed.choices, read.cells);
+  return withDataNote(job, serializeRecord({ options: {}, tables: [{ ...claimed, choices }] }));
 }
 
 /** A recipe chose the columns of data from a chain. An earlier job's result can be any table. */
@@ -99,7 +122,7 @@ function isExtra({ file, program, settings }: JobTable): boolean {
 async function checkTable(
   table: JobTable,
   claimed: RecordedTable | undefined,
-  { published, isReadingRequired, coverage, wording }: TableCheck,
+  { published, coverage, wording }: TableCheck,
 ): Promise<Finding | string> {
   const isOwnOriginal = claimed?.original === sha256(table.bytes).slice(2);
   const original = published ?? (isOwnOriginal ? table.bytes : undefined);
@@ -119,6 +142,7 @@ async function checkTable(
   const spare = verified === undefined ? await inspectData(table, claimed?.choices) : [];
   const known = verified ?? claimed;
   const choices = (claimed ?? verified)?.choices ?? { ignore: spare ?? [] };
+  const { announced = {}, isComplete: isReadingRequired = false } = coverage ?? {};
 
   const getReason = (): Reason | undefined => {
     if (spare === undefined) return "tableUnsafe";
@@ -129,22 +153,20 @@ async function checkTable(
     const isExplained = claimed?.choices.hasNoTotals === true || keepsLines;
     if ((countsTotals || keepsLines) && !(isExplained && isReadingRequired)) return "tableTotals";
 
-    const isPlain = isPlainReading(choices) && coverage !== "unknown";
-    if (isPlain || (isReadingRequired && claimed !== undefined)) return undefined;
+    if (isPlainReading(choices) || (isReadingRequired && claimed !== undefined)) return undefined;
     return claimed?.isConfirmed === true ? "tableChosen" : "tableGuessed";
   };
 
   // Without a hash for the filter, the verdict already says that the requester chose it.
-  const announced = coverage === "allButSkips" ? {} : choices;
   const hasOtherValues = isReadingRequired && read !== undefined && hasUnannouncedValues(read, announced);
-  const isPicked = [claimed, verified && { ...verified, choices }].some(
-    (one) => one !== undefined && hasPickedRows(one),
-  );
-  const hasUnannouncedRows = isPicked || hasOtherValues || read?.hasDataInTitle;
+  const hasDropped = [claimed, verified].some((one) => one !== undefined && hasDroppedRows(one, announced, read));
+  const rowReasons = [
+    hasDropped || hasOtherValues || read?.hasDataInTitle ? "tableRows" : undefined,
+    listPickingFilters(choices).length > 0 ? "privateFilter" : undefined,
+  ] as const;
 
-  const remark = claimed !== undefined && known?.original !== claimed.original ? ` ${wording.otherFile}` : "";
   const texts = {
-    ...(known && { tableOriginal: wording.original(known.original, verified !== undefined) + remark }),
+    tableOriginal: describeOriginal(claimed, read, wording),
     ...describeChoices(choices, claimed?.stale),
     ...(known && { tableRows: describeRows(known, wording.leftOut) }),
     ...(read && { tableLeftOut: describeLeftOut(read, wording.leftOut) }),
@@ -154,5 +176,23 @@ async function checkTable(
   const facts = Object.entries(texts)
     .filter(([, text]) => text !== "")
     .map(([id, text]) => ({ id, label: labels[id as keyof typeof texts] + suffix, text: visibleText(text) }));
-  return { reasons: [hasUnannouncedRows ? "tableRows" : undefined, getReason()], facts };
+  return { reasons: [...rowReasons, getReason()], facts };
+}
+
+function describeOriginal(
+  claimed: RecordedTable | undefined,
+  read: RereadTable | undefined,
+  wording: Required<TableWording>,
+): string {
+  const isWithheld = claimed?.original === NO_ORIGINAL;
+  if (read === undefined) {
+    if (claimed === undefined) return "";
+    return isWithheld ? wording.withheld.original : wording.original(claimed.original, false);
+  }
+
+  const hash = sha256(read.original).slice(2);
+  const compared = wording.original(hash, true);
+  if (claimed === undefined || claimed.original === hash) return compared;
+  if (!isWithheld) return `${compared} ${wording.otherFile}`;
+  return claimed.leftOut === read.input.report.leftOut.length ? compared : `${compared} ${wording.withheld.otherRows}`;
 }

@@ -9,9 +9,22 @@ import { listReasons, type PreparedFile } from "./write-record.ts";
 /** Keeps a verdict readable. The sum of the rows still has the others. */
 const MAX_LISTED = 200;
 
-/** Whether rows were picked by hand, or dropped for how they look. No announcement covers either. */
-export function hasPickedRows({ choices, reasons = {} }: RecordedTable): boolean {
-  return listPickingFilters(choices).length > 0 || Boolean(reasons.total || reasons.remark);
+/**
+ * Whether rows were dropped for how they look. A final total doesn't count if the reader's table shows that it adds up,
+ * and it's evident or was announced. Without that table, it has to be announced.
+ */
+export function hasDroppedRows(
+  { reasons = {} }: RecordedTable,
+  { endsWithTotal }: TableChoices,
+  read: Pick<PreparedFile, "input" | "options"> | undefined,
+): boolean {
+  const { total: totals = 0, remark: remarks = 0 } = reasons;
+  const last = read?.input.total;
+  // A line that the options name isn't among those totals, so it can't excuse one.
+  const isProven = last?.isSum && (endsWithTotal || last.isEvident) && !read?.options.skipLines?.includes(last.line);
+
+  const isExcused = read === undefined ? endsWithTotal : isProven;
+  return remarks > 0 || totals > (isExcused ? 1 : 0);
 }
 
 /** The private filters that can leave out a row. */
@@ -19,12 +32,18 @@ export function listPickingFilters({ privateFilters = {} }: TableChoices): reado
   return Object.entries(privateFilters).filter(([, { action, lines }]) => action === "keep" || lines.length > 0);
 }
 
-/** Whether a filter left out a value of the reader's file that isn't among those that it announced. */
+/** Whether an announced filter left out a value of the reader's file that the announcement doesn't list. */
 export function hasUnannouncedValues({ input }: PreparedFile, announced: TableChoices): boolean {
   const skipped = Object.entries(listSkipHashes(announced) ?? {});
-  const isAnnounced = (column: string, value: string): boolean =>
-    skipped.some(([name, hashes]) => compareNames(name, column) === "same" && hashes.includes(hashSkipped(value)));
-  return (input.filtered ?? []).some(({ column = "", value = "" }) => !isAnnounced(column, value));
+  const isSame = (name: string, column: string): boolean => compareNames(name, column) === "same";
+  const isListed = (column: string, value: string): boolean =>
+    skipped.some(([name, hashes]) => isSame(name, column) && hashes.includes(hashSkipped(value)));
+
+  // A private filter has a caveat of its own.
+  const picking = listPickingFilters(announced);
+  return (input.filtered ?? [])
+    .filter(({ column = "" }) => !picking.some(([name]) => isSame(name, column)))
+    .some(({ column = "", value = "" }) => !isListed(column, value));
 }
 
 /** Such as `11 in the file: 7 counted + 4 left out (3 by a filter, 1 as a total)`. */

@@ -7,7 +7,7 @@ import { identifyProgram } from "../certificates/identify-program.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { addTableRules } from "../rules/hash-rules.ts";
 import { findTableCoverage } from "../rules/table-rules.ts";
-import { describeLeftOut, describeRows, hasPickedRows, hasUnannouncedValues } from "./left-out.ts";
+import { describeLeftOut, describeRows, hasUnannouncedValues, listPickingFilters } from "./left-out.ts";
 import type { RecordedTable, TableChoices } from "./record.ts";
 import { inspectData, type JobTable, rereadOriginal } from "./reread.ts";
 import { tableWording } from "./wording.ts";
@@ -30,7 +30,8 @@ function cover(
   const files = new Map([...pkg.files, ...tables.map(({ file }) => [file, utf8("")] as const)]);
   const program = { ...identifyProgram(pkg), args: ["previous=old.csv"] };
   const job = withDataNote({ ...pkg, files, program }, JSON.stringify({ version: 2, options, tables }));
-  return findTableCoverage(job as Parameters<typeof findTableCoverage>[0], BASE, wanted);
+  const coverage = findTableCoverage(job as Parameters<typeof findTableCoverage>[0], BASE, wanted);
+  return coverage && (coverage.isComplete ? "all" : "some");
 }
 
 test("a hash is about the main table, or about the options if there is none", () => {
@@ -38,10 +39,28 @@ test("a hash is about the main table, or about the options if there is none", ()
   assert.equal(cover({ sheet: "May" }, undefined), "all");
 });
 
-test("only a filter's skipped values may differ from the hash", () => {
+test("a hash that only ends like the job's isn't met", () => {
   const keep = (value: string): TableChoices => ({ where: { Status: { keep: [value] } } });
   assert.equal(cover(keep("Paid"), keep("Failed")), undefined);
-  assert.equal(cover({}, {}, BASE.replace("ab", "cd")), undefined);
+  assert.equal(cover({}, keep("Paid"), `0x000000${addTableRules(BASE, keep("Paid")).slice(8)}`), undefined);
+});
+
+test("a job can't claim to have begun with the announced mapping, and then add to it", () => {
+  const skipping = (hash: string) => ({ where: { Status: { keep: ["Paid"] } }, skipHashes: { Status: [hash] } });
+  const mappings: TableChoices[] = [
+    { ignore: ["Note"] },
+    { unique: "Email" },
+    { endsWithTotal: false },
+    { ranking: { layout: "ranks", columns: ["Ada"] } },
+    skipping("00"),
+  ];
+
+  for (const mapping of mappings) {
+    const options = { ...mapping, sheet: "May" };
+    assert.equal(cover(options, { ...options, decimal: "," }), "some");
+    assert.equal(cover(options, { ...options, columns: { ballots: "Weight" } }), undefined);
+  }
+  assert.equal(cover(skipping("00"), skipping("11")), undefined);
 });
 
 test("announced options only count if the table was read with them", () => {
@@ -66,7 +85,7 @@ test("announced options only count if the table was read with them", () => {
 });
 
 test("a private filter that keeps no line picks rows too", () => {
-  assert.ok(hasPickedRows(toClaim({ privateFilters: { Name: { action: "keep", lines: [] } } })));
+  assert.equal(listPickingFilters({ privateFilters: { Name: { action: "keep", lines: [] } } }).length, 1);
 });
 
 function withFiltered(values: readonly string[]): PreparedFile {

@@ -12,7 +12,7 @@ export type TableChoices = Partial<Omit<TableMapping, "version">> &
     readonly hasNoTotals?: true | undefined;
     /** By column, the hashes of the values that its filter skips. */
     readonly skipHashes?: Readonly<Record<string, readonly string[]>> | undefined;
-    /** Filters on columns that could identify people. No rules hash covers them. */
+    /** Filters whose values stay with the requester. No rules hash covers them. */
     readonly privateFilters?: Readonly<Record<string, LineFilter>> | undefined;
   };
 
@@ -20,7 +20,7 @@ export type TableChoices = Partial<Omit<TableMapping, "version">> &
 export type RecordedTable = {
   /** Its name in the package. */
   readonly file: string;
-  /** What `sha256sum` prints for the original. */
+  /** The file's own SHA-256 if it's the original, or else {@link NO_ORIGINAL}. Up to 0.5.0, always the original's. */
   readonly original: string;
   readonly choices: TableChoices;
   readonly isConfirmed: boolean;
@@ -46,6 +46,9 @@ export type TableRecord = {
   readonly tables: readonly RecordedTable[];
 };
 
+/** Released checkers need a hash here. A real one would let anyone test guesses at the columns that were left out. */
+export const NO_ORIGINAL: string = "0".repeat(64);
+
 /** Records hold these names. */
 export const REASONS: readonly LeftOutReason[] = [
   "filtered",
@@ -62,6 +65,7 @@ const text = z.string().refine((value) => value.isWellFormed());
 const texts = z.array(text);
 const lines = z.array(z.int().positive());
 const count = z.int().nonnegative();
+const filter = z.strictObject({ keep: texts, skip: texts.optional() });
 
 const mappingShape = {
   encoding: text.optional(),
@@ -74,12 +78,14 @@ const mappingShape = {
   columns: z.record(text, text).default({}),
   ranking: z.strictObject({ layout: z.enum(["ranks", "reversed", "list"]), columns: texts.min(1) }).optional(),
   unique: text.optional(),
-  where: z.record(text, z.strictObject({ keep: texts, skip: texts.optional() })).optional(),
+  where: z.record(text, filter).optional(),
   ignore: texts.default([]),
+  endsWithTotal: z.boolean().optional(),
 };
 const mappingSchema = z.strictObject({
   version: z.literal(1),
   ...mappingShape,
+  where: z.record(text, filter.extend({ public: z.boolean().optional() })).optional(),
   decimalExample: z.enum(["1.234", "1,234"]).optional(),
 });
 const choicesSchema = z.strictObject({
@@ -91,7 +97,7 @@ const choicesSchema = z.strictObject({
   hasNoTotals: z.literal(true).optional(),
 });
 const recordSchema = z.strictObject({
-  version: z.literal([1, 2]),
+  version: z.literal([1, 2, 3]),
   options: choicesSchema,
   tables: z.array(
     z.strictObject({
@@ -185,21 +191,28 @@ export function isPlainReading(choices: TableChoices): boolean {
 }
 
 /**
- * 0.4.0 refuses unknown members, and its readers upgrade when they like. So if version 1 can say how the table was
- * read, the note is that, and version 2 stands in a repeated member on the first line, which JSON parsers discard.
+ * Released checkers refuse unknown members, and their readers upgrade when they like. So each version that adds
+ * something has its own line, in a repeated member: 0.4.0 parses the whole note, which discards all but the last, and
+ * 0.5.0 reads the first line.
  */
-export function serializeRecord({ options, tables }: TableRecord): string {
-  const current = JSON.stringify({ version: 2, options, tables });
-  if (tables.some(({ choices, stale }) => choices.privateFilters ?? stale)) return current;
+export function serializeRecord(record: TableRecord): string {
+  const second = mapChoices(record, ({ endsWithTotal, ...choices }) => choices);
+  const tables = second.tables.map(({ reasons, ...table }) => table);
+  const first = mapChoices({ ...second, tables }, ({ skipHashes, ...choices }) => choices);
 
-  const toReleased = ({ skipHashes, ...choices }: TableChoices): TableChoices => choices;
-  const released = JSON.stringify({
-    version: 1,
-    options: toReleased(options),
-    tables: tables.map(({ reasons, ...table }) => ({ ...table, choices: toReleased(table.choices) })),
-  });
-  const isComplete = released === JSON.stringify({ version: 1, options, tables });
-  return isComplete ? released : `{"version":${current},\n${released.slice(1)}`;
+  const write = (version: number, members: TableRecord): string => JSON.stringify({ version, ...members });
+  const fitsSecond = write(2, second) === write(2, record);
+  const hasFirst = !tables.some(({ choices, stale }) => choices.privateFilters ?? stale);
+  if (fitsSecond && !hasFirst) return write(2, second);
+  if (write(1, first) === write(1, record)) return write(1, first);
+
+  const newer = fitsSecond ? [write(2, second)] : [write(2, second), write(3, record)];
+  const last = hasFirst ? write(1, first) : JSON.stringify({ version: 3 });
+  return `{${newer.map((text) => `"version":${text},\n`).join("")}${last.slice(1)}`;
+}
+
+function mapChoices({ options, tables }: TableRecord, map: (choices: TableChoices) => TableChoices): TableRecord {
+  return { options: map(options), tables: tables.map((table) => ({ ...table, choices: map(table.choices) })) };
 }
 
 /** Reads an untrusted package's record, which may be empty. Undefined if it's sealed, malformed or too new. */
@@ -207,7 +220,7 @@ export function readTableRecord(pkg: Package): TableRecord | undefined {
   const note = readDataNote(pkg);
   if (note === undefined) return { options: {}, tables: [] };
 
-  const [, current = note] = /^\{"version":(\{[^\n]*\}),\n/.exec(note) ?? [];
+  const [, current = note] = /^\{(?:"version":(\{[^\n]*\}),\n){1,2}/.exec(note) ?? [];
   try {
     return recordSchema.parse(readJson(current));
   } catch {

@@ -15,7 +15,7 @@ import {
   type TableReport,
 } from "@quorate/tables";
 import { listPickingFilters } from "./left-out.ts";
-import type { RecordedTable, TableChoices } from "./record.ts";
+import { listSkipHashes, type RecordedTable, type TableChoices } from "./record.ts";
 import { sortBallots } from "./sort-ballots.ts";
 import type { PreparedFile } from "./write-record.ts";
 
@@ -31,6 +31,7 @@ export type JobTable = {
 export type RereadTable = PreparedFile & {
   /** A line above the heading has a value of a used column, as a misplaced ballot would. */
   readonly hasDataInTitle: boolean;
+  readonly cells: Cells;
 };
 
 /**
@@ -74,7 +75,9 @@ async function readAsClaimed(
   const mapping = choices && toMapping(choices, cells);
   const alwaysCopy = !equalBytes(original, table.bytes);
   const { input } = prepareTable(cells, table.program, { ...options, mapping, alwaysCopy });
-  return input && { file: table.file, original, options, input, hasDataInTitle: hasDataInTitle(cells, input.report) };
+  return (
+    input && { file: table.file, original, options, input, cells, hasDataInTitle: hasDataInTitle(cells, input.report) }
+  );
 }
 
 function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport): boolean {
@@ -124,7 +127,7 @@ function mapByHeadings(names: readonly string[], { program, settings }: JobTable
 }
 
 function toMapping(choices: TableChoices, cells: Cells): TableMapping {
-  const { columns = {}, ranking, unique, delimiter, decimal, dates } = choices;
+  const { columns = {}, ranking, unique, delimiter, decimal, dates, endsWithTotal } = choices;
 
   // No rules hash covers a private filter. One that gets no caveat must have no effect, not even on the columns.
   const restored = new Map(
@@ -132,7 +135,26 @@ function toMapping(choices: TableChoices, cells: Cells): TableMapping {
   );
   const where = { ...Object.fromEntries(restored), ...choices.where };
   const ignore = (choices.ignore ?? []).filter((name) => !restored.has(name));
-  return { version: 1, columns, ignore, ranking, unique, where, delimiter, decimal, dates };
+  return { version: 1, columns, ignore, ranking, unique, where, delimiter, decimal, dates, endsWithTotal };
+}
+
+/** Spells out a record's private filters, with the values that its table has. */
+export function withFilterValues(choices: TableChoices, cells: Cells): TableChoices {
+  const { privateFilters = {}, ignore = [] } = choices;
+  const filters = Object.entries(privateFilters).map(([name, filter]) => {
+    const opposite = { ...filter, action: filter.action === "keep" ? "skip" : "keep" } as const;
+    return [name, { ...restoreFilter(cells, name, filter), skip: restoreFilter(cells, name, opposite).keep }] as const;
+  });
+
+  // The job's own hashes only count for its public filters.
+  const where = { ...Object.fromEntries(filters), ...choices.where };
+  const skipHashes = listSkipHashes({ where, skipHashes: listSkipHashes(choices) });
+  return {
+    ...choices,
+    where: Object.fromEntries(Object.entries(where).map(([name, { keep }]) => [name, { keep }])),
+    skipHashes,
+    ignore: ignore.filter((name) => !Object.hasOwn(privateFilters, name)),
+  };
 }
 
 async function readTable(

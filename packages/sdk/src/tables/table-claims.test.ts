@@ -6,11 +6,10 @@ import { testAddress, testHash } from "@quorate/testkit";
 import { sha256 } from "viem";
 import { encodeOrigins, type Origin } from "../origins/recipe.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";
-import type { TableCoverage } from "../rules/table-rules.ts";
 import { buildJob } from "../testing/identified-job.ts";
 import { TOKEN, TRANSFER } from "../testing/origin-chain.ts";
 import { checkTables, type TableFindings } from "./check-tables.ts";
-import { hashSkipped, type RecordedTable } from "./record.ts";
+import { hashSkipped, NO_ORIGINAL, type RecordedTable } from "./record.ts";
 import { tableWording as wording } from "./wording.ts";
 
 const DATA = "group,amount\nA,1\n";
@@ -29,7 +28,7 @@ type Case = {
   readonly job?: IdentifiedJob;
   readonly claim?: Partial<RecordedTable>;
   readonly published?: string;
-  readonly coverage?: TableCoverage;
+  readonly coverage?: "all" | "allButSkips";
 };
 
 const totals = (text = DATA, changes = {}): IdentifiedJob => buildJob("totals@1.2", { "t.csv": text }, changes);
@@ -47,8 +46,10 @@ function check({ job = totals(), claim, published, coverage }: Case): ReturnType
   return checkTables({
     job: { ...job, ...(note && withDataNote(job, note)) },
     published: published === undefined ? undefined : utf8(published),
-    isReadingRequired: coverage === "all" || coverage === "allButSkips",
-    coverage,
+    coverage: coverage && {
+      announced: { ...claim?.choices, ...(coverage === "allButSkips" && { skipHashes: undefined }) },
+      isComplete: true,
+    },
     wording,
   });
 }
@@ -94,7 +95,6 @@ const cases: readonly (readonly [string, Case, string])[] = [
     { claim: filtered, published: ORIGINAL, coverage: "allButSkips" },
     "tableRows",
   ],
-  ["an announced reading that can't be checked", { claim: {}, coverage: "unknown" }, "tableChosen"],
   ["a spare column without a note", { job: totals(SPARE), coverage: "all" }, "tableGuessed"],
   ["announced totals", { job: countingTotals, claim: { choices: { hasNoTotals: true } }, coverage: "all" }, ""],
   ["totals that weren't announced", { job: countingTotals, claim: { choices: { hasNoTotals: true } } }, "tableTotals"],
@@ -116,7 +116,9 @@ for (const [what, given, expected] of cases) {
 
 test("an original counts as compared only if it was read, and nothing else is claimed", async () => {
   for (const [given, original, met] of [
-    [{ claim: {}, coverage: "unknown" }, wording.original(hash(ORIGINAL), false), [wording.leftOut.privateFilter]],
+    [{ claim: {} }, wording.original(hash(ORIGINAL), false), []],
+    [{ claim: { original: NO_ORIGINAL } }, wording.withheld.original, []],
+    [{ claim: {}, published: DATA }, `${wording.original(hash(DATA), true)} ${wording.otherFile}`, [wording.met]],
     [{ claim: { original: hash(DATA) } }, wording.original(hash(DATA), true), []],
     [{ published: DATA }, wording.original(hash(DATA), true), [wording.met]],
   ] as const) {

@@ -13,8 +13,11 @@ export type TableWording = {
   rows(counted: number, leftOut: number): string;
   /** Default: the English texts. */
   readonly leftOut?: RowWording;
+  /** About what a job keeps to itself. Default: the English texts. */
+  readonly withheld?: { readonly original: string; readonly otherRows: string; readonly filter: CaveatWords };
   readonly met: string;
   readonly otherFile: string;
+  /** @deprecated Unused. Such a certificate is refused. */
   readonly hiddenReading: string;
   readonly unmet: Readonly<Record<"hidden" | "differs" | "unrecorded" | "untrue" | "unreadable", string>>;
 };
@@ -27,6 +30,7 @@ export type RowWording = {
   line(line: number): string;
   /** Each follows a count or a line. */
   readonly reasons: Readonly<Record<LeftOutReason, string>>;
+  /** @deprecated Unused. Such a certificate is refused. */
   readonly privateFilter: string;
   readonly ownCopy: string;
 };
@@ -92,6 +96,15 @@ export const tableWording: Required<TableWording> = {
     privateFilter:
       "That hash also covers how a table is read, which can't be checked because the job keeps a filter private.",
     ownCopy: "Your file is the certificate's own copy of the table. Ask the organizer for the original.",
+  },
+  withheld: {
+    original: "Read as follows, says the requester. Only a check with that file proves it.",
+    otherRows: "The job says that it left out another number of rows, so it was made from another file.",
+    filter: {
+      label: "rows left out",
+      clause: "rows were left out by a private filter",
+      words: "Leaving out rows can change the result. A check with the original table lists them.",
+    },
   },
   met: "Your table yields the job's data.",
   otherFile: "The job names another file as its original, so the two may differ in what was left out.",

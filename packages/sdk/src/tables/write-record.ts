@@ -1,4 +1,4 @@
-// Decides what a job says about its tables. Providers read it, so it has nothing that could identify a person.
+// Decides what a job says about its tables. Providers read it, so it has no private value, and no hash of one.
 import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables";
 import { sha256 } from "viem";
 import {
@@ -6,6 +6,7 @@ import {
   isPlainReading,
   type LeftOutReason,
   listSkipHashes,
+  NO_ORIGINAL,
   REASONS,
   type RecordedTable,
   type StaleAnswer,
@@ -37,7 +38,7 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
 
   return {
     file,
-    original: sha256(original).slice(2),
+    original: input.isCopy ? NO_ORIGINAL : sha256(original).slice(2),
     choices: privateColumns.length === 0 ? choices : { ...choices, privateFilters },
     isConfirmed: input.unconfirmed === undefined,
     rows: report.rows,
@@ -60,7 +61,7 @@ export function listReasons({
 /**
  * Writes a job's record. Undefined if there is nothing to say, because its data is the tables as they are.
  *
- * @param files Without any, nothing tells which filters are private. Only hash such a record, and never send it.
+ * @param files Without any, a filter that doesn't say counts as public. Only hash such a record, and never send it.
  */
 export function encodeTableRecord(given: PrepareOptions, files: readonly PreparedFile[]): string | undefined {
   const tables = files.map(recordTable);
@@ -82,12 +83,19 @@ export function encodeTableRecord(given: PrepareOptions, files: readonly Prepare
   return serializeRecord({ options, tables });
 }
 
-/** @param privateColumns Their filters are left out, as if they had been added after the mapping was announced. */
-export function toChoices(options: PrepareOptions, privateColumns: readonly string[]): TableChoices {
+/**
+ * Leaves out the private filters, as if they had been added after the mapping was announced.
+ *
+ * @param withheld Columns whose filters are private, even if the mapping doesn't say so.
+ */
+export function toChoices(options: PrepareOptions, withheld: readonly string[]): TableChoices {
   const { mapping, keepLines, skipLines } = options;
-  const { columns = options.columns ?? {}, ranking, unique } = mapping ?? {};
+  const { columns = options.columns ?? {}, ranking, unique, endsWithTotal } = mapping ?? {};
   const typed = Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }] as const);
-  const all = mapping === undefined ? typed : Object.entries(mapping.where ?? {});
+  const all: readonly (readonly [string, RowFilter])[] = mapping ? Object.entries(mapping.where ?? {}) : typed;
+  const privateColumns = all
+    .filter(([column, filter]) => filter.public === false || withheld.includes(column))
+    .map(([column]) => column);
 
   // A screen lists values in the order of their rows, so they're sorted.
   const filters = all.filter(([column]) => !privateColumns.includes(column));
@@ -101,5 +109,16 @@ export function toChoices(options: PrepareOptions, privateColumns: readonly stri
 
   const hasNoTotals = options.settings?.["total-line"]?.trim().toLowerCase() === "data" || undefined;
   const format = { ...getFormatOptions(options), hasNoTotals, keepLines, skipLines };
-  return { ...format, columns, ranking, unique, where, skipHashes, ignore };
+  return { ...format, columns, ranking, unique, where, skipHashes, ignore, endsWithTotal };
+}
+
+/** Drops the answer that the last line is a total, once the mapping states it. Its number would only fit this file. */
+export function withoutTotalLine<Options extends PrepareOptions>(
+  options: Options,
+  totalLine: number | undefined,
+): Options {
+  if (!options.mapping?.endsWithTotal) return options;
+
+  const others = options.skipLines?.filter((line) => line !== totalLine);
+  return { ...options, skipLines: others?.length ? others : undefined };
 }
