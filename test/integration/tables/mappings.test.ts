@@ -156,7 +156,10 @@ test("a filter that drops empty cells says so, and a confirmed table gets no war
   const text = ["group,amount,Status", "Mug,10,paid", "Lamp,95,", "Mug,12,paid"].join("\n");
   const { notes, tables } = await load("totals", text, { where: { Status: "paid" } });
   assert.match(notes?.join() ?? "", /1 of its rows because "Status" is empty/);
-  assert.equal((await load("totals", text, { mapping: tables?.[0]?.mapping })).notes, undefined);
+
+  const where = { Status: { keep: ["paid"], skip: [""], public: true } };
+  const mapping = { ...(tables?.[0]?.mapping as TableMapping), where };
+  assert.equal((await load("totals", text, { mapping })).notes, undefined);
 });
 
 test("a program's error names the line of the file, not of its copy", async () => {

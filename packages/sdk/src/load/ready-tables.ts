@@ -21,8 +21,9 @@ import {
 } from "@quorate/tables";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { getFormatOptions } from "../tables/record.ts";
-import { encodeTableRecord, type PreparedFile } from "../tables/write-record.ts";
+import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
+import { listMappingWarnings, listRulesWarnings } from "./mapping-warnings.ts";
 import { checkSavedEncoding } from "./saved-encoding.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
@@ -58,8 +59,12 @@ export async function withPreparedTables(
   const settings = settingsOf(manifest.args);
   const typed = { ...resolveTableOptions(table, spelling), settings };
   const extras = extraFiles(program, settings).map(({ file }) => file);
+  // Somebody else's program could read the note, or have its random numbers changed by it.
+  const hasNote = programOfHash(program.sha256) !== undefined;
+  const isForRules = files.size === 1 && context.tasks === undefined;
+
   const prepared = new Map<string, Uint8Array>();
-  const notes: string[] = [];
+  const notes = hasNote && isForRules ? [...listRulesWarnings(typed)] : [];
   const tables: FileReport[] = [];
   const read: PreparedFile[] = [];
   let added: Readonly<Record<string, string>> = {};
@@ -93,7 +98,8 @@ export async function withPreparedTables(
     const renamed = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
     const own = files.has(renamed) ? name : renamed;
     prepared.set(own, input.bytes);
-    read.push({ file: own, original: bytes, ...result });
+    const preparedFile = { file: own, original: bytes, ...result };
+    read.push(preparedFile);
 
     const warning = describeGuess(file, input, advice ?? adviseConfirming(spelling));
     const unconfirmed = input.unconfirmed && { ...input.unconfirmed, warning };
@@ -102,6 +108,7 @@ export async function withPreparedTables(
 
     added = { ...added, ...input.settings };
     notes.push(...warnings, ...listTableWarnings(file, result, spelling));
+    if (hasNote && !isExtra) notes.push(...listMappingWarnings(file, preparedFile));
   }
   const missing = Object.fromEntries(Object.entries(added).filter(([name]) => settings[name] === undefined));
   const pkg = {
@@ -110,10 +117,7 @@ export async function withPreparedTables(
     ...(notes.length === 0 ? {} : { notes }),
     ...(tables.length === 0 ? {} : { tables }),
   };
-  // Somebody else's program could read the note, or have its random numbers changed by it.
-  const isForRules = files.size === 1 && context.tasks === undefined;
-  const hasTables = read.length > 0 || isForRules;
-  const isRecorded = hasTables && programOfHash(program.sha256) !== undefined;
+  const isRecorded = hasNote && (read.length > 0 || isForRules);
   return isRecorded ? withDataNote(pkg, encodeTableRecord(typed, read)) : pkg;
 }
 
@@ -159,13 +163,25 @@ async function readForProgram(
   if (input === undefined) throw new Error("An unambiguous table always has an input.");
 
   const hidesColumns = hasSpareColumns(input) && !released && !mayUseWholeFile(program, settings);
-  const copy = hidesColumns ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
+  const hidesFilter = !input.isCopy && Object.values(mapping?.where ?? {}).some((filter) => filter.public === false);
+  const copy =
+    hidesColumns || hidesFilter ? prepareTable(cells, program, { ...options, alwaysCopy: true }).input : undefined;
 
   const advice = `Check its letters, and add ${asking.spelling.option("encoding", likelier)} if they're wrong.`;
   const warnings = likelier
     ? [`${name} is read as ${saved}, as the mapping says, but looks like ${likelier}. ${advice}`]
     : [];
-  return { input: copy ?? input, options, hasOtherEncoding: !applies && options.encoding === undefined, warnings };
+
+  // A line that was typed may be part of an announced hash.
+  const { line, isSum } = input.total ?? {};
+  const isAnswered = isSum && !asking.answers.skipLines?.some((typed) => typed === line);
+  const recorded = isAnswered ? withoutTotalLine(options, line) : options;
+  return {
+    input: copy ?? input,
+    options: recorded,
+    hasOtherEncoding: !applies && options.encoding === undefined,
+    warnings,
+  };
 }
 
 /** A column that only invisibly differs from a used one isn't spare: the program refuses to choose between them. */

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { fromUtf8 } from "@quorate/core";
+import type { TableMapping } from "@quorate/tables";
+import { loadProgram } from "./load-program.ts";
+import type { TableOptions } from "./types.ts";
+
+const DUES = "group,amount,Status,Member\nA,60,Paid,Yes\nB,45,Paid,Yes\nB,8,Void,No\n";
+const paid = { keep: ["Paid"], skip: ["Void"] };
+
+function map({ where = {}, ...rest }: Partial<TableMapping>): TableOptions {
+  const ignore = ["Status", "Member"].filter((name) => !(name in where));
+  return { mapping: { version: 1, columns: { group: "group", amount: "amount" }, where, ignore, ...rest } };
+}
+
+const cases: Record<string, [TableOptions, text: string | undefined, RegExp]> = {
+  "a public filter": [map({ where: { Member: { keep: ["Yes"], public: true } } }), DUES, /^$/],
+  "a private filter that keeps all": [map({ where: { Member: { keep: ["Yes", "No"], public: false } } }), DUES, /^$/],
+  "a private filter": [map({ where: { Status: { ...paid, public: false } } }), DUES, /is private .* be amber\.$/],
+  "a guess of public": [map({ where: { Status: paid } }), DUES, /sends "Paid", .* hashes of "Void".*"public": true/],
+  "a guess of private": [map({ where: { Member: { keep: ["Yes"] } } }), DUES, /be amber.* will fail.*"public": true/],
+  "the option where": [{ where: { Status: "Paid" } }, DUES, /sends "Paid", .* hashes of "Void".*use a mapping/],
+  "rules with a public filter": [map({ where: { Status: { ...paid, public: true } } }), undefined, /^$/],
+  "rules with a private one": [map({ where: { Status: { ...paid, public: false } } }), undefined, /doesn't cover it/],
+  "rules that don't say": [{ where: { Status: "Paid" } }, undefined, /can fail.*"public": true/],
+  "a stated total": [map({ endsWithTotal: true }), `${DUES}Total,113,,\n`, /^$/],
+  "a total": [map({}), `${DUES}Total,113,,\n`, /line 5 .* be amber.*"endsWithTotal": true/],
+  "a wrong total": [map({ endsWithTotal: true }), `${DUES}Grand total,9,,\n`, /isn't the sum.* be amber/],
+  "a remark": [map({}), `${DUES}Source: the till,,,\n`, /be amber.*delete them/],
+};
+
+for (const [what, [table, text, expected]] of Object.entries(cases)) {
+  test(`what a user hears before payment about ${what}`, async () => {
+    const { notes = [] } = await loadProgram({ program: "totals", table, files: text ? { "t.csv": text } : {} });
+    assert.match(notes.join(), expected);
+  });
+}
+
+test("a private filter's column stays home, even if the program would get the whole file", async () => {
+  const where = { Plan: { keep: ["free"], public: false } };
+  const { files } = await loadProgram({
+    program: "draw",
+    settings: { seed: "ab".repeat(32), from: "dice" },
+    files: { "t.csv": "name,Plan\nAda,free\nBen,free\n" },
+    table: { mapping: { version: 1, columns: { name: "name" }, where, ignore: [] } },
+  });
+  assert.equal(fromUtf8(files.get("t.csv") as Uint8Array), "name\nAda\nBen\n");
+});

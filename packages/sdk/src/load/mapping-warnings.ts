@@ -1,0 +1,78 @@
+// What a mapping sends, and what it does to a certificate's verdict. The user has to know both before they pay.
+import type { PrepareOptions, RowFilter } from "@quorate/tables";
+import { quote } from "../tables/describe-choices.ts";
+import { hasDroppedRows, listPickingFilters } from "../tables/left-out.ts";
+import { type PreparedFile, recordTable } from "../tables/write-record.ts";
+
+const AMBER = "the certificate's verdict will be amber";
+
+/** Warns about a main table's filters and totals. A mapping that states everything and ends green gets none. */
+export function listMappingWarnings(name: string, table: PreparedFile): readonly string[] {
+  const { input, options } = table;
+  const { mapping, privateFilters = {} } = input;
+  if (options.mapping === undefined && mapping.where === undefined) return [];
+
+  const picking = listPickingFilters({ privateFilters }).map(([column]) => column);
+  const describeFilter = ([column, filter]: readonly [string, RowFilter]): readonly string[] => {
+    const subject = `the filter on ${quote(column)}`;
+    const dropsRows = picking.includes(column);
+    if (filter.public !== undefined)
+      return dropsRows ? [`${subject} is private and leaves out rows, so ${AMBER}.`] : [];
+
+    const effect = Object.hasOwn(privateFilters, column) ? describeWithheld(dropsRows) : describeSent(filter);
+    return [`${subject} doesn't say whether it's public. ${effect} ${adviseStating(options)}`];
+  };
+
+  const warnings = [...Object.entries(mapping.where ?? {}).flatMap(describeFilter), ...describeTotals(table)];
+  return warnings.map((warning) => `${name}: ${warning}`);
+}
+
+/** Warns about the filters of a rules hash, which is made before there is a table to guess from. */
+export function listRulesWarnings(options: PrepareOptions): readonly string[] {
+  const { mapping, where = {} } = options;
+  const columns = Object.keys(mapping?.where ?? where);
+
+  return columns.flatMap((column) => {
+    const isPublic = mapping?.where?.[column]?.public;
+    if (isPublic === true) return [];
+
+    return isPublic === false
+      ? `The filter on ${quote(column)} is private, so the rules hash doesn't cover it. If it leaves out rows, ${AMBER}. ` +
+          "Delete its values from any copy of the mapping that you publish."
+      : `The filter on ${quote(column)} doesn't say whether it's public. The rules hash covers it, so readers' checks ` +
+          `can fail if the job takes it for private. ${adviseStating(options)}`;
+  });
+}
+
+function describeSent({ keep, skip = [] }: RowFilter): string {
+  const hashes = skip.length === 0 ? "" : `, and guessable hashes of ${skip.map(quote).join(", ")}`;
+  return `It's taken for public, so the job sends ${keep.map(quote).join(", ")}${hashes}.`;
+}
+
+function describeWithheld(dropsRows: boolean): string {
+  return (
+    `It's taken for private, so the job doesn't list its values${dropsRows ? `, and ${AMBER}` : ""}. ` +
+    "If you announced a rules hash with this filter, a check without the original table will fail."
+  );
+}
+
+function adviseStating({ mapping }: PrepareOptions): string {
+  const first = mapping === undefined ? "use a mapping, and " : "";
+  return `To state it, ${first}add "public": true or "public": false beside the filter's "keep".`;
+}
+
+function describeTotals(table: PreparedFile): readonly string[] {
+  const { mapping, total } = table.input;
+  const record = recordTable(table);
+
+  if (total?.isSum === false && mapping.endsWithTotal)
+    return [`the total in line ${total.line} isn't the sum of the rows, so with the original table, ${AMBER}.`];
+  if (!hasDroppedRows(record, mapping, undefined)) return [];
+  if (hasDroppedRows(record, { endsWithTotal: true }, table))
+    return [`lines are left out as totals or remarks, so ${AMBER}. To avoid that, delete them from the file.`];
+
+  return [
+    `line ${total?.line} is left out as a total that the mapping doesn't state, so without the original table, ${AMBER}. ` +
+      'To state it, add "endsWithTotal": true to the mapping before you announce it.',
+  ];
+}
