@@ -3,7 +3,7 @@ import type { CertificateAccepts } from "@quorate/sdk";
 import { readAnnouncement } from "@quorate/sdk/internal";
 import { type ReactNode, useMemo, useState } from "react";
 import { useTask } from "../lib/use-task.ts";
-import { Button, Dialog, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
+import { Button, Checkbox, Dialog, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
 
 /** What a reader requires of a job. */
 export type Requirements = Pick<CertificateAccepts, "rules" | "settings" | "engine" | "notBefore" | "table">;
@@ -31,8 +31,10 @@ export default function AnnouncementForm({
 }): ReactNode {
   const [typed, setTyped] = useState(EMPTY);
   const [table, setTable] = useState<File>();
+  const [skipsTable, setSkipsTable] = useState(false);
   const { run, error } = useTask();
-  const { required, errors, isDraw } = useMemo(() => parseForm(typed), [typed]);
+  const { required, errors, isDraw, withoutTable } = useMemo(() => parseForm(typed), [typed]);
+  const canSkipTable = !hasData && withoutTable !== undefined && withoutTable !== required?.rules;
 
   const bind = (name: keyof typeof EMPTY) => ({
     value: typed[name],
@@ -40,7 +42,8 @@ export default function AnnouncementForm({
     onChange: (value: string) => setTyped({ ...typed, [name]: value }),
   });
   const compare = async (): Promise<void> => {
-    onCompare({ ...required, table: table && new Uint8Array(await table.arrayBuffer()) });
+    const rules = canSkipTable && skipsTable ? withoutTable : required?.rules;
+    onCompare({ ...required, rules, table: table && new Uint8Array(await table.arrayBuffer()) });
     onClose();
   };
 
@@ -63,6 +66,11 @@ export default function AnnouncementForm({
         {...bind("announcement")}
       />
       {isDraw && timeField}
+      {canSkipTable && (
+        <Checkbox isSelected={skipsTable} onChange={setSkipsTable}>
+          Skip the rules for columns and rows, which this certificate hides
+        </Checkbox>
+      )}
       {hasData && (
         <FileDrop
           isCompact
@@ -111,6 +119,7 @@ function parseForm(typed: typeof EMPTY): {
   readonly required?: Requirements;
   readonly errors: Partial<Record<keyof typeof EMPTY, string | undefined>>;
   readonly isDraw?: boolean;
+  readonly withoutTable?: string;
 } {
   const isTime = /^(2\d{3}-|$)/.test(typed.notBefore);
   const timeError = isTime ? undefined : "Check the year.";
@@ -120,10 +129,10 @@ function parseForm(typed: typeof EMPTY): {
     const read = readAnnouncement(typed.announcement);
     if (typeof read === "string") return { errors: { announcement: PROBLEMS[read] } };
 
-    const { rules, isDraw } = read;
+    const { rules, isDraw, withoutTable } = read;
     return isDraw
-      ? { required: { rules, notBefore }, errors: { notBefore: timeError }, isDraw }
-      : { required: { rules }, errors: {} };
+      ? { required: { rules, notBefore }, errors: { notBefore: timeError }, isDraw, withoutTable }
+      : { required: { rules }, errors: {}, withoutTable };
   }
 
   const rules = typed.rules.trim() || undefined;

@@ -181,7 +181,11 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await look(page, "count-mapping");
   await filterBy("Response Type");
   await columns.getByText("Preview (2)", { exact: true }).click();
+  await expect(page.getByText(/reveals “Normal”, “Preview” to providers/)).toBeVisible();
+  await expect(page.getByText(/The private filter on “Response Type” leaves out rows/)).toBeVisible();
   await look(page, "count-filter");
+  await columns.getByText("Make this filter public").click();
+  await expect(page.getByText(/The private filter/)).toBeHidden();
   await assertAccessible(page, "the mapping");
   await press("Read it like this");
   await press("Fill in the settings");
@@ -209,6 +213,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await look(page, "count-one-voter");
   await press("Read it like this");
   await expect(page.getByRole("region", { name: "Announcement" })).toHaveText(announcement);
+  await expect(page.getByText(/The private filter on “Email” leaves out rows/)).toBeVisible();
   await press("Change columns and rows");
   await columns.getByRole("listitem", { name: "Email" }).getByRole("button", { name: "All rows" }).click();
   await press("Read it like this");
@@ -218,6 +223,8 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await look(page, "count-wallet");
   await press("Use a test wallet");
   const link = await payAndShare(organizer, "count");
+  await page.getByText("Result and program", { exact: true }).click();
+  const linkWithoutData = await organizer.copy("Copy the link");
   await organizer.leave();
 
   const { chainId, market: address } = market.network;
@@ -265,4 +272,18 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await expectVerdict(reader, "good", "Your table yields the job's data.");
   await expect(certificate.getByText(/Preview.*12|12.*Preview/)).toBeVisible();
   await look(reader.page, "count-with-table");
+  await reader.leave();
+
+  // Without the data, the announcement can't be met, unless the reader asks for less.
+  const outsider = await openPhone(visit);
+  await outsider.open(linkWithoutData);
+  await outsider.press("Compare with the announcement");
+  await outsider.page.getByLabel("The organizer's announcement").fill(announcement);
+  await outsider.press("Compare");
+  await expectVerdict(outsider, "info", "Can't compare.");
+  await outsider.press("Change the comparison");
+  await outsider.page.getByText("Skip the rules for columns and rows").click();
+  await look(outsider.page, "count-hidden-data");
+  await outsider.press("Compare");
+  await expectVerdict(outsider, "info", "Verified as far as shown");
 });

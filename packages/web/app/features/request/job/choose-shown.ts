@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { CertificateShows } from "@quorate/sdk";
-import { areBallotsSorted } from "@quorate/sdk/internal";
+import { areBallotsSorted, NO_ORIGINAL, readTableRecord } from "@quorate/sdk/internal";
 
 /** What a certificate shows unless its owner says otherwise, and what *Everything* would reveal. */
 export type SharingAdvice = { readonly shows: CertificateShows; readonly note?: string };
@@ -28,7 +28,9 @@ export function adviseSharing(name: string, { manifest, files }: Package): Shari
       shows: "program",
       note: "Includes the ballots in your file's order, with any weights. That can reveal who voted how.",
     };
-  if (data.some(canGuessOrder))
+
+  const hasOriginalHash = readTableRecord({ manifest, files })?.tables.some(({ original }) => original !== NO_ORIGINAL);
+  if (hasOriginalHash !== false && data.some(canGuessOrder))
     return {
       shows: "program",
       note: "Includes the sorted ballots and your file's hash, which readers need to fully verify the count. With so few different ballots, they may be able to work out who voted how.",
@@ -40,7 +42,7 @@ export function adviseSharing(name: string, { manifest, files }: Package): Shari
   };
 }
 
-/** A job names its original's hash. Someone who knows the other columns could try each order of the ballots against it. */
+/** Jobs up to 0.5.0 name their original's hash. Whoever knows the other columns can try each order of ballots against it. */
 function canGuessOrder(sorted: Uint8Array): boolean {
   const ballots = new TextDecoder().decode(sorted).trimEnd().split("\n").slice(1);
 

@@ -26,7 +26,7 @@ const choices = [
   {
     id: "program",
     title: "Result and program",
-    note: "Includes the settings and all code files. Other files stay private.",
+    note: "Includes the settings and all code files. Other files stay private, so readers can't check announced rules for a table.",
   },
   { id: "everything", title: "Everything", note: "Includes your data files, so readers can fully verify it." },
 ] as const;

@@ -66,3 +66,22 @@ it("leaves out one voter without naming anyone, and readers are warned", async (
   assert.doesNotMatch(announcement + note + copy, /example|Harbor/);
   assert.deepEqual(verdicts, ["accepted,tableRows", "accepted,tableRows"]);
 });
+
+it("a private filter changes no announcement, even if the headings are in other letter case", async () => {
+  const where = { Email: { keep: ["ann@x.example", "bo@x.example"], public: false } };
+  const picked = await count(VOTES.replace("Email,First", "EMAIL,first"), { ...mapping, where, ignore: [] });
+
+  assert.equal(picked.announcement, (await count(VOTES, mapping)).announcement);
+  assert.deepEqual(picked.verdicts, ["accepted,tableRows", "accepted,tableRows"]);
+});
+
+it("announces a stated total instead of the line that the user was asked about", async () => {
+  const file = { name: "t.csv", bytes: utf8("Shop,Net\nNorth,60\nSouth,45\n,105\n") };
+  const sheet = await openSheet(file, { example: "totals", reading: { skipLines: [4] } });
+  const { key, mapping: proposal, view } = sheet.prepare({}, "", []).shown ?? assert.fail();
+  const mapped = { key, mapping: { ...proposal, endsWithTotal: true }, isAccepted: true };
+  const { sent, shown } = sheet.prepare({}, "", [], mapped);
+
+  assert.deepEqual([view.totalLine, shown?.announced.skipLines, shown?.view.counted], [4, undefined, 2]);
+  assert.doesNotMatch(sent?.note ?? "skipLines", /skipLines/);
+});

@@ -3,7 +3,7 @@ import { type ReactNode, useRef, useState } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Checkbox, TextField } from "../../../ui/index.ts";
 import styles from "./mapping-form.module.css";
-import { nameRole, nameValue } from "./mapping-words.ts";
+import { listFilterValues, nameRole, nameValue } from "./mapping-words.ts";
 import type { ShownMapping } from "./sheet.ts";
 
 type Props = {
@@ -24,7 +24,7 @@ export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: (
   const row = useRef<HTMLLIElement>(null);
 
   const addFilter = (): void => {
-    onEdit(review.exclude(mapping, name, []));
+    onEdit(review.setPublic(review.exclude(mapping, name, []), name, false));
     onFilter();
     requestAnimationFrame(() => row.current?.scrollIntoView());
   };
@@ -56,11 +56,8 @@ export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: (
   );
 }
 
-function Filter({
-  column: { name, keep = [], values, isPrivate, isPartial },
-  shown: { mapping, review },
-  onEdit,
-}: Props): ReactNode {
+function Filter({ column, shown: { mapping, review }, onEdit }: Props): ReactNode {
+  const { name, keep = [], values, isPrivate, isPartial } = column;
   const [search, setSearch] = useState("");
   const judge = createRowFilter({ keep });
   const setKept = (value: string, isKept: boolean): void => {
@@ -77,6 +74,7 @@ function Filter({
 
   return (
     <div className={styles.filter}>
+      <p className="soft">Checked rows count.</p>
       {all.length > MAX_LISTED && <TextField label="Find a value" value={search} onChange={setSearch} />}
       <div className="row">
         {listed.map((each) => (
@@ -90,10 +88,11 @@ function Filter({
         ))}
       </div>
       {found.length > listed.length && <p>And {count(found.length - listed.length, "more value")}.</p>}
+      <Checkbox isSelected={!isPrivate} onChange={(isPublic) => onEdit(review.setPublic(mapping, name, isPublic))}>
+        Make this filter public
+      </Checkbox>
       <p className="soft">
-        {isPrivate
-          ? "Checked rows count. These values stay in this browser, and the certificate warns that you picked rows by hand."
-          : "Checked rows count. The announcement names all of these values, and the job includes the checked ones."}
+        {`A public filter is part of the announcement, and reveals ${listFilterValues(column)} to providers and readers. Keep it private if that identifies people.`}
       </p>
     </div>
   );

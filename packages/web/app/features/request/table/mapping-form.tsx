@@ -3,11 +3,12 @@ import { type ReactNode, useEffect, useState } from "react";
 import { useSetting } from "../../../data/settings.ts";
 import { count } from "../../../lib/format.ts";
 import { DownloadButton } from "../../../parts/result-view.tsx";
-import { Button, ErrorNote, Note } from "../../../ui/index.ts";
+import { Button, Checkbox, ErrorNote, Note } from "../../../ui/index.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import { ColumnRow } from "./column-row.tsx";
 import { describeLeftOut, describeRows } from "./how-read.ts";
 import styles from "./mapping-form.module.css";
+import { MappingNotes } from "./mapping-notes.tsx";
 import { nameRole, nameValue } from "./mapping-words.ts";
 import type { ShownMapping } from "./sheet.ts";
 
@@ -22,7 +23,7 @@ export function MappingForm({
   /** A draw's list can't change once it's locked. */
   readonly isLocked: boolean;
 }): ReactNode {
-  const { key, formerKey, mapping, view, isSettled, file } = shown;
+  const { key, formerKey, mapping, stated, view, isSettled, file } = shown;
   const former = useSetting<TableMapping>(`mappings/${formerKey}`);
   const saved = useSetting<TableMapping>(`mappings/${key}`);
   const [isEditing, setEditing] = useState(false);
@@ -40,8 +41,8 @@ export function MappingForm({
   };
   const accept = (): void => {
     setEditing(false);
-    change({ mapped: { key, mapping, isAccepted: true } });
-    saved.write(mapping).catch(setFailure);
+    change({ mapped: { key, mapping: stated, isAccepted: true } });
+    saved.write(stated).catch(setFailure);
   };
 
   if (isSettled && !isEditing) {
@@ -49,6 +50,7 @@ export function MappingForm({
       <div className="stack-tight">
         <RowAccount view={view} />
         <p className={`soft small ${styles.summary}`}>{describeRoles(view.columns)}</p>
+        <MappingNotes shown={shown} />
         {failure === undefined ? undefined : <ErrorNote error={failure} />}
         <div className="row">
           <Button isSmall isDisabled={isLocked} onPress={() => setEditing(true)}>
@@ -72,7 +74,7 @@ function Editor({
   readonly onEdit: (mapping: TableMapping) => void;
   readonly onAccept: () => void;
 }): ReactNode {
-  const { view } = shown;
+  const { mapping, view } = shown;
   const missing = view.open.filter(({ isOptional }) => !isOptional);
   const [isUnfolded, setUnfolded] = useState(missing.length > 0);
 
@@ -117,6 +119,15 @@ function Editor({
       )}
       {view.problem === undefined || missing.length > 0 ? undefined : <Note tone="bad">{view.problem}</Note>}
       <RowAccount view={view} />
+      {(view.totalLine !== undefined || mapping.endsWithTotal) && (
+        <Checkbox
+          isSelected={mapping.endsWithTotal === true}
+          onChange={(isOn) => onEdit({ ...mapping, endsWithTotal: isOn || undefined })}
+        >
+          This table always ends in a total
+        </Checkbox>
+      )}
+      <MappingNotes shown={shown} isEditing />
       <Button kind="primary" isDisabled={view.problem !== undefined} onPress={onAccept}>
         Read it like this
       </Button>

@@ -1,3 +1,4 @@
+import type { ReviewedColumn } from "@quorate/tables";
 /** A cell's value, short enough for a label. */
 export function nameValue(value: string): string {
   return value.length > 40 ? `${value.slice(0, 39)}…` : value || "Empty cell";
@@ -17,4 +18,13 @@ export function nameRole(role: string): string {
     ["list", "Whole ballot"],
   ]);
   return names.get(role) ?? role;
+}
+
+const MAX_NAMED_VALUES = 12;
+
+/** The values that a column's filter reveals if it's public. */
+export function listFilterValues({ filter }: ReviewedColumn): string {
+  const values = [...(filter?.keep ?? []), ...(filter?.skip ?? [])];
+  const named = values.slice(0, MAX_NAMED_VALUES).map((value) => `“${nameValue(value)}”`);
+  return [...named, ...(values.length > named.length ? ["…"] : [])].join(", ");
 }

@@ -1,7 +1,13 @@
 import { safeFileNames, utf8 } from "@quorate/core";
 import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
-import { encodeTableRecord, getFormatOptions, isPlainReading, sortBallots } from "@quorate/sdk/internal";
+import {
+  encodeTableRecord,
+  getFormatOptions,
+  isPlainReading,
+  sortBallots,
+  withoutTotalLine,
+} from "@quorate/sdk/internal";
 import {
   type Answers,
   type Cells,
@@ -54,13 +60,15 @@ export type ShownMapping = {
   /** The key of earlier releases, which kept the headings' letter case. */
   readonly formerKey: string;
   readonly mapping: TableMapping;
+  /** The same, but each filter says whether it's public, as the screen shows it. */
+  readonly stated: TableMapping;
   readonly review: MappingReview;
   readonly view: MappingView;
   /** It fits, and the user accepted it, or the table has exactly the program's headings. */
   readonly isSettled: boolean;
   /** The mapping with the file's format, for scripts. */
   readonly file: Uint8Array;
-  /** What an announcement says of it. That leaves out the filters whose values could identify people. */
+  /** What an announcement says of it. That leaves out the private filters. */
   readonly announced: Pick<Reading, "keepLines" | "skipLines"> & { readonly mapping: TableMapping };
 };
 
@@ -139,7 +147,8 @@ export async function openSheet(
       if (shown.view.problem !== undefined)
         return { sent: undefined, sheet: { ...sheet, doubts: [] }, shown, problem: undefined };
 
-      const options = { ...known, mapping: shown.mapping, settings, alwaysCopy: true };
+      const answers = { ...known, skipLines: shown.announced.skipLines, settings };
+      const options = { ...answers, mapping: shown.mapping, alwaysCopy: true };
       const { doubts, input } = prepareTable(cells, program, options);
       if (input === undefined) return { sent: undefined, sheet: { ...sheet, doubts }, shown, problem: undefined };
 
@@ -154,7 +163,7 @@ export async function openSheet(
         args: argumentsOf(input.settings),
         note:
           published === undefined
-            ? encodeTableRecord({ ...known, settings }, [{ file: name, original: file.bytes, options, input }])
+            ? encodeTableRecord(answers, [{ file: name, original: file.bytes, options, input }])
             : undefined,
       };
       return {
@@ -179,13 +188,13 @@ function showMapping(
 
   const isSettled = view.problem === undefined && (isAccepted || isPlainReading(choices));
 
-  const publicPart = view.columns
-    .filter(({ isPrivate, keep }) => isPrivate && keep !== undefined)
-    .reduce((rest, { name }) => review.setFilter(rest, name, undefined), mapping);
-  const { keepLines, skipLines } = reading;
-  const announced = { mapping: { ...publicPart, ...getFormatOptions(reading) }, keepLines, skipLines };
+  const stated = view.columns
+    .filter(({ filter }) => filter !== undefined)
+    .reduce((rest, { name, isPrivate }) => review.setPublic(rest, name, !isPrivate), mapping);
+  const { keepLines, skipLines } = withoutTotalLine({ ...reading, mapping }, view.totalLine);
+  const announced = { mapping: { ...stated, ...getFormatOptions(reading) }, keepLines, skipLines };
 
-  return { mapping, review, view, isSettled, announced, file: writeMapping(mapping, reading) };
+  return { mapping, stated, review, view, isSettled, announced, file: writeMapping(mapping, reading) };
 }
 
 function writeMapping(mapping: TableMapping, reading: Reading): Uint8Array {
