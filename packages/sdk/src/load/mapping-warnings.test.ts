@@ -14,7 +14,8 @@ function map({ where = {}, ...rest }: Partial<TableMapping>): TableOptions {
 }
 
 const cases: Record<string, [TableOptions, text: string | undefined, RegExp]> = {
-  "a public filter": [map({ where: { Member: { keep: ["Yes"], public: true } } }), DUES, /^$/],
+  "a public filter": [map({ where: { Member: { keep: ["Yes"], skip: ["No"], public: true } } }), DUES, /^$/],
+  "one without skip": [map({ where: { Member: { keep: ["Yes"], public: true } } }), DUES, /be amber.*"skip"/],
   "a private filter that keeps all": [map({ where: { Member: { keep: ["Yes", "No"], public: false } } }), DUES, /^$/],
   "a private filter": [map({ where: { Status: { ...paid, public: false } } }), DUES, /is private .* be amber\.$/],
   "a guess of public": [map({ where: { Status: paid } }), DUES, /sends "Paid", .* hashes of "Void".*"public": true/],
@@ -22,7 +23,7 @@ const cases: Record<string, [TableOptions, text: string | undefined, RegExp]> = 
   "the option where": [{ where: { Status: "Paid" } }, DUES, /sends "Paid", .* hashes of "Void".*use a mapping/],
   "rules with a public filter": [map({ where: { Status: { ...paid, public: true } } }), undefined, /^$/],
   "rules with a private one": [map({ where: { Status: { ...paid, public: false } } }), undefined, /doesn't cover it/],
-  "rules that don't say": [{ where: { Status: "Paid" } }, undefined, /can fail.*"public": true/],
+  "rules that don't say": [{ where: { Status: "Paid" } }, undefined, /can fail.*"public": true.*"skip"/],
   "a stated total": [map({ endsWithTotal: true }), `${DUES}Total,113,,\n`, /^$/],
   "a total": [map({}), `${DUES}Total,113,,\n`, /line 5 .* be amber.*"endsWithTotal": true/],
   "a wrong total": [map({ endsWithTotal: true }), `${DUES}Grand total,9,,\n`, /isn't the sum.* be amber/],

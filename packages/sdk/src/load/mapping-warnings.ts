@@ -9,7 +9,7 @@ const AMBER = "the certificate's verdict will be amber";
 /** Warns about a main table's filters and totals. A mapping that states everything and ends green gets none. */
 export function listMappingWarnings(name: string, table: PreparedFile): readonly string[] {
   const { input, options } = table;
-  const { mapping, privateFilters = {} } = input;
+  const { mapping, privateFilters = {}, filtered = [] } = input;
   if (options.mapping === undefined && mapping.where === undefined) return [];
 
   const picking = listPickingFilters({ privateFilters }).map(([column]) => column);
@@ -23,7 +23,13 @@ export function listMappingWarnings(name: string, table: PreparedFile): readonly
     return [`${subject} doesn't say whether it's public. ${effect} ${adviseStating(options)}`];
   };
 
-  const warnings = [...Object.entries(mapping.where ?? {}).flatMap(describeFilter), ...describeTotals(table)];
+  const warnings = [
+    ...Object.entries(mapping.where ?? {}).flatMap(describeFilter),
+    ...listOpenFilters(options)
+      .filter((column) => filtered.length > 0 && !Object.hasOwn(privateFilters, column))
+      .map((column) => `the ${describeOpenFilter(column)}`),
+    ...describeTotals(table),
+  ];
   return warnings.map((warning) => `${name}: ${warning}`);
 }
 
@@ -32,7 +38,7 @@ export function listRulesWarnings(options: PrepareOptions): readonly string[] {
   const { mapping, where = {} } = options;
   const columns = Object.keys(mapping?.where ?? where);
 
-  return columns.flatMap((column) => {
+  const notPublic = columns.flatMap((column) => {
     const isPublic = mapping?.where?.[column]?.public;
     if (isPublic === true) return [];
 
@@ -42,6 +48,22 @@ export function listRulesWarnings(options: PrepareOptions): readonly string[] {
       : `The filter on ${quote(column)} doesn't say whether it's public. The rules hash covers it, so readers' checks ` +
           `can fail if the job takes it for private. ${adviseStating(options)}`;
   });
+  return [...notPublic, ...listOpenFilters(options).map((column) => `The ${describeOpenFilter(column)}`)];
+}
+
+/** The filters that a rules hash covers without the values that they leave out. */
+function listOpenFilters({ mapping, where = {} }: PrepareOptions): readonly string[] {
+  if (mapping === undefined) return Object.keys(where);
+
+  const filters = Object.entries(mapping.where ?? {});
+  return filters.filter(([, filter]) => filter.skip === undefined && filter.public !== false).map(([column]) => column);
+}
+
+function describeOpenFilter(column: string): string {
+  return (
+    `filter on ${quote(column)} doesn't announce the values that it leaves out, so with the original table, ${AMBER}. ` +
+    `List them in a mapping's "skip".`
+  );
 }
 
 function describeSent({ keep, skip = [] }: RowFilter): string {
