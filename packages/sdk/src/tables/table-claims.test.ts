@@ -8,8 +8,8 @@ import { encodeOrigins, type Origin } from "../origins/recipe.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";
 import { buildJob } from "../testing/identified-job.ts";
 import { TOKEN, TRANSFER } from "../testing/origin-chain.ts";
-import { checkTables, type TableFindings } from "./check-tables.ts";
-import { hashSkipped, NO_ORIGINAL, type RecordedTable } from "./record.ts";
+import { checkTables, revealFilters, type TableFindings } from "./check-tables.ts";
+import { hashSkipped, NO_ORIGINAL, type RecordedTable, readTableRecord } from "./record.ts";
 import { tableWording as wording } from "./wording.ts";
 
 const DATA = "group,amount\nA,1\n";
@@ -136,4 +136,22 @@ test("a reader's table is compared with the main table, and not with one that a 
   const job = buildJob("reward-root", { "t.csv": list(2), "old.csv": list(1) }, { args: ["previous=old.csv"] });
   assert.deepEqual(Object(await check({ job, published: list(2) })).met, [wording.met]);
   assert.equal(await check({ job, published: list(1) }), unrecorded);
+});
+
+test("only the main table's own private filters get their values from the reader's table", async () => {
+  const privateFilters = { Status: { action: "skip", lines: [3] } };
+  const claim = { original: NO_ORIGINAL, isConfirmed: true, rows: 1, leftOut: 1 };
+  const other = { ...claim, file: "other.csv", choices: {} };
+  const main = {
+    ...claim,
+    file: "t.csv",
+    choices: { columns, ignore: ["Status"], privateFilters, skipHashes: { Status: ["00"] } },
+  };
+  const reveal = async (tables: object[], published: string) => {
+    const job = withDataNote(totals(), JSON.stringify({ version: 2, options: {}, tables }));
+    return readTableRecord(await revealFilters(job, utf8(published)))?.tables[0];
+  };
+
+  assert.partialDeepStrictEqual(await reveal([other, main], ORIGINAL), filtered);
+  assert.equal((await reveal([other], DATA))?.file, "other.csv");
 });
