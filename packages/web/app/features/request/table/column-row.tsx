@@ -88,12 +88,12 @@ function Filter({ column, shown: { mapping, review }, onEdit }: Props): ReactNod
         ))}
       </div>
       {found.length > listed.length && <p>And {count(found.length - listed.length, "more value")}.</p>}
-      <Checkbox isSelected={!isPrivate} onChange={(isPublic) => onEdit(review.setPublic(mapping, name, isPublic))}>
-        Make this filter public
-      </Checkbox>
       <p className="soft">
         {`A public filter is part of the announcement, and reveals ${listFilterValues(column)} to providers and readers. Keep it private if that identifies people.`}
       </p>
+      <Checkbox isSelected={!isPrivate} onChange={(isPublic) => onEdit(review.setPublic(mapping, name, isPublic))}>
+        Make this filter public
+      </Checkbox>
     </div>
   );
 }
