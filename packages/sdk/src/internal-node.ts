@@ -10,10 +10,12 @@ export {
 export { openSendingStore } from "./connect/account-journal.ts";
 export { bindConnection } from "./connect/connect.ts";
 export type { FrontEnd, FrontEndCalls, LoadedWork, WithFrontEnd } from "./connect/front-end.ts";
-export { CHANGED_READING } from "./connect/run-batch-request.ts";
 export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
 export { download } from "./internal/download.ts";
+export { CHANGED_READING } from "./jobs/find/find-batch.ts";
+export { getKeptPackage, matchRuns } from "./jobs/find/match-runs.ts";
+export { getIdentities } from "./jobs/to-draft.ts";
 export { openConnection } from "./legacy/open-connection.ts";
 export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";

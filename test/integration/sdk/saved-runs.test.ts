@@ -4,11 +4,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, type Store } from "@quorate/core";
+import { FatalError, RetryableError, readDataNote, type Store } from "@quorate/core";
 import { drawSeed, memorySendingStore, toFixedDraw } from "@quorate/sdk";
 import { loadReleasedPackages } from "@quorate/sdk/internal/node";
-import { JOB_DEFAULTS, type RunEvent } from "@quorate/sdk/jobs";
+import { type BatchProgress, JOB_DEFAULTS, type RunEvent, runBatch, runJob, startRun } from "@quorate/sdk/jobs";
 import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
+import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
+import { saveResult } from "../../../packages/sdk/src/requester/results/saved-result.ts";
 import { temporaryFolder } from "./fixture.ts";
 import { type RelayMarket, startRelayMarket } from "./relay-market.ts";
 
@@ -40,12 +42,13 @@ async function setUp(t: TestContext) {
 
   const { chain, network } = market;
   const home = await temporaryFolder(t);
-  const quorate = await connect({ network, wallet: chain.account(1), home, store, onWarning() {} });
+  const open = () => connect({ network, wallet: chain.account(1), home, store, onWarning() {} });
+  const quorate = await open();
 
   const events = { address: chain.domain.market, abi: jobMarketAbi, eventName: "JobOpened", fromBlock: 0n } as const;
   const earlier = (await chain.public.getContractEvents(events)).length;
   const countPaid = async () => (await chain.public.getContractEvents(events)).length - earlier;
-  return { quorate, store, values, home, countPaid };
+  return { quorate, open, store, values, home, countPaid };
 }
 
 async function payAndStop(quorate: Connection, request: JobRequest): Promise<void> {
@@ -106,6 +109,35 @@ describe("a repeated call", () => {
     assert.equal((await quorate.runJob({ ...loadedAs("print(2)"), id: "a" })).text, "2\n");
   });
 
+  it("pays with today's mapping if its request is unpaid, and warns if another one was paid for", async (t) => {
+    const { quorate } = await setUp(t);
+    const guessed = { ...table, id: "gifts" };
+    const { mapping = assert.fail() } = (await loadProgram(table)).tables?.[0] ?? {};
+    const stated = { ...guessed, table: { mapping: { ...mapping, endsWithTotal: false } } };
+    await assert.rejects(quorate.runJob(guessed, DECLINE), { code: "RUN_DECLINED" });
+
+    const { jobId } = await quorate.runJob(stated);
+    assert.match(readDataNote(await quorate.client.requester.fetchPackage(jobId)) ?? "", /endsWithTotal/);
+    assert.match((await quorate.runJob(guessed)).warnings.join(), /paid for with another mapping/);
+  });
+
+  it("replaces a batch's unpaid request, whose note about the table may be outdated", async (t) => {
+    const { quorate } = await setUp(t);
+    const batch = { ...table, tasks: [{}] };
+
+    const requested = new Set<string>();
+    for (const count of [1, 2]) {
+      const stop = new AbortController();
+      const onProgress = ({ jobs }: BatchProgress) =>
+        void (jobs[0] && requested.add(jobs[0]).size === count && stop.abort());
+      await assert.rejects(quorate.runBatch(batch, { signal: stop.signal, onProgress }), { name: "AbortError" });
+    }
+
+    const [first, second = assert.fail()] = await quorate.client.keyStore.list();
+    assert.notEqual(first?.canceledAt, undefined);
+    await quorate.cancelJob(second.jobId);
+  });
+
   it("may raise its price limit, but not change its data or tighten its terms", async (t) => {
     const { quorate, home, countPaid } = await setUp(t);
     const [data, copy] = [join(home, "data.txt"), join(home, "copy.txt")];
@@ -154,7 +186,7 @@ describe("a run's id", () => {
     assert.equal((await quorate.getRun("invoice"))?.status, "failed");
   });
 
-  it("is unknown until a job is requested", async (t) => {
+  it("is unknown until a call has it", async (t) => {
     const { quorate } = await setUp(t);
     assert.equal(await quorate.getRun("invoice"), undefined);
     for (const call of [quorate.resumeRun, quorate.cancelRun, quorate.eraseRun]) {
@@ -231,6 +263,102 @@ describe("a run's id", () => {
 
     await assert.rejects(quorate.eraseRun("invoice"), { code: "JOB_NOT_SETTLED" });
     assert.equal((await keyStore.list()).length, 1);
+  });
+});
+
+describe("an id that has no job yet", () => {
+  const CANCELED = { code: "JOB_CANCELED" };
+
+  it("is canceled right after any call, which then requests nothing", async (t) => {
+    const { quorate } = await setUp(t);
+    const { client } = quorate;
+    const job = { package: await loadProgram(script), options: { token: market.chain.token, priceCeiling: 10n ** 6n } };
+    const tasks = [{ args: [] }];
+
+    for (const call of [
+      (id: string) => quorate.runJob({ ...script, id }),
+      (id: string) => quorate.runBatch({ ...script, id, tasks }),
+      (id: string) => runJob(client, { ...job, id }),
+      (id: string) => startRun(client, { ...job, id }),
+      (id: string) => runBatch(client, { ...job, id, tasks }),
+    ])
+      await Promise.all([assert.rejects(call("invoice"), CANCELED), quorate.cancelRun("invoice")]);
+
+    assert.deepEqual([await client.keyStore.list(), (await quorate.getRun("invoice"))?.status], [[], "canceled"]);
+    await assert.rejects(quorate.resumeRun("invoice"), CANCELED);
+    await assert.rejects(quorate.runJob(invoice, DECLINE), { code: "RUN_DECLINED" });
+    await quorate.cancelRun("invoice");
+  });
+
+  it("is canceled by another connection, up to the moment that its run is saved", async (t) => {
+    const { quorate, open, store, countPaid } = await setUp(t);
+    const other = await open();
+    const { put } = store;
+
+    for (const kind of ["job", "batch"]) {
+      store.put = async (key, value) => {
+        if (key.includes(`/runs/${kind}-`)) {
+          store.put = put;
+          await other.cancelRun(kind);
+        }
+        await put(key, value);
+      };
+      const request = { ...script, id: kind };
+      await assert.rejects(
+        kind === "job" ? quorate.runJob(request) : quorate.runBatch({ ...request, tasks: [{}] }),
+        CANCELED,
+      );
+    }
+    assert.deepEqual([(await other.getRun("job"))?.status, await countPaid()], ["canceled", 0]);
+  });
+
+  it("is unpaid while it loads, and free after a failure that leaves its record behind", async (t) => {
+    const { quorate, open, store } = await setUp(t);
+    const other = await open();
+    t.mock.method(store, "delete", () => Promise.reject(new Error("cut")));
+
+    const load = async () => Promise.reject(await other.getRun("invoice"));
+    await assert.rejects(quorate.runJob({ ...invoice, ...{ frontEnd: { load } } }), { status: "unpaid" });
+    assert.equal(await other.getRun("invoice"), undefined);
+  });
+});
+
+describe("a finished run whose relays have dropped its job", () => {
+  const BRIEFLY = { deliveryTimeoutMs: 0 };
+
+  async function finish(t: TestContext, request: JobRequest) {
+    const { open, quorate: first, ...rest } = await setUp(t);
+    const output = await first.runJob(request);
+
+    const quorate = await open();
+    const { relays } = quorate.client;
+    const answer = (code: "BLOCK_NOT_FOUND" | "RELAYS_UNREACHABLE") =>
+      Object.assign(relays, { list: async () => [], getBlock: () => Promise.reject(new RetryableError(code, "")) });
+    answer("BLOCK_NOT_FOUND");
+    return { ...rest, quorate, output, answer };
+  }
+
+  it("has its result in the store, encrypted, and refuses any other one there", async (t) => {
+    const { quorate, values, output } = await finish(t, { ...invoice, files: { "main.js": 'print("top secret!")' } });
+    assert.equal((await quorate.resumeRun("invoice", BRIEFLY)).text, "top secret!\n");
+    assert.doesNotMatch([...values.values()].join(), new RegExp(`top secret|${btoa(output.text)}`));
+
+    const forged = { ...output, outcome: "ok", bytes: Uint8Array.of(1) } as const;
+    await saveResult(getRequesterContext(quorate.client), output.jobId, forged);
+    await assert.rejects(quorate.resumeRun("invoice", BRIEFLY), { code: "RESULT_NOT_DELIVERED" });
+  });
+
+  it("fails for good past 1 MiB, unless a relay is silent, and its repeated call recomputes it", async (t) => {
+    const request = { ...invoice, files: { "main.js": 'print("x".repeat(2 ** 20))' } };
+    const { quorate, output, answer, countPaid } = await finish(t, request);
+    const { keyStore } = quorate.client;
+    for (const record of await keyStore.list()) await keyStore.put({ ...record, createdAt: 0 });
+
+    await assert.rejects(quorate.resumeRun("invoice", BRIEFLY), { name: "FatalError", code: "RESULT_EXPIRED" });
+    answer("RELAYS_UNREACHABLE");
+    await assert.rejects(quorate.resumeRun("invoice", BRIEFLY), { name: "RetryableError" });
+
+    assert.deepEqual([(await quorate.runJob(request, BRIEFLY)).resultHash, await countPaid()], [output.resultHash, 1]);
   });
 });
 

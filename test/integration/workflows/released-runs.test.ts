@@ -6,6 +6,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
+import { runPackage } from "@quorate/sandbox";
+import * as jobs from "@quorate/sdk/jobs";
 import * as today from "@quorate/sdk/node";
 import { checkOutRelease, importReleased } from "../../../scripts/lib/releases.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
@@ -91,6 +93,27 @@ it("runBatch returns what 0.4.0 paid for with a warning, and the corrected resul
   const { paid } = await runBatch(await importReleased("0.4.0", "packages/sdk/src/node.ts"));
   assert.deepEqual(await runBatch(today), { text: "first\n", warns: true, paid });
   assert.deepEqual(await runBatch(today, "again"), { text: "first+second\n", warns: false, paid: paid + 1 });
+});
+
+it("the low-level runJob returns what 0.4.0 paid for, and doesn't hold today's local result against it", async (t) => {
+  const options = { network: market.network, wallet: market.chain.account(1), home: await temporaryFolder(t) };
+  const source = { program: "join.js", files: FILES };
+  const released = await importReleased<typeof today>("0.4.0", "packages/sdk/src/node.ts");
+  const quorate = await released.connect({ ...options, onWarning() {} });
+
+  const stop = new AbortController();
+  const onEvent = ({ type }: jobs.RunEvent) => void (type === "opened" && stop.abort());
+  const paying = quorate.runJob({ ...source, maxPrice: "1", spares: 0 }, { signal: stop.signal, onEvent });
+  await assert.rejects(paying, { name: "AbortError" });
+  const paid = await countPaid();
+
+  const pkg = await today.loadProgram(source);
+  const terms = { token: market.chain.token, priceCeiling: 10n ** 6n, spares: 0 };
+  const { client } = await today.connect(options);
+  const output = await jobs.runJob(client, { package: pkg, options: terms, localRun: await runPackage(pkg) });
+
+  assert.deepEqual([output.text, output.dishonest, await countPaid()], ["first\n", [], paid]);
+  assert.match(output.warnings?.join() ?? "", /read differently/);
 });
 
 it("a request that 0.4.0 left unpaid is replaced by its call, and not paid for by its id", async (t) => {

@@ -26,6 +26,7 @@ const noResult: ReadonlySet<string> = new Set([
   "PREVIEW_FAILED",
   "RESULT_EMPTY",
   "RESULT_WRONG",
+  "RESULT_EXPIRED",
   "RESULT_NOT_DELIVERED",
   "RESULT_MISMATCH",
   "RESULT_UNEXPECTED",

@@ -12,7 +12,6 @@ import { findAnyProgram } from "./added-programs.ts";
 import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
-import { type Inputs, loadAndTrack } from "./track-inputs.ts";
 
 export type { LoadedProgram as ReadyPackage } from "@quorate/sdk/node";
 
@@ -38,9 +37,7 @@ export type ProgramOptions = PackageOptions &
     readonly mapping?: string | undefined;
   };
 
-export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks"> & {
-  readonly onInputs?: (inputs: Inputs) => void;
-};
+export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;
 
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
@@ -96,7 +93,7 @@ async function loadFile(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean,
-  { onInputs, ...hooks }: LoadHooks = {},
+  hooks: LoadHooks = {},
 ): Promise<LoadedPackage> {
   const { set, column, where, mapping, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
@@ -110,15 +107,16 @@ async function loadFile(
     mapping,
   };
   const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
-  const loading: LoadOptions = {
+  const loading: LoadOptions & { readonly keepsInterpreter: true } = {
     rehearse: mayRehearse,
     ...hooks,
     origins,
     findProgram: (name) => findAnyProgram(home, name),
     spelling: FLAG_SPELLING,
+    keepsInterpreter: true,
   };
 
-  const pkg = await (onInputs ? loadAndTrack(source, loading, onInputs) : loadProgram(source, loading));
+  const pkg = await loadProgram(source, loading);
   const fallback = await loadFallback(pkg, source.runtime, FLAG_SPELLING);
   return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits), fallback };
 }

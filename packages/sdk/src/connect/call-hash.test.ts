@@ -5,13 +5,17 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import type { JobClient } from "../jobs/client.ts";
-import { hashBatchCall, hashJobCall } from "./call-hash.ts";
+import { hashBatchCall, hashJobCall } from "../jobs/find/call-hash.ts";
+import { hashInputs } from "./load-work.ts";
 
 const client = { client: { chainId: 1, market: testAddress(1) }, contract: { address: testAddress(2) } } as JobClient;
 const job = { program: "main.js", files: { "main.js": "print(1)", "a b.csv": "1" } };
 
-const hash = (request: object = {}, terms: object = {}) =>
-  hashJobCall(client, { ...job, ...request }, { token: testAddress(3), priceCeiling: 5n, ...terms });
+async function hash(changes: object = {}, terms: object = {}, defaultTerms?: readonly string[]) {
+  const request = { ...job, ...changes };
+  const options = { token: testAddress(3), priceCeiling: 5n, ...terms };
+  return hashJobCall(client, await hashInputs(request), { ...request, options }, defaultTerms);
+}
 
 const OTHER_CALLS: readonly (readonly [request: object, terms?: object])[] = [
   [{ program: "a b.csv" }],
@@ -42,7 +46,7 @@ test("a call keeps the hash that saved runs hold", async () => {
   const batch = { ...job, tasks: [{ args: ["1"], files: { a: "1" } }] };
 
   assert.deepEqual(
-    [await hash(), await hash(request, terms), await hashBatchCall(client, batch)],
+    [await hash(), await hash(request, terms), hashBatchCall(client, await hashInputs(batch), batch.tasks)],
     ["b96618565f1cd2e9ed7501beb1ade693", "91ccbde77274a8a6d5c0e5b98ea19133", "c0d32c975ce40bffb9263172b705c8d8"],
   );
 });
@@ -59,8 +63,8 @@ test("the price limit, the budget and the spelling of a request don't", async ()
 });
 
 test("a front end's default terms don't count", async () => {
-  const request = { frontEnd: { inputsHash: "1", defaultTerms: ["seats"] } };
-  assert.equal(await hash(request, { seats: 3 }), await hash(request, { seats: 5 }));
+  const request = { frontEnd: { inputsHash: "1" } };
+  assert.equal(await hash(request, { seats: 3 }, ["seats"]), await hash(request, { seats: 5 }, ["seats"]));
 });
 
 test("a file on disk counts by its content wherever it's named, unless local files are ruled out", async (t) => {

@@ -3,19 +3,19 @@ import { FatalError } from "@quorate/core";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { toPackage } from "../internal/encode-files.ts";
 import type { JobClient } from "../jobs/client.ts";
-import type { JobCall, PackagedDraft } from "../jobs/engine/match-run.ts";
+import type { Reservation } from "../jobs/engine/state.ts";
 import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
-import { getDrawer, getDrawSettings, withLockedSeed } from "../jobs/prepare/draw.ts";
-import type { BatchDraft, JobDraft } from "../jobs/prepare/types.ts";
-import { findLockedVersion } from "../legacy/locked-version.ts";
-import { findLockedWork } from "../legacy/released-work.ts";
+import { getDrawer, getDrawSettings } from "../jobs/prepare/draw.ts";
+import type { BatchDraft, JobCall, JobDraft } from "../jobs/prepare/types.ts";
+import { getIdentities } from "../jobs/to-draft.ts";
+import { findLockedCopy, findLockedVersion } from "../legacy/locked-version.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { requireOriginBlocks } from "../origins/recipe.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";
 import { checkTaskTables } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
-import type { BatchRequest, JobRequest, WithTables, WithWarnings } from "./job-request.ts";
+import type { WithFrontEnd } from "./front-end.ts";
+import type { BatchRequest, JobRequest, WithTables } from "./job-request.ts";
 import { describeTables, loadWork } from "./load-work.ts";
 import { TERM_NAMES } from "./request-schema.ts";
 import { requireTrust } from "./trust.ts";
@@ -27,12 +27,10 @@ export type Call = {
   readonly client: JobClient;
   readonly signal: AbortSignal | undefined;
   readonly warn: (message: string) => void;
+  readonly reservation?: Reservation | undefined;
 };
 
 export type Job = WithFrontEnd<JobRequest>;
-
-/** A paid run's call, loaded again. */
-export type Reloaded = { readonly draft: PackagedDraft } & WithWarnings & WithTables;
 
 /** What a request is for. An `estimate` needs no price or seed, and a `period` can't be a dry run. */
 type Purpose = "run" | "estimate" | "period";
@@ -51,19 +49,24 @@ export async function toJobDraft(
   const job = toJobCall(context, request, purpose);
   const { draw } = job;
 
-  const current = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
-  if (purpose !== "estimate") requireDrawOption(request, current.pkg);
+  const {
+    pkg: current,
+    localRun = job.localRun,
+    ...work
+  } = await loadWork(client, request, { ...call, rehearse: purpose !== "period" });
+  if (purpose !== "estimate") requireDrawOption(request, current);
 
-  const released = draw && (await findLockedWork(call, request, current, { ...draw, drawer: getDrawer(client, draw) }));
+  const loadEarlier = () => listEarlier(current);
+  const earlier = draw && current.tables && (await loadEarlier());
+  const released = draw && earlier && (await findLockedCopy(getDrawer(client, draw), current, earlier, draw));
   if (released !== undefined) call.warn(LOCKED_EARLIER);
-
-  const work = { ...current, ...released };
-  const { pkg } = work;
+  const pkg: LoadedProgram = released ?? current;
 
   const locked = draw && (await findLockedVersion(getDrawer(client, draw), request.program, pkg, draw));
   if (locked !== undefined) return toJobDraft(call, { ...request, program: locked }, purpose);
 
-  const draft = { ...withWork(job, work), hooks: request.frontEnd ?? createWarningHooks(call.warn, work.pkg.tables) };
+  const hooks = request.frontEnd ?? createWarningHooks(call.warn, pkg.tables);
+  const draft = { ...job, ...work, package: toPackage(pkg), localRun, loadEarlier, hooks };
   return { draft, tables: describeTables(pkg), isRehearsal: pkg.isRehearsal === true };
 }
 
@@ -77,16 +80,6 @@ export function toJobCall(context: ConnectionContext, request: Job, purpose: Pur
   const draw = draws ? { ...request.draw, ...getDrawSettings(context.market.network), label } : undefined;
 
   return { ...pickOptions(request, RUN_PARAMETERS), ...terms, label: label ?? frontEnd?.defaultLabel, draw };
-}
-
-export function withWork(job: JobCall, { pkg, localRun = job.localRun, ...work }: LoadedWork): JobDraft {
-  return { ...job, ...work, package: { manifest: pkg.manifest, files: pkg.files }, localRun };
-}
-
-/** Makes a draft comparable with a saved run, and sends nothing. Undefined for a draw that wasn't locked. */
-export async function toPackagedDraft({ client, signal }: Call, given: JobDraft): Promise<PackagedDraft | undefined> {
-  const draft = await withLockedSeed(client, given, signal);
-  return draft && { ...draft, package: toPackage(draft.package) };
 }
 
 /** @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`; what `loadProgram` throws. */
@@ -112,9 +105,15 @@ export async function toBatchDraft(
     autoLimits,
     fallback,
     localRun,
+    loadEarlier: () => listEarlier(pkg),
+    warn,
     hooks: frontEnd ?? createWarningHooks(warn),
   };
   return { draft, tables: describeTables(pkg) };
+}
+
+async function listEarlier(pkg: LoadedProgram): Promise<readonly LoadedProgram[]> {
+  return (await getIdentities(pkg)?.loadEarlier()) ?? [];
 }
 
 function parseTerms(

@@ -17,8 +17,6 @@ export type LoadedWork = Pick<JobDraft, "autoLimits" | "fallback" | "snapshot" |
 export type FrontEnd = PrepareHooks & {
   /** Gets the request's `program`, and then the version that a list was locked for, if that's another one. */
   readonly load: (program: string) => Promise<LoadedWork>;
-  /** What releases up to 0.4.0 made of the same command. */
-  readonly loadReleased?: (() => Promise<readonly LoadedWork[]>) | undefined;
   /** Hash of the program, the data and the answers that the user gave, before any conversion. */
   readonly inputsHash?: string | undefined;
   /** The request's terms that the front end filled in. */

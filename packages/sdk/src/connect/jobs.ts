@@ -10,6 +10,7 @@ import { RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { sizeJob } from "../jobs/prepare/size-job.ts";
 import type { JobDraft, SizedWork } from "../jobs/prepare/types.ts";
 import { estimateJob, type JobEstimate } from "../jobs/pricing/estimate.ts";
+import { withReservation } from "../jobs/reservation.ts";
 import { startDraft } from "../jobs/run-job.ts";
 import { runSeriesDraft, type SeriesOptions, type SeriesOutput } from "../jobs/series/run-series.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
@@ -38,8 +39,7 @@ import {
   seriesOptionsSchema,
   seriesSchema,
 } from "./request-schema.ts";
-import { runBatchRequest } from "./run-batch-request.ts";
-import { runRequest } from "./run-request.ts";
+import { runBatchRequest, runRequest } from "./run-request.ts";
 
 /** What an estimate learned from running the program here. */
 type LocalPreview = {
@@ -128,7 +128,12 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
       checkOptions("runJob", runOptionsSchema, options, { first: jobSchema });
 
-      return runRequest(await begin(options), request, { ...defaults, ...options });
+      return withReservation(
+        getClient(),
+        { kind: "job", id: request.id, signal: options.signal },
+        async (reservation) =>
+          runRequest({ ...(await begin(options)), reservation }, request, { ...defaults, ...options }),
+      );
     },
 
     async startJob(request, options = {}) {
@@ -141,7 +146,12 @@ export function createJobCalls(context: ConnectionContext, getClient: () => JobC
       checkOptions("runBatch", batchSchema, request, { second: batchOptionsSchema });
       checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
 
-      return runBatchRequest(await begin(options), request, { diagnose, ...options });
+      return withReservation(
+        getClient(),
+        { kind: "batch", id: request.id, signal: options.signal },
+        async (reservation) =>
+          runBatchRequest({ ...(await begin(options)), reservation }, request, { diagnose, ...options }),
+      );
     },
 
     async runSeries(request, options) {

@@ -2,12 +2,15 @@ import { programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { describeReport } from "@quorate/tables";
 import type { JobClient } from "../jobs/client.ts";
+import { hashJson } from "../jobs/engine/identity.ts";
 import { fetchOriginsForRun } from "../jobs/fetch-origins-for-run.ts";
 import { getAutoLimits } from "../jobs/limits.ts";
 import { runLocally } from "../jobs/local-run.ts";
+import { loadReleasedPackages } from "../legacy/released-packages.ts";
+import { hashSource } from "../load/hash-source.ts";
 import { loadProgram } from "../load/load-program.ts";
 import { findSandboxWarnings, loadFallback } from "../load/package-files.ts";
-import type { LoadedProgram } from "../load/types.ts";
+import type { LoadContext, LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
@@ -33,18 +36,41 @@ export async function loadWork(
   if (frontEnd !== undefined) return frontEnd.load(request.program);
 
   const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal, onWarning: warn }));
-  const pkg = await loadProgram(request, {
+  const options: Omit<LoadContext, "spelling"> = {
+    keepsInterpreter: true,
     rehearse,
     origins: fetched?.origins,
     preview: request.localRun !== false && ((trial) => runLocally(client, trial, signal)),
     tasks: request.tasks?.map(({ args = [], ...task }) => ({ ...task, args })),
-  });
+  };
+  const pkg = await loadProgram(request, options);
   for (const warning of await findWarnings(pkg, "tasks" in request)) warn(warning);
 
   const fallback = await loadFallback(pkg, request.runtime);
   if (request.localRun === false && fallback?.warning !== undefined) warn(fallback.warning);
 
   return { pkg, autoLimits: getAutoLimits(request.limits, pkg.manifest.limits), fallback, snapshot: fetched?.snapshot };
+}
+
+/** What earlier releases made of a request that doesn't load today. A front end has loaded its own already. */
+export async function loadRefused(
+  client: JobClient,
+  request: WithFrontEnd<JobRequest>,
+  signal: AbortSignal | undefined,
+): Promise<readonly LoadedProgram[]> {
+  const { frontEnd, origins, originRpc: rpc, id } = request;
+  if (frontEnd !== undefined) return [];
+
+  const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal }));
+  return await loadReleasedPackages(request, { rehearse: true, origins: fetched?.origins });
+}
+
+/** Hashes a request's inputs without loading them. Saved runs depend on it. Undefined if they can't be read. */
+export async function hashInputs(request: WithFrontEnd<JobRequest>): Promise<string | undefined> {
+  if (request.frontEnd !== undefined) return request.frontEnd.inputsHash;
+
+  const source = await hashSource(request);
+  return source && hashJson({ source, origins: request.origins });
 }
 
 export function describeTables({ tables = [] }: LoadedProgram): TableReading[] {

@@ -1,13 +1,11 @@
 // A result means little without its warnings and the reading of its tables, so they're saved with its first job.
 import type { JobClient } from "../jobs/client.ts";
+import { hashJson } from "../jobs/engine/identity.ts";
 import { getFirstJob, type RunState } from "../jobs/engine/state.ts";
+import { NOTES_NOT_SAVED } from "../jobs/to-draft.ts";
 import type { WithTables, WithWarnings } from "./job-request.ts";
 
 export type Notes = WithWarnings & WithTables;
-
-const NOT_SAVED =
-  "The warnings of this run and the reading of its tables weren't saved. If an earlier release paid for it, its " +
-  "result may be one of the corrected results on the upgrade page. To find out, repeat the call that started it.";
 
 /** Undefined if there's nothing to save. */
 export function encodeNotes({ warnings, tables }: Notes): string | undefined {
@@ -19,5 +17,12 @@ export async function readNotes({ keyStore }: JobClient, run: RunState): Promise
   if (record?.notes !== undefined) return JSON.parse(record.notes) as Notes;
 
   const hadNone = record !== undefined && run.callHash !== undefined;
-  return { warnings: hadNone ? [] : [NOT_SAVED], tables: [] };
+  return hadNone ? { warnings: [], tables: [] } : (JSON.parse(NOTES_NOT_SAVED) as Notes);
+}
+
+/** Whether a run is known to have read its tables with other mappings than these. */
+export async function hasOtherMapping(client: JobClient, run: RunState, tables: Notes["tables"]): Promise<boolean> {
+  const saved = (await readNotes(client, run)).tables;
+  const hashMappings = (each: Notes["tables"]): string => hashJson(each.map(({ mapping }) => mapping));
+  return saved.length > 0 && hashMappings(saved) !== hashMappings(tables);
 }

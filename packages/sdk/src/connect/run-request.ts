@@ -1,90 +1,88 @@
-// A connection's `runJob`. It tries, in this order:
-// 1. the paid run that this very call started, found before anything is loaded;
-// 2. a paid run of 0.3.0 or 0.4.0, found by the package that their loaders made of the call;
-// 3. `runDraft`, which finds a run with the same package and terms, or starts one.
-import { FatalError } from "@quorate/core";
+// A connection's `runJob` and `runBatch`. Both hash their inputs before and after loading, because a file that changed
+// in between mustn't leave its result under the hash of its old content.
 import { withPlainJson } from "../internal/with-plain-json.ts";
-import { claimPaid, type PaidClaim } from "../jobs/engine/claim.ts";
-import { findRunsOfCall, hasPackage, type JobCall } from "../jobs/engine/match-run.ts";
-import { getFirstJob, type RunState } from "../jobs/engine/state.ts";
+import { runBatchDraft } from "../jobs/batch/run-batch.ts";
+import type { BatchOptions } from "../jobs/batch/types.ts";
+import { hashBatchCall, hashJobCall } from "../jobs/find/call-hash.ts";
 import { finishJob } from "../jobs/finish-job.ts";
-import { repeatSession } from "../jobs/resume-session.ts";
-import { runDraft } from "../jobs/run-job.ts";
+import type { JobDraft } from "../jobs/prepare/types.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
-import { claimReleasedRun } from "../legacy/released-runs.ts";
-import { hashJobCall } from "./call-hash.ts";
-import { type Call, type Job, type Reloaded, toJobCall, toJobDraft, toPackagedDraft } from "./drafts.ts";
-import type { WithWarnings } from "./job-request.ts";
-import { encodeNotes, type Notes, readNotes } from "./run-notes.ts";
+import { withJob } from "../jobs/with-job.ts";
+import type { LoadedProgram } from "../load/types.ts";
+import { type BatchResult, decodeResults } from "./batch.ts";
+import { type Call, type Job, toBatchDraft, toJobCall, toJobDraft } from "./drafts.ts";
+import type { WithFrontEnd } from "./front-end.ts";
+import type { BatchRequest, WithWarnings } from "./job-request.ts";
+import { describeTables, hashInputs, loadRefused } from "./load-work.ts";
+import { encodeNotes, hasOtherMapping, type Notes, readNotes } from "./run-notes.ts";
 
-/** A paid run, with what its own release loaded, if it was found by that. */
-type PaidRun = PaidClaim & { readonly released?: Reloaded };
-
-type Repetition = { readonly request: Job; readonly job: JobCall; readonly options: RunOptions };
+const OTHER_MAPPING =
+  "This job was paid for with another mapping, which gives the same data. Its certificate records that mapping. " +
+  "To pay for a job with yours, run it again once this call has finished, with a new id if it has one.";
 
 export async function runRequest(
   call: Call & WithWarnings,
   request: Job,
   options: RunOptions,
 ): Promise<RunOutput & Notes> {
-  const { client, signal, warnings } = call;
+  const { client, signal, warn, warnings, reservation } = call;
   const job = toJobCall(call.context, request, "run");
-  const callHash = await hashJobCall(client, request, job.options);
+  const inputs = await hashInputs(request);
+  const callHash = hashJobCall(client, inputs, { ...job, label: request.label }, request.frontEnd?.defaultTerms);
 
-  const own = await findRunsOfCall(client, { ...job, callHash });
-  const paid = (await claimPaid(client, own, signal)) ?? (await claimReleasedRun(call, request, job));
-  if (paid !== undefined) return await finishPaid(call, paid, { request, job, options }).finally(paid.unlock);
+  // The loader's warnings wait for the lookup, because a paid run has its own.
+  let held: string[] | undefined = [];
+  let tables: Notes["tables"] = [];
 
-  const { draft, tables } = await toJobDraft(call, request, "run");
-  const notes = { warnings, tables };
-  // A file that changed in between mustn't leave its result under the hash of its old content.
-  const isUnchanged = callHash === (await hashJobCall(client, request, job.options));
+  const load = async (): Promise<JobDraft> => {
+    const loaded = await toJobDraft({ ...call, warn: (text) => (held ? held.push(text) : warn(text)) }, request, "run");
+    tables = loaded.tables;
 
-  const remembered = { callHash: isUnchanged ? callHash : undefined, getNotes: () => encodeNotes(notes) };
-  return withPlainJson({ ...(await runDraft(client, { ...draft, ...remembered }, options)), ...notes });
+    const isUnchanged = inputs === (await hashInputs(request));
+    return {
+      ...loaded.draft,
+      callHash: isUnchanged ? callHash : undefined,
+      getNotes: () => encodeNotes({ warnings, tables }),
+    };
+  };
+
+  const onLookup: JobDraft["onLookup"] = async (paid) => {
+    const isOwn = callHash !== undefined && paid?.run.callHash === callHash;
+    const earlier = paid?.isChanged ? paid.pkg : undefined;
+    const notes = isOwn ? await readNotes(client, paid.run) : earlier && toNotes(earlier);
+
+    for (const warning of notes?.warnings ?? held ?? []) warn(warning);
+    tables = notes?.tables ?? tables;
+    held = undefined;
+
+    if (paid !== undefined && notes === undefined && (await hasOtherMapping(client, paid.run, tables)))
+      warn(OTHER_MAPPING);
+  };
+
+  const loadEarlier = () => loadRefused(client, request, signal);
+  const unloaded = { ...job, reservation, callHash, warn, load, loadEarlier, onLookup };
+  const output = await withJob(client, unloaded, { ...options, opensNow: true }, (session) =>
+    finishJob(session, options),
+  );
+  return withPlainJson({ ...output, warnings, tables });
 }
 
-async function finishPaid(
+/** Unlike a paid job, a batch has to load, because its remaining jobs need a package. */
+export async function runBatchRequest(
   call: Call & WithWarnings,
-  { saved, released }: PaidRun,
-  { request, job, options }: Repetition,
-): Promise<RunOutput & Notes> {
-  const { client, warn } = call;
-  const current = await reload(call, request, saved);
-  const loaded = typeof current === "object" ? current : released;
+  request: WithFrontEnd<BatchRequest>,
+  options: BatchOptions,
+): Promise<BatchResult & Notes> {
+  const { client, warnings, reservation } = call;
+  const inputs = await hashInputs(request);
+  const { draft, tables } = await toBatchDraft(call, request);
 
-  const { warnings, tables } = released === undefined ? await readNotes(client, saved) : (loaded ?? released);
-  for (const warning of warnings) warn(warning);
-  if (current === "changed") warn(describeChange(saved, job));
-
-  const session = await repeatSession(
-    client,
-    saved,
-    { draft: loaded?.draft ?? job, pkg: loaded?.draft.package },
-    options,
-  );
-  return withPlainJson({ ...(await finishJob(session, options)), warnings: call.warnings, tables });
+  const isUnchanged = inputs === (await hashInputs(request));
+  const callHash = isUnchanged ? hashBatchCall(client, inputs, draft.tasks) : undefined;
+  const batch = await runBatchDraft(client, { ...draft, reservation, callHash }, options);
+  return withPlainJson({ ...decodeResults(batch), warnings, tables });
 }
 
-/** Loads a paid run's call again, so that its result can be recomputed without the relays. No failure stops the run. */
-async function reload(call: Call, request: Job, saved: RunState): Promise<Reloaded | "changed" | "unavailable"> {
-  const warnings: string[] = [];
-  try {
-    const { draft: given, tables } = await toJobDraft({ ...call, warn: (text) => warnings.push(text) }, request, "run");
-    const draft = await toPackagedDraft(call, given);
-
-    const isSame = draft !== undefined && (await hasPackage(call.client, saved, draft));
-    return isSame ? { draft, warnings, tables } : "changed";
-  } catch (error) {
-    call.signal?.throwIfAborted();
-    return error instanceof FatalError && !error.code.startsWith("ORIGIN_") ? "changed" : "unavailable";
-  }
-}
-
-function describeChange(saved: RunState, { id }: JobCall): string {
-  return (
-    `Job ${getFirstJob(saved)} was paid for when this call's program or data was read differently, as by an earlier ` +
-    "release. You get that job's result, which may be one of the corrected results on the upgrade page. " +
-    `To pay for a new job, ${id === undefined ? "repeat the call once this one has finished" : "use a new id"}.`
-  );
+function toNotes(pkg: LoadedProgram): Notes {
+  return { warnings: pkg.notes ?? [], tables: describeTables(pkg) };
 }

@@ -14,7 +14,7 @@ import { getRunDefaults } from "./jobs.ts";
 import { runIdSchema, runOptionsSchema } from "./request-schema.ts";
 import { readNotes } from "./run-notes.ts";
 
-/** The calls of a connection that take the `id` of a `runJob`. A run exists once its request is published. */
+/** The calls of a connection that take the `id` of a `runJob`. A run exists from the moment of that call. */
 export type RunCalls = {
   /** Says where a run stands, without continuing it. Undefined if there's none with this `id`. */
   getRun(id: string, options?: Pick<RunOptions, "signal">): Promise<RunStatus | undefined>;
@@ -22,17 +22,19 @@ export type RunCalls = {
    * Continues a run without its program and data, and returns what `runJob` does, also after it has finished. It pays
    * for an unpaid request, and waits while another call has the run.
    *
-   * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`, `JOB_CANCELED`, `REQUEST_EXPIRED`; what `runJob` throws.
+   * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`, `JOB_CANCELED`, `REQUEST_EXPIRED`, `RESULT_EXPIRED`; what
+   *   `runJob` throws.
    */
   resumeRun(id: string, options?: RunOptions): Promise<RunOutput & WithWarnings & WithTables>;
   /**
-   * Cancels a run's unpaid request. If nothing was paid, its `id` is then free again.
+   * Cancels a run that hasn't paid, or a batch that hasn't begun. Its call ends with `JOB_CANCELED`, and its `id` is
+   * free again. If no job was requested yet, `jobId` is the zero hash.
    *
    * @throws FatalError `RUN_UNKNOWN`, `RUN_ERASED`; what `cancelJob` throws.
    */
   cancelRun(id: string, options?: Pick<RunOptions, "signal">): Promise<CanceledRequest>;
   /**
-   * Deletes a run with the keys of its jobs, and cancels its unpaid request. Its `id` never pays again.
+   * Deletes a run with its result and the keys of its jobs, and cancels its unpaid request. Its `id` never pays again.
    *
    * @throws FatalError `RUN_UNKNOWN`; RetryableError `RUN_LOCKED`, `JOB_NOT_SETTLED`
    */
@@ -60,9 +62,9 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
       await context.market.refresh?.(options.signal);
 
       const client = getClient();
-      const { saved, unlock } = await claim(client, getRunKey(client, id), options.signal);
+      const claimed = await claim(client, getRunKey(client, id), options.signal);
       try {
-        const run = requireRun(saved);
+        const run = await requireRun(client, claimed);
         await requirePayable(client, run, options.signal);
 
         const notes = await readNotes(client, run);
@@ -71,7 +73,7 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
         const output = await finishJob(await resumeSession(client, run, {}, options), options);
         return withPlainJson({ ...output, ...notes });
       } finally {
-        await unlock();
+        await claimed.unlock();
       }
     },
   };

@@ -1,5 +1,6 @@
 import { isQuorateError, readProgramResult } from "@quorate/core";
 import { withPlainJson } from "../internal/with-plain-json.ts";
+import { saveResult } from "../requester/results/saved-result.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { drive } from "./engine/drive.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
@@ -7,6 +8,7 @@ import { toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getDishonest, getSpent, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { hasLocalResult, isNew, type JobSession } from "./job-session.ts";
+import { ID_PREFIX } from "./storage/run-index.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 
 /** Takes a job's run to its end. */
@@ -24,7 +26,11 @@ export async function finishJob(session: JobSession, { onResult }: RunOptions): 
   if (problem?.isFinal || isQuorateError(problem?.error, "JOB_CANCELED")) await finish();
   if (problem !== undefined) throw problem.error;
 
-  const output = toOutput(state, session.collected.get(0)?.result as CheckedResult);
+  const result = session.collected.get(0)?.result as CheckedResult;
+  const output = toOutput(state, result);
+  // Only a run with an `id` can be asked for again, and erased.
+  if (state.key.startsWith(ID_PREFIX)) await saveResult(context, output.jobId, result);
+
   await onResult?.(withPlainJson(output));
   await finish();
   return withPlainJson({ ...output, run: toRun(state) });

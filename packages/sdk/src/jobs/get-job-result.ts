@@ -1,15 +1,27 @@
-import { blocksOf, isQuorateError, RetryableError, sealAad, sealTo, systemClock, unixSeconds } from "@quorate/core";
+import {
+  blocksOf,
+  FatalError,
+  isQuorateError,
+  RetryableError,
+  sealAad,
+  sealTo,
+  systemClock,
+  unixSeconds,
+} from "@quorate/core";
 import { signEnvelope } from "@quorate/wire";
 import type { Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getMarketDomain } from "../client/market-client.ts";
 import { explain } from "../requester/context.ts";
 import type { JobResult } from "../requester/results/deliveries.ts";
+import { MAX_SAVED_RESULT_BYTES } from "../requester/results/saved-result.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
 import type { JobView } from "../requester/tracking/job-view.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import type { WatchJobOptions } from "../requester/tracking/watch-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
+import { fetchWholePackage } from "./local-run.ts";
+import { findRun } from "./storage/run-record.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verify-job.ts";
 
@@ -28,11 +40,14 @@ const UNDELIVERED = ["RESULT_NOT_DELIVERED", "RESULT_MISMATCH", "RELAYS_UNREACHA
 
 const DELIVERY_LIFETIME_S = 7 * 86_400;
 
+/** How long relays keep a package by default. Providers have dropped its result long before. */
+const PACKAGE_LIFETIME_MS = 30 * 86_400_000;
+
 /**
  * Gets the result of a settled job. A local result that matches the settled hash is returned at once. If no provider
  * delivers, the result is recomputed here.
  *
- * @throws What `requester.fetchResult` throws.
+ * @throws FatalError `RESULT_EXPIRED`; what `requester.fetchResult` throws.
  */
 export async function getJobResult(
   client: JobClient,
@@ -55,6 +70,10 @@ export async function getJobResult(
   } catch (error) {
     if (!isUndelivered(error)) throw error;
 
+    const needsPackage = local.package === undefined && local.result?.kind !== "ok";
+    if (needsPackage && isQuorateError(error, "RESULT_NOT_DELIVERED"))
+      local.package = await fetchUnlessExpired(client, record, options);
+
     onEvent?.({ type: "localRun", purpose: "recover" });
     const view = await waitForSettlement(client, jobId, { signal });
     const { outcome } = await verifyJob(client, view, { signal, onEvent, local, run: true });
@@ -73,6 +92,41 @@ export async function getJobResult(
     const from = record.request.requester;
     return { outcome: "ok", bytes, resultHash, from, confirmed: true, verified: true, recomputed: true };
   }
+}
+
+/** Fetches the package of a result that no provider is still expected to deliver. If that is gone too, retries end. */
+async function fetchUnlessExpired(
+  client: JobClient,
+  { jobId, createdAt }: JobRecord,
+  { signal, deliveryTimeoutMs, redelivery = true }: GetJobResultOptions,
+): Promise<LocalState["package"]> {
+  const { runStore, clock = systemClock } = client;
+  const isOld = clock.now() - createdAt > PACKAGE_LIFETIME_MS;
+  const hasWaited = redelivery && deliveryTimeoutMs === undefined;
+  const isOver = isOld || (hasWaited && (await findRun(runStore, jobId))?.finishedAt !== undefined);
+  if (!isOver) return undefined;
+
+  try {
+    return await fetchWholePackage(client, jobId, signal);
+  } catch (error) {
+    signal?.throwIfAborted();
+    // This code means that every relay has answered. A silent one may still have both.
+    const cause = isQuorateError(error, "PACKAGE_NOT_ON_RELAYS") ? error.cause : error;
+    if (isQuorateError(cause, "BLOCK_NOT_FOUND")) throw resultExpired(jobId);
+    return undefined;
+  }
+}
+
+function resultExpired(jobId: Hex): FatalError {
+  return new FatalError(
+    "RESULT_EXPIRED",
+    `Your relays no longer have the result of job ${jobId}, or its program and data. Nothing more was paid. ` +
+      "If you gave it an id, repeat its runJob with the same id, program and data, which recomputes the result " +
+      "for free. Otherwise, or if that fails too, pay for a new job. " +
+      `There's no copy here: results are saved up to ${MAX_SAVED_RESULT_BYTES / 2 ** 20} MiB, for runs with an id, ` +
+      "and earlier releases saved none.",
+    { details: { jobId } },
+  );
 }
 
 /** Whether an error means that a job has a result, which hasn't arrived. */

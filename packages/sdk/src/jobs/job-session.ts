@@ -9,7 +9,7 @@ import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { createSession, type Session, type Work } from "./engine/session.ts";
-import { type Attempt, getCurrent, type RunState } from "./engine/state.ts";
+import { type Attempt, getCurrent, type Reservation, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { fetchWholePackage, runLocally } from "./local-run.ts";
 import { RUN_PREFIX } from "./storage/run-index.ts";
@@ -28,6 +28,7 @@ export type Job = {
   /** Only needed while it has no request. */
   readonly prepared?: PreparedPackage;
   readonly notes?: JobRecord["notes"];
+  readonly reservation?: Reservation | undefined;
 };
 
 /** Sets up the engine for a job. Its local run checks every panel, so no sample is drawn. */
@@ -39,6 +40,7 @@ export function createJobSession(client: JobClient, job: Job, call: RunOptions):
       const prepared = first ? await prepareAgain(client, first.jobId, local, call) : (job.prepared as PreparedPackage);
       return { prepared, label, local, notes: first ? undefined : job.notes };
     },
+    reservation: job.reservation,
     getLocal: async () => local,
     read: (_part, _attempt, fetch) => fetch(),
   };

@@ -1,28 +1,28 @@
 // Reads, cancels and erases the run of a job by its idempotency key.
-import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core";
-import type { Hex } from "viem";
+import { FatalError, isQuorateError, RetryableError, systemClock } from "@quorate/core";
+import { type Hex, zeroHash } from "viem";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
+import { getResultKey } from "../requester/results/saved-result.ts";
 import { endCanceledRun } from "./cancel-job.ts";
 import type { JobClient } from "./client.ts";
-import { requireLock } from "./engine/claim.ts";
-import { getRunKey } from "./engine/identity.ts";
+import { type Claim, requireLock } from "./engine/claim.ts";
+import { getBatchKey, getRunKey } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
 import { loadState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getSpent, type RunState } from "./engine/state.ts";
+import { cancelReservation, eraseReservation, readReservation, runCanceled } from "./reservation.ts";
 import { getRuntime } from "./runtime.ts";
 import { unindexJob } from "./storage/run-index.ts";
 import { parseTombstone, saveTombstone } from "./storage/tombstone.ts";
 import type { Run } from "./types.ts";
-
-const POLL_MS = 50;
 
 /** Where a run stands. */
 export type RunStatus = {
   readonly id: string;
   /** `running` lasts from the first payment until a call has collected the result, or found that there is none. */
   readonly status: "unpaid" | "running" | "finished" | "failed" | "canceled" | "erased";
-  /** Its latest job. An erased run has no `jobId`, `cost` or `run`. */
+  /** Its latest job. A run that is erased, or has yet to request a job, has no `jobId`, `cost` or `run`. */
   readonly jobId?: Hex;
   /** What its settled jobs cost, as far as a call has followed them. In base units, without gas. */
   readonly cost?: bigint;
@@ -32,8 +32,10 @@ export type RunStatus = {
 /** See `RunCalls.getRun`. */
 export async function getRun(client: JobClient, id: string, signal?: AbortSignal): Promise<RunStatus | undefined> {
   try {
-    const state = await loadState(client.runStore, getRunKey(client, id));
-    if (state === undefined) return undefined;
+    const key = getRunKey(client, id);
+    const reserved = await readReservation(client.runStore, key);
+    const state = await loadState(client.runStore, key);
+    if (state === undefined) return reserved && { id, status: reserved };
 
     const status = await readStatus(client, state, signal);
     return withPlainJson({ id, status, jobId: getLatest(state).jobId, cost: getSpent(state), run: toRun(state) });
@@ -45,21 +47,37 @@ export async function getRun(client: JobClient, id: string, signal?: AbortSignal
 
 /** See `RunCalls.cancelRun`. */
 export async function cancelRun(client: JobClient, id: string, signal?: AbortSignal): Promise<CanceledRequest> {
-  const key = getRunKey(client, id);
-  const { jobId } = getLatest(requireRun(await loadState(client.runStore, key)));
-  const wasCanceled = (await client.keyStore.get(jobId))?.canceledAt !== undefined;
+  const { runStore, clock = systemClock } = client;
+  const key = await findKeyToCancel(client, id);
+  signal?.throwIfAborted();
+  await cancelReservation(runStore, key);
+
+  const state = await loadState(runStore, key);
+  if (state === undefined) return { jobId: zeroHash, canceledAt: clock.now(), providersNotified: true };
+  if (state.split !== undefined) {
+    throw new FatalError(
+      "RUN_UNKNOWN",
+      "This id belongs to a batch that has begun, and may have paid for jobs. To stop it, abort its call's signal.",
+    );
+  }
+
+  const { jobId } = getLatest(state);
   const canceled = await getRuntime(client).opener.cancel(jobId, signal);
-
-  // A repeated call may be about to replace a request that was canceled before. Then it's the next one that counts.
-  const checkReplaced = async (): Promise<boolean | undefined> => {
-    const unlock = await client.runStore.lock(key);
-    const latest = getLatest(requireRun(await loadState(client.runStore, key).finally(unlock)));
-    if (latest.jobId !== jobId) return true;
-    return wasCanceled && unlock === undefined ? undefined : false;
-  };
-  if (await waitForLock(checkReplaced, POLL_MS, signal)) return await cancelRun(client, id, signal);
-
   await endCanceledRun(client, key, jobId);
+  return canceled;
+}
+
+/** A job and a batch can have the same `id`. The job comes first, unless it was canceled before it was requested. */
+async function findKeyToCancel(client: JobClient, id: string): Promise<string> {
+  let canceled: string | undefined;
+
+  for (const key of [getRunKey(client, id), getBatchKey(client, { id })]) {
+    const reserved = await readReservation(client.runStore, key);
+    if (reserved === "unpaid" || (await loadState(client.runStore, key)) !== undefined) return key;
+    if (reserved === "canceled") canceled ??= key;
+  }
+
+  if (canceled === undefined) throw runUnknown();
   return canceled;
 }
 
@@ -77,21 +95,27 @@ export async function eraseRun(client: JobClient, id: string, signal?: AbortSign
 
     for (const jobId of jobs) {
       await keyStore.delete(jobId);
+      await runStore.delete(getResultKey(jobId));
       await unindexJob(runStore, jobId);
     }
+    await eraseReservation(runStore, key);
     await saveTombstone(runStore, key, { jobs: [] });
   } finally {
     await unlock();
   }
 }
 
-/** @throws FatalError `RUN_UNKNOWN` */
-export function requireRun(state: RunState | undefined): RunState {
-  if (state !== undefined) return state;
-  throw new FatalError(
+/** @throws FatalError `RUN_UNKNOWN`, `JOB_CANCELED` */
+export async function requireRun({ runStore }: JobClient, { key, saved }: Claim): Promise<RunState> {
+  if (saved !== undefined) return saved;
+  throw (await readReservation(runStore, key)) === "canceled" ? runCanceled() : runUnknown();
+}
+
+function runUnknown(): FatalError {
+  return new FatalError(
     "RUN_UNKNOWN",
-    "No job was requested with this id, by this account and in this store. Check the id. " +
-      "A runJob that hasn't published its request yet isn't found, and neither is a batch or a series.",
+    "No job was requested with this id, by this account and in this store. " +
+      "Check the id, or repeat the runJob that stopped before its request. A batch or a series has to be repeated too.",
   );
 }
 
@@ -116,9 +140,13 @@ export async function requirePayable(client: JobClient, run: RunState, signal: A
 /** Makes sure that a run has nothing in escrow and can't pay anymore, and returns all its jobs. */
 async function endRun(client: JobClient, key: string, signal: AbortSignal | undefined): Promise<Hex[]> {
   const runtime = getRuntime(client);
-  const state = requireRun(await loadState(client.runStore, key));
-  const { jobId } = getLatest(state);
+  const state = await loadState(client.runStore, key);
+  if (state === undefined) {
+    if ((await readReservation(client.runStore, key)) === undefined) throw runUnknown();
+    return [];
+  }
 
+  const { jobId } = getLatest(state);
   const payment = await readPartStatus(runtime, state, 0, signal);
   if (payment?.isUnpaid === false && payment.stage !== "settled") {
     throw new RetryableError(

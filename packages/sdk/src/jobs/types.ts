@@ -176,6 +176,8 @@ export type RunOutput = {
   /** Providers of any of its jobs that revealed something other than the local run's result. */
   readonly dishonest: readonly Address[];
   readonly run: Run;
+  /** Says so if it was paid for when its program or data was read differently, as by an earlier release. */
+  readonly warnings?: readonly string[];
 };
 
 /** Callbacks and timeouts of a run. */

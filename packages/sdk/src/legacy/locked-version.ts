@@ -27,8 +27,26 @@ export async function findLockedPackage(
   return previous && (await isLockedAs(client, previous, { name, label })) ? previous : undefined;
 }
 
+/**
+ * Finds a draw that a release locked with another copy of the list. Today's copy would be refused under its name, and
+ * be drawn again without one.
+ */
+export async function findLockedCopy(
+  client: MarketClient,
+  current: Package,
+  earlier: readonly Package[],
+  draw: Pick<DrawSeedParameters, "name" | "label">,
+): Promise<Package | undefined> {
+  const others = new Map(earlier.map((pkg) => [toFixedDraw(pkg, []).list, pkg]));
+  others.delete(toFixedDraw(current, []).list);
+
+  for (const pkg of others.values())
+    if ((await isLockedAs(client, pkg, draw)) || (await findLockedPackage(client, pkg, draw))) return pkg;
+  return undefined;
+}
+
 /** Whether the account locked a draw with this list and program. */
-export async function isLockedAs(
+async function isLockedAs(
   client: MarketClient,
   pkg: Package,
   { name, label }: Pick<DrawSeedParameters, "name" | "label">,

@@ -1,7 +1,7 @@
 // Saved runs hold these hashes. Never change the hash of a source that was valid before.
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { MAX_PACKAGE_BYTES } from "@quorate/core";
+import { MAX_PACKAGE_BYTES, type Package } from "@quorate/core";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashJson } from "../jobs/engine/identity.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";
@@ -70,7 +70,12 @@ function listPaths(source: ProgramSource, ready: Program | undefined): string[] 
   ];
 }
 
-function hashContent(content: string | Uint8Array): string {
+/** Shows whether a package was modified. This hash isn't saved. */
+export function hashPackage({ manifest, files }: Package): string {
+  return hashJson([manifest, mapValues(Object.fromEntries(files), hashContent)]);
+}
+
+export function hashContent(content: string | Uint8Array): string {
   return createHash("sha256").update(content).digest("hex");
 }
 

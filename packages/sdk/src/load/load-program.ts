@@ -1,77 +1,43 @@
-import { statSync } from "node:fs";
-import { FatalError } from "@quorate/core";
-import { findProgram } from "@quorate/programs";
-import { addOrigins, requireUnchanged } from "./add-origins.ts";
-import { loadCustom } from "./load-custom.ts";
-import { requireInMemory } from "./require-in-memory.ts";
-import { SOURCE_SPELLING } from "./spelling.ts";
-import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
+import type { Package } from "@quorate/core";
+import { carryIdentities } from "../jobs/to-draft.ts";
+import { loadReleasedPackages } from "../legacy/released-packages.ts";
+import { hashContent, hashPackage, hashSource } from "./hash-source.ts";
+import { loadProgramAs } from "./load-source.ts";
+import { recordAnswers } from "./record-answers.ts";
+import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
 /**
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
  * interpreter and the limits, and checks a ready program's settings and table. For `holder-rewards`, it also asks the
  * endpoints that `origins` came from for the token's balances. It only runs a program to see how it spells a file name
- * with spaces.
+ * with spaces, or if a script's header isn't met and it has a call that pandas 3 or numpy 2 removed.
+ *
+ * Pass the program on as it is, or as a shallow copy. `runJob` and `runBatch` then find its run by its source, even
+ * if another release made another package of that.
  *
  * @throws FatalError `USAGE_PROGRAM`, `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `TABLE_UNREADABLE`,
  *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
-  return await loadProgramAs(source, options);
-}
+  const sourceHash = await hashSource(source, options);
+  // A file can change at any time, and mustn't get the run of its other content.
+  const isSameSource = async (): Promise<boolean> =>
+    sourceHash !== undefined && sourceHash === (await hashSource(source, options));
 
-/** {@link loadProgram}, as this release or an earlier one does it. */
-export async function loadProgramAs(
-  source: ProgramSource,
-  options: LoadOptions & Pick<LoadContext, "released">,
-): Promise<LoadedProgram> {
-  const { origins = [], spelling = SOURCE_SPELLING } = options;
-  const pkg = await loadSource(addOrigins(source, origins), { ...options, spelling });
-  requireUnchanged(pkg, origins);
+  const { prompts, answers, answered } = recordAnswers(options);
+  const { superseded, ...pkg } = await loadProgramAs(source, { ...options, ...prompts });
+
+  const inputs = JSON.stringify([sourceHash, answers, (options.origins ?? []).map(({ origin }) => origin)]);
+  const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;
+
+  const loadEarlier = async (): Promise<readonly Package[]> => {
+    const released = await loadReleasedPackages(source, options, answers.length > 0 ? answered : undefined);
+    const isValid = inputsHash !== undefined && (await isSameSource());
+    // 0.5.0 only made another package of a script whose package of today crashes on that release's interpreter.
+    return [...(superseded === undefined ? [] : [{ ...superseded, isSuperseded: true }]), ...(isValid ? released : [])];
+  };
+
+  const packageHash = hashPackage(pkg);
+  carryIdentities(pkg, { inputsHash, loadEarlier, isUnmodified: (other) => hashPackage(other) === packageHash });
   return pkg;
-}
-
-async function loadSource(source: ProgramSource, options: LoadContext): Promise<LoadedProgram> {
-  const { program, settings, table = {}, localFiles = true } = source;
-  const { spelling } = options;
-  const ready = await (options.findProgram ?? findProgram)(program);
-  if (!localFiles) requireInMemory(source, ready);
-
-  const isFile =
-    Object.hasOwn(source.files ?? {}, program) ||
-    (localFiles && statSync(program, { throwIfNoEntry: false })?.isFile() === true);
-  if (ready !== undefined && !isFile) {
-    // The table readers take longer to load than a short script takes to run.
-    const { loadReady } = await import("./load-ready.ts");
-    return await loadReady(ready, source, options);
-  }
-
-  if (ready !== undefined && source.runtime === undefined) {
-    throw new FatalError(
-      "USAGE_PROGRAM",
-      `${program} is a file here, and also a ready program. ` +
-        `Write ./${program} for the file, or ${ready.name}@${ready.version} for the program.`,
-    );
-  }
-
-  const columnsOption = (["columns", "where", "mapping"] as const).find((name) => table[name] !== undefined);
-  const foreign = settings === undefined ? columnsOption : "settings";
-  if (foreign !== undefined) {
-    throw new FatalError(
-      "USAGE_PROGRAM",
-      `${spelling.option(foreign)} is for ready programs. ` +
-        `Give ${program} its arguments with ${spelling.option("args")}.`,
-    );
-  }
-
-  if (!isFile && /^[a-z][a-z0-9-]*(@[\d.]*)?$/.test(program)) {
-    const advice =
-      options.findProgram === undefined ? "" : `. If somebody published it: quorate program add ${program}`;
-    throw new FatalError(
-      "USAGE_PROGRAM",
-      `There is no file ${program}, and you have no program of that name. See: quorate program list${advice}`,
-    );
-  }
-
-  return await loadCustom(source, options);
 }

@@ -115,5 +115,7 @@ export type ReleasedLoader = {
 /** What the steps of a load share. */
 export type LoadContext = LoadOptions & {
   readonly spelling: OptionSpelling;
+  /** Leaves a move to another Python to the job's preview, so that a run's identity doesn't depend on it. */
+  readonly keepsInterpreter?: boolean | undefined;
   readonly released?: ReleasedLoader | undefined;
 };

@@ -4,6 +4,7 @@ import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import type { Network } from "../client/network.ts";
+import type { RunStore } from "../internal/storage/run-store.ts";
 import type { PackageMaker } from "../programs/make-package.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
@@ -35,6 +36,8 @@ export type RequesterContext = {
   readonly domain: MarketDomain;
   readonly relays: RelayClient;
   readonly keyStore: RequesterKeyStore;
+  /** A job client's, which may have saved results. */
+  readonly runStore?: RunStore | undefined;
   readonly policy: TrustPolicy;
   readonly history: TrustedHistory;
   readonly roster?: Pick<Network, "foundingProviders" | "members"> | undefined;

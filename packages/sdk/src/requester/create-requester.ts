@@ -141,7 +141,9 @@ export type Requester = {
 };
 
 /** Builds a requester's context, with defaults filled in. */
-export function createRequesterContext(options: RequesterOptions): RequesterContext {
+export function createRequesterContext(
+  options: RequesterOptions & Pick<RequesterContext, "runStore">,
+): RequesterContext {
   const { client } = options;
   const preset = chainOf(client.chainId);
   const { pollIntervalMs = preset ? getPollIntervalMs(preset) : 1_000 } = options;
@@ -164,6 +166,7 @@ export function createRequesterContext(options: RequesterOptions): RequesterCont
     domain: getMarketDomain(client),
     relays: options.relays,
     keyStore: options.keyStore,
+    runStore: options.runStore,
     policy: options.trustPolicy,
     history: options.history ?? new Map(),
     roster: options.roster,

@@ -80,7 +80,7 @@ const sentences: readonly Sentence[] = [
     codes: /^(RESULT_NOT_DELIVERED|RESULT_MISMATCH)$/,
     text: "The agreed result hasn't arrived from any provider yet. Look again, or ask them to send it again.",
   },
-  { codes: /^PACKAGE_NOT_ON_RELAYS$/, text: "The relays no longer have this job's program and data." },
+  { codes: /^(PACKAGE_NOT_ON_RELAYS|RESULT_EXPIRED)$/, text: "The relays no longer have this job's program and data." },
   { codes: /^PACKAGE_TOO_LARGE$/, text: "Your program and data are too large for one job. Send less." },
   {
     codes: /^(CLOCK_WRONG|MESSAGE_FROM_FUTURE)$/,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { getIdentities } from "@quorate/sdk/internal/node";
 import { loadProgram } from "@quorate/sdk/node";
 import type { Tasks } from "@quorate/sdk/tasks";
-import { type Inputs, loadAndTrack } from "../../package/track-inputs.ts";
 import { identifyWork } from "./identify-work.ts";
 
 async function toCommand({ loadsAs = "print(1)", inputsHash = "same", task = "Ada", suffix = "" }) {
@@ -27,8 +27,8 @@ test("a batch that a release began keeps its interpreter, although its script's 
   const older = await loadProgram({ ...source, runtime: "python-3.11" });
   const begun = await identifyWork({ ...command, pkg: older, inputs: {} }, undefined, assert.fail);
 
-  const inputs: Inputs = {};
-  const pkg = await loadAndTrack(source, {}, (found) => Object.assign(inputs, found));
+  const pkg = await loadProgram(source);
+  const inputs = getIdentities(pkg) ?? assert.fail();
   assert.equal(pkg.manifest.program, "python-3.13.5.wasm");
 
   const resumed = await identifyWork({ ...command, pkg, inputs }, begun, () => {});

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import { encodePackage, type Package } from "@quorate/core";
-import { CHANGED_READING } from "@quorate/sdk/internal/node";
+import { CHANGED_READING, type getIdentities, getKeptPackage, matchRuns } from "@quorate/sdk/internal/node";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { toLegacyHashInput, toLegacyPackage } from "../../legacy/legacy-package.ts";
-import type { Inputs } from "../../package/track-inputs.ts";
 import type { MapState } from "./map-folder.ts";
 
 type Identity = Pick<MapState, "work" | "call">;
@@ -11,7 +10,7 @@ type Identity = Pick<MapState, "work" | "call">;
 type Command = {
   readonly pkg: Package;
   readonly work: Tasks;
-  readonly inputs: Inputs;
+  readonly inputs: Partial<NonNullable<ReturnType<typeof getIdentities>>>;
   /** Tells a retry from the batch before it. */
   readonly suffix: string;
 };
@@ -23,21 +22,26 @@ type Command = {
  */
 export async function identifyWork(
   { pkg, work, inputs, suffix }: Command,
-  saved: Identity | undefined,
+  saved: (Identity & Pick<MapState, "interpreter">) | undefined,
   warn: (message: string) => void,
 ): Promise<Identity & { readonly released?: Package }> {
   const call = inputs.inputsHash && hashWithTasks(inputs.inputsHash, work) + suffix;
-  const own = hashWork(pkg, work) + suffix;
-  if (saved === undefined || saved.work === own) return { work: own, call };
+  const identify = (each: Package): string => hashWork(each, work) + suffix;
+  if (saved === undefined) return { work: identify(pkg), call };
 
-  const isSameCall = call !== undefined && call === saved.call;
-  const candidates = saved.call === undefined || isSameCall ? await inputs.loadReleased?.() : undefined;
-  const released = candidates?.find((each) => hashWork(each.pkg, work) + suffix === saved.work)?.pkg;
-  if (!isSameCall && released === undefined) return { work: own, call };
+  const batch = { key: saved.work, callHash: saved.call, interpreter: saved.interpreter };
+  const identities = { callHash: call, package: pkg, loadEarlier: inputs.loadEarlier };
+  const { value: match } = await matchRuns(identities, {
+    findByCall: async (hash) => (hash === saved.call ? [batch] : []),
+    findByPackage: async (each) => (identify(each) === saved.work ? [batch] : []),
+    hasUnhashed: async () => saved.call === undefined,
+  }).next();
+  // A folder pins its ready program's version, so another one is the user's choice.
+  if (match === undefined || match.isPreviousVersion) return { work: identify(pkg), call };
 
-  warn(CHANGED_READING);
-  const hasOtherInterpreter = released !== undefined && released.manifest.program !== pkg.manifest.program;
-  return { work: saved.work, call, ...(hasOtherInterpreter && { released }) };
+  if (match.isChanged) warn(CHANGED_READING);
+  const released = getKeptPackage(match, pkg);
+  return { work: saved.work, call, ...(released && { released }) };
 }
 
 /** Hashes the program, data and tasks, to recognize the same run later. */

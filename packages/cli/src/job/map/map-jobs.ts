@@ -7,7 +7,7 @@ import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
 import {
   describeInterpreterChange,
-  getNewerInterpreter,
+  getInterpreterToSave,
   isSameLimits,
   MAX_LABEL,
   type RunPlan,
@@ -188,7 +188,7 @@ function startBatch(context: Context, map: MapRun, request: Request, save: (stat
         ...identity,
         pricing: { price: String(plan.options.priceCeiling), isCapped },
         limits: isSameLimits(limits, pkg.manifest.limits) ? undefined : limits,
-        interpreter: getNewerInterpreter(plan.pkg),
+        interpreter: getInterpreterToSave(pkg, plan.pkg),
         perJob: plan.perJob as number,
         jobs: new Map(),
         only: isRetry ? wanted : undefined,

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
+import { getIdentities } from "@quorate/sdk/internal/node";
 import type { BatchOutput } from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
 import { describeGuessedLines } from "@quorate/tables";
@@ -10,10 +11,9 @@ import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { withoutTableOptions } from "../../input/table-options.ts";
 import { createAsk, reportTables } from "../../input/table-prompts.ts";
 import { parsePercent } from "../../input/units.ts";
-import { loadWithInputs } from "../../package/confirm-mapping.ts";
+import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import { getPackageWarnings } from "../../package/package-options.ts";
 import { findProject } from "../../package/project.ts";
-import type { Inputs } from "../../package/track-inputs.ts";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { lockFolder } from "../../state/locks.ts";
 import { fetchData } from "../request/origins.ts";
@@ -26,6 +26,7 @@ import { describeChecks, explainProblem } from "./map-events.ts";
 import {
   deleteTaskResults,
   type MapState,
+  readInterpreter,
   readMap,
   readProgramId,
   readTaskResults,
@@ -48,7 +49,7 @@ const MAX_WALL_TIME_S = 600;
  */
 export async function mapProgram(context: Context, program: string, typed: MapOptions): Promise<void> {
   const options = findFiles(typed);
-  const { work, pkg: loaded, programId, inputs } = await loadWork(context, program, options);
+  const { work, pkg: loaded, programId } = await loadWork(context, program, options);
   const token = await chooseToken(context, options.token);
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
@@ -62,9 +63,10 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     const { chainId, market } = context.network().network;
     // Fewer tasks per job get more time each, so that counts as a new attempt even with the same program.
     const suffix = isRetry ? `/${options.perJob ?? ""}` : "";
+    const saved = readWorkHashes(folder);
     const { released, ...hashes } = await identifyWork(
-      { pkg: loaded, work, inputs, suffix },
-      readWorkHashes(folder),
+      { pkg: loaded, work, inputs: getIdentities(loaded) ?? {}, suffix },
+      saved && { ...saved, interpreter: readInterpreter(folder) },
       (text) => context.output.warn(text),
     );
     const pkg = { ...loaded, ...released };
@@ -81,7 +83,7 @@ async function loadWork(
   context: Context,
   program: string,
   options: MapOptions,
-): Promise<Pick<MapCommand, "work" | "pkg"> & { readonly programId: string; readonly inputs: Inputs }> {
+): Promise<Pick<MapCommand, "work" | "pkg"> & { readonly programId: string }> {
   const { output } = context;
   const ask = createAsk(context, options);
   const read = (header = options.header) =>
@@ -107,9 +109,9 @@ async function loadWork(
   const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
   const origins = await fetchData(context, options, "job map");
   const given = { ...timed, origins, ...(setsArguments && { arg: work.args }) };
-  const { pkg, inputs } = await loadWithInputs(context, pinned, given, false, work.tasks);
+  const pkg = await loadAndConfirm(context, pinned, given, false, { tasks: work.tasks, isPaying: true });
   for (const text of [...checkTaskTables(pkg, work.tasks, options), ...getPackageWarnings(pkg)]) output.warn(text);
-  return { work, pkg, programId, inputs };
+  return { work, pkg, programId };
 }
 
 /**

@@ -4,11 +4,11 @@ import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { identifyProgram } from "@quorate/sdk/certificates";
 import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
 import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
-import { findRunWarnings } from "@quorate/sdk/internal/node";
+import { findRunWarnings, getIdentities } from "@quorate/sdk/internal/node";
 import type { JobRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
-import { loadWithInputs } from "../../package/confirm-mapping.ts";
+import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import type { LoadedPackage } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import {
@@ -19,7 +19,6 @@ import {
   reportVersions,
   requireResult,
 } from "../../package/preview.ts";
-import type { Inputs } from "../../package/track-inputs.ts";
 import { requireDestination } from "../result/save-result.ts";
 import { checkDrawOptions, toDrawRequest } from "./draw.ts";
 import { fetchRunData, readRecipes } from "./origins.ts";
@@ -31,7 +30,6 @@ import { typedSeedWarnings } from "./typed-seed.ts";
 export type LoadedJob = {
   readonly program: string;
   readonly options: RequestOptions;
-  readonly inputs: Inputs;
   readonly work: LoadedWork & { readonly pkg: LoadedPackage };
 };
 
@@ -45,13 +43,13 @@ export async function loadJob(context: Context, program: string, options: Reques
   checkFlags(options);
 
   const { origins, snapshot } = (await fetchRunData(context, options)) ?? {};
-  const { pkg, inputs } = await loadWithInputs(context, program, { ...options, origins }, true);
+  const pkg = await loadAndConfirm(context, program, { ...options, origins }, true, { isPaying: true });
   if (pkg.isRehearsal) requireOriginBlocks(readRecipes(options) ?? [], "A draw");
   checkDrawOptions(pkg, options);
   for (const text of findWarnings(pkg, options)) output.warn(text);
 
   const work = { pkg, autoLimits: pkg.autoLimits, fallback: pkg.fallback, snapshot };
-  if (options.preview === true || pkg.isRehearsal) return { program, options, inputs, work };
+  if (options.preview === true || pkg.isRehearsal) return { program, options, work };
 
   reportVersions({ pkg, warning: pkg.fallback?.warning }, output);
   const seen = await checkStartup(pkg, signal);
@@ -61,7 +59,7 @@ export async function loadJob(context: Context, program: string, options: Reques
 
   // `job request` has no preview, but still compares the result of a short program.
   const result = options.preview === undefined ? await getShortResult(pkg, seen, signal) : undefined;
-  return { program, options, inputs, work: { ...work, localRun: result ?? false } };
+  return { program, options, work: { ...work, localRun: result ?? false } };
 }
 
 /** @param confirmLock - Called before a draw is locked on chain, which can't be undone. It may throw. */
@@ -75,7 +73,7 @@ export function toJobRequest(
   const { program, options, work } = job;
 
   const frontEnd: FrontEnd = {
-    ...job.inputs,
+    inputsHash: getIdentities(work.pkg)?.inputsHash,
     defaultTerms: options.defaultTerms,
     defaultLabel: getLabel(program, options),
     async load(wanted) {

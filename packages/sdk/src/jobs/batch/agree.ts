@@ -1,4 +1,4 @@
-import { FatalError } from "@quorate/core";
+import { FatalError, readDataNote } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import { resolveVia } from "../../requester/payment/resolve-via.ts";
 import { getMaxEscrow } from "../../requester/request/build-request.ts";
@@ -225,7 +225,9 @@ async function dropUnusedRequests(
 
     const isOverTotal = parameters.maxTotal !== undefined && getCommitted(state) > parameters.maxTotal;
     const changed = await findChangedTerm(status.record, { ...parameters, options }, "exact");
-    const isAsAsked = attempt.panel === "first" && changed === undefined;
+    // A batch is the same whatever its note about the data says, so the request may have another one.
+    const hasNote = readDataNote(parameters.package) !== undefined;
+    const isAsAsked = attempt.panel === "first" && changed === undefined && !hasNote;
     if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(runtime, state, part, status, signal);
   }
 }

@@ -9,9 +9,11 @@ import { drive } from "../engine/drive.ts";
 import { identifyBatch, toAlias } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
+import { saveState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
-import { getMovedPackage, getNewerInterpreter, withSavedInterpreter } from "../fallback.ts";
+import { getInterpreterToSave, getMovedPackage, withSavedInterpreter } from "../fallback.ts";
+import { withSavedBatch } from "../find/find-batch.ts";
 import { isSameLimits, withLimits } from "../fit-limits.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { prepareRun } from "../prepare/prepare-run.ts";
@@ -19,11 +21,12 @@ import { priceRun } from "../prepare/price.ts";
 import { sizeBatch } from "../prepare/size-batch.ts";
 import type { BatchDraft, RunPlan, SizedWork } from "../prepare/types.ts";
 import { resolveRunTerms } from "../pricing/prices.ts";
+import { withReservation } from "../reservation.ts";
 import { indexCall } from "../storage/run-index.ts";
+import { toDraftBatch } from "../to-draft.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
 import { requireDistinctFiles } from "./files.ts";
-import { withEarlierBatch } from "./find-batch.ts";
 import { getBatchProgress } from "./progress.ts";
 import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
 import { createBatchWork } from "./work.ts";
@@ -45,17 +48,24 @@ export async function runBatch(
   options: BatchOptions = {},
 ): Promise<BatchOutput> {
   checkJobArguments("runBatch", [parameters, BATCH_PARAMETERS], [options, BATCH_OPTIONS]);
-  return runBatchDraft(client, pickOptions(parameters, BATCH_PARAMETERS), options);
+
+  const warnings: string[] = [];
+  const draft = { ...toDraftBatch(client, parameters), warn: (text: string) => warnings.push(text) };
+  const output = await withReservation(client, { kind: "batch", id: draft.id, signal: options.signal }, (reservation) =>
+    runBatchDraft(client, { ...draft, reservation }, options),
+  );
+  return warnings.length === 0 ? output : withPlainJson({ ...output, warnings });
 }
 
-/** {@link runBatch} for a connection. */
+/** {@link runBatch} for a call that has reserved its `id`, if it has one. */
 export async function runBatchDraft(client: JobClient, given: BatchDraft, options: BatchOptions): Promise<BatchOutput> {
   requireValidSizes(given, options);
   requireDistinctFiles(given.package, given.tasks);
 
-  const draft = await withEarlierBatch(client, given);
+  const draft = await withSavedBatch(client, given);
   const identity = { ...identifyBatch(client, draft), callHash: draft.callHash };
-  const { saved, unlock } = await claim(client, identity.key, options.signal);
+  const claimed = draft.reservation === undefined ? await claim(client, identity.key, options.signal) : undefined;
+  const saved = (claimed ?? draft.reservation)?.saved;
   try {
     const { pkg, perJob, options: terms } = await planBatch(client, draft, saved, options);
     const movedPackage = saved === undefined ? getMovedPackage(draft.package, pkg) : undefined;
@@ -68,15 +78,26 @@ export async function runBatchDraft(client: JobClient, given: BatchDraft, option
 
     const parameters = { ...draft, package: { ...draft.package, ...pkg }, perJob, options: terms };
     const limits = isSameLimits(pkg.manifest.limits, draft.package.manifest.limits) ? undefined : pkg.manifest.limits;
-    const interpreter = getNewerInterpreter(pkg);
+    const interpreter = getInterpreterToSave(draft.package, pkg);
     const moved = chosen && { fingerprint: chosen.fingerprint, alias: toAlias(chosen.key) };
 
     const state = await agreeOnBatch(client, { ...identity, limits, interpreter, moved, saved }, parameters, options);
-    if (saved === undefined && draft.id === undefined) await indexCall(client.runStore, state);
+    if (saved === undefined) await beginBatch(client, state, draft);
     return await finishBatch(client, state, parameters, options);
   } finally {
-    await unlock();
+    await claimed?.unlock();
   }
+}
+
+/** Makes a new batch known to later calls. After that, `cancelRun` no longer stops it. */
+async function beginBatch({ runStore }: JobClient, state: RunState, { reservation }: BatchDraft): Promise<void> {
+  if (reservation === undefined) return await indexCall(runStore, state);
+
+  await saveState(runStore, state);
+  await reservation.requireActive().catch(async (error: unknown) => {
+    await runStore.delete(state.key);
+    throw error;
+  });
 }
 
 /** Prepares a new batch. One that has begun keeps its split, its interpreter, and the limits that were raised for it. */

@@ -116,4 +116,6 @@ export type BatchOutput = BatchProgress & {
   readonly results: readonly (TaskResult | undefined)[];
   /** The jobs that gave no results, with their errors. */
   readonly problems: readonly BatchProblem[];
+  /** Says so if it was paid for when its program or data was read differently, as by an earlier release. */
+  readonly warnings?: readonly string[];
 };

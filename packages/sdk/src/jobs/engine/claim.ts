@@ -3,10 +3,11 @@ import { bytesToHex, type Hex } from "viem";
 import type { Unlock } from "../../internal/storage/run-store.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
+import { findDifference, findJobRuns, identifyDraft, OTHER_WORK } from "../find/find-job.ts";
+import type { Identities, Match } from "../find/match-runs.ts";
+import type { JobCall, PackagedDraft } from "../prepare/types.ts";
 import { isResumable } from "../storage/open-runs.ts";
-import { ID_PREFIX } from "../storage/run-index.ts";
 import { getRunKey } from "./identity.ts";
-import { findDifference, findRunsOfPackage, identifyDraft, OTHER_WORK, type PackagedDraft } from "./match-run.ts";
 import { loadState } from "./saved-state.ts";
 import { getFirstJob, type RunState } from "./state.ts";
 
@@ -42,29 +43,56 @@ export async function claim(client: JobClient, key: string, signal: AbortSignal 
   return await waitForLock(() => tryClaim(client, key), LOCK_POLL_MS, signal);
 }
 
-/**
- * Claims the run with an idempotency key. A canceled request frees its key for other work.
- *
- * @throws FatalError `RUN_ID_REUSED`, `RUN_ERASED`
- */
-export async function claimById(
-  client: JobClient,
-  draft: PackagedDraft & { readonly id: string },
-  signal: AbortSignal | undefined,
-): Promise<Claim> {
-  const claimed = await claim(client, getRunKey(client, draft.id), signal);
-  const { saved } = claimed;
-  if (saved === undefined) return claimed;
+/** A locked run that a call may continue. */
+export type FoundRun = Match<RunState> & { readonly isPaid: boolean; readonly unlock?: Unlock };
 
-  try {
-    const jobId = getFirstJob(saved);
-    const difference = await findDifference(client, saved, draft);
-    if (difference === undefined || (await isCanceledForGood(client, jobId))) return claimed;
-    throw idReused(jobId, difference);
-  } catch (error) {
-    await claimed.unlock();
-    throw error;
+/**
+ * Claims a call's paid run, or else an unpaid one that it can replace. Without an `id`, it skips those that other calls
+ * are working on. With one, the call has the lock already.
+ */
+export async function claimJobRun(
+  client: JobClient,
+  call: JobCall & Identities,
+  signal: AbortSignal | undefined,
+): Promise<FoundRun | undefined> {
+  const unpaid: Match<RunState>[] = [];
+
+  for await (const match of findJobRuns(client, call)) {
+    if (call.id !== undefined) return { ...match, isPaid: await hasPaid(client, match.run, signal) };
+
+    const found = await claimMatch(client, match, signal);
+    if (found?.isPaid) return found;
+    await found?.unlock?.();
+
+    // A key names its package, so another package needs a new one.
+    if (!match.isChanged && !match.isPreviousVersion) unpaid.push(match);
   }
+
+  for (const match of unpaid) {
+    const found = await claimMatch(client, match, signal);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/**
+ * Takes the key for a job that matches no saved run. A canceled request frees its `id` for other work.
+ *
+ * @throws FatalError `RUN_ID_REUSED`
+ */
+export async function claimNewRun(
+  client: JobClient,
+  draft: PackagedDraft,
+): Promise<Omit<Claim, "unlock"> & Pick<FoundRun, "unlock">> {
+  if (draft.reservation === undefined) {
+    const [prefix] = identifyDraft(client, draft).keyPrefixes;
+    const key = prefix + bytesToHex(crypto.getRandomValues(new Uint8Array(8))).slice(2);
+    return { key, saved: undefined, unlock: await requireLock(client, key) };
+  }
+
+  const { key, saved } = draft.reservation;
+  if (saved === undefined || (await isCanceledForGood(client, getFirstJob(saved)))) return { key, saved };
+  throw idReused(getFirstJob(saved), await findDifference(client, saved, draft));
 }
 
 /** The first job of the run that has an idempotency key. Undefined if the key is free. */
@@ -87,51 +115,30 @@ async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean
   return status?.isUnpaid === true && status.record.canceledAt !== undefined;
 }
 
-/** Claims an unfinished run of a job that meets the terms and that nobody is working on, or else a new key. */
-export async function claimUnfinished(client: JobClient, draft: PackagedDraft): Promise<Claim> {
-  for (const { key } of await findRunsOfPackage(client, draft)) {
-    const claimed = await claimIfResumable(client, key);
-    if (claimed !== undefined) return claimed;
-  }
-
-  const [prefix] = identifyDraft(client, draft).keyPrefixes;
-  const key = prefix + bytesToHex(crypto.getRandomValues(new Uint8Array(8))).slice(2);
-  return { key, saved: undefined, unlock: await requireLock(client, key) };
-}
-
-/** A locked run that has paid. */
-export type PaidClaim = Claim & { readonly saved: RunState };
-
-/** Claims the first of these runs that has paid, or may have. It only waits for one with an idempotency key. */
-export async function claimPaid(
-  client: JobClient,
-  runs: readonly RunState[],
-  signal: AbortSignal | undefined,
-): Promise<PaidClaim | undefined> {
-  for (const run of runs) {
-    if (!(await hasPaid(client, run, signal))) continue;
-
-    const { key } = run;
-    const claimed = await (key.startsWith(ID_PREFIX) ? claim(client, key, signal) : claimIfResumable(client, key));
-    // A payment that was pending may have failed since, and the key may have gone to other work.
-    if (claimed?.saved !== undefined && getFirstJob(claimed.saved) === getFirstJob(run)) return claimed as PaidClaim;
-    await claimed?.unlock();
-  }
-  return undefined;
-}
-
 /** Whether a run has paid for a job, or has sent something that still can. */
 export async function hasPaid(client: JobClient, run: RunState, signal: AbortSignal | undefined): Promise<boolean> {
-  if (run.parts[0]?.[0]?.end !== undefined) return true;
+  const [first, second] = run.parts.flat();
+  if (first?.end !== undefined || second !== undefined) return true;
   return !(await readPaymentStatus(getRequesterContext(client), getFirstJob(run), { signal })).isUnpaid;
 }
 
-/** Its holder may have finished it since it was found. */
-async function claimIfResumable(client: JobClient, key: string): Promise<Claim | undefined> {
+/** Its holder may have finished it since it was found, or replaced its request with one on other terms. */
+async function claimMatch(
+  client: JobClient,
+  match: Match<RunState>,
+  signal: AbortSignal | undefined,
+): Promise<FoundRun | undefined> {
   const { clock = systemClock } = client;
-  const claimed = await tryClaim(client, key);
-  if (claimed?.saved !== undefined && isResumable(claimed.saved, clock.now())) return claimed;
+  const claimed = await tryClaim(client, match.run.key);
+  if (claimed === undefined) return undefined;
 
-  await claimed?.unlock();
-  return undefined;
+  const { saved: run, unlock } = claimed;
+  let found: FoundRun | undefined;
+  try {
+    const isOpen = run?.fingerprint === match.run.fingerprint && isResumable(run, clock.now());
+    if (isOpen) found = { ...match, run, unlock, isPaid: await hasPaid(client, run, signal) };
+    return found;
+  } finally {
+    if (found === undefined) await unlock();
+  }
 }

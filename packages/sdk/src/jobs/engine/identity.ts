@@ -82,14 +82,6 @@ export function identifyJob(
   };
 }
 
-/** Also finds the runs of a second identity. New runs use the first. */
-export function joinIdentities(own: JobIdentity, other: JobIdentity | undefined): JobIdentity {
-  return {
-    fingerprints: [...own.fingerprints, ...(other?.fingerprints ?? [])],
-    keyPrefixes: [...own.keyPrefixes, ...(other?.keyPrefixes ?? [])],
-  };
-}
-
 /** Whether a saved run has this identity. */
 export function hasIdentity(run: Pick<RunState, "key" | "fingerprint" | "moved">, identity: JobIdentity): boolean {
   const { fingerprints, keyPrefixes } = identity;
@@ -99,13 +91,15 @@ export function hasIdentity(run: Pick<RunState, "key" | "fingerprint" | "moved">
 
 /** A batch's terms aren't part of its identity, because its remaining jobs may need a higher price. */
 export function identifyBatch(
-  { client }: JobClient,
+  client: JobClient,
   parameters: Pick<BatchParameters, "id" | "fingerprint" | "package" | "tasks">,
 ): { readonly key: string; readonly fingerprint: string } {
-  const fingerprint = parameters.fingerprint ?? hashTasks(parameters);
-  const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };
-  const hash = hashJson([client.chainId, client.market.toLowerCase(), name]);
-  return { key: BATCH_PREFIX + hash.slice(0, 32), fingerprint };
+  const { id, fingerprint = hashTasks(parameters) } = parameters;
+  return { key: getBatchKey(client, id === undefined ? { fingerprint } : { id }), fingerprint };
+}
+
+export function getBatchKey({ client }: JobClient, name: { id: string } | { fingerprint: string }): string {
+  return BATCH_PREFIX + hashJson([client.chainId, client.market.toLowerCase(), name]).slice(0, 32);
 }
 
 /** What the index lists a run under, if a call would look for it at another key or prefix than its own. */

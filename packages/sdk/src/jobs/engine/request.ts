@@ -20,6 +20,7 @@ export async function publishPart(
   const { client, state, opener } = session;
   const { signal } = session.call;
 
+  const reservation = panel === "first" ? session.work.reservation : undefined;
   const { prepared, label, local, notes } = await session.work.prepare(part);
   const job = {
     prepared,
@@ -38,6 +39,12 @@ export async function publishPart(
 
   state.parts[part]?.push({ jobId, panel, maxCost: getMaxJobCost(options) });
   await session.save();
+
+  // A cancellation that came before this save hasn't found the job.
+  await reservation?.requireActive().catch(async (error: unknown) => {
+    await opener.cancel(jobId, undefined);
+    throw error;
+  });
 
   session.emit(part, { type: "requested", jobId, request, missingRelays });
   return jobId;

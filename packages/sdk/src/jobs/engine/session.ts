@@ -10,10 +10,12 @@ import type { RunEvent, RunOptions } from "../types.ts";
 import type { LocalState } from "../verify-job.ts";
 import type { Step, Survey } from "./plan.ts";
 import { saveState } from "./saved-state.ts";
-import type { Attempt, AttemptEnd, RunState } from "./state.ts";
+import type { Attempt, AttemptEnd, Reservation, RunState } from "./state.ts";
 
 /** What a run computes. This is all that differs between a job and a batch. */
 export type Work<Result> = {
+  /** Of a job that has yet to be requested. */
+  readonly reservation?: Reservation | undefined;
   /** The package of a new request for a part, and its local result if there is one. */
   prepare(
     part: number,

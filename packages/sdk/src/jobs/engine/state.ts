@@ -50,7 +50,7 @@ export type RunState = {
   /** Its key in the run store. */
   readonly key: string;
   readonly fingerprint: string;
-  /** Hash of what the caller passed to a connection. Releases up to 0.4.0 saved none. */
+  /** Hash of what the caller passed. Releases up to 0.4.0 saved none, and 0.5.0 only for a connection. */
   readonly callHash?: string | undefined;
   /** The file that its jobs start, if that's a newer Python than the default. */
   readonly interpreter?: string | undefined;
@@ -76,6 +76,16 @@ export type RunState = {
   replaced?: readonly Hex[] | undefined;
   /** In Unix milliseconds. */
   finishedAt?: number | undefined;
+};
+
+/** The locked key of a call with an `id`, and the run that's saved under it. */
+export type Reservation = {
+  readonly key: string;
+  readonly saved: RunState | undefined;
+  /** In Unix milliseconds. */
+  readonly calledAt: number;
+  /** @throws FatalError `JOB_CANCELED` if the `id` was canceled since the call began. */
+  requireActive(): Promise<void>;
 };
 
 /** The numbers of a part's tasks, including those that are left out. */

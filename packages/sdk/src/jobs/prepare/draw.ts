@@ -87,6 +87,7 @@ export async function lockDraw(
   if (isNew && other !== undefined) throw idReused(other);
 
   const plan = isNew ? await prepareDraw(client, job, call) : undefined;
+  if (isNew) await job.reservation?.requireActive();
   return { ...(await drawExclusively(client, drawer, parameters)), plan };
 }
 

@@ -53,6 +53,7 @@ export async function prepareRun(
   // Higher limits win no provider over, so a refusal needn't wait for the local run.
   if (opensNow) await price({ pkg, jobs: 1 });
 
+  await draft.reservation?.requireActive();
   const sized = await size();
   const terms = await price(sized);
   requireBudget(terms, sized.jobs, call);
@@ -65,6 +66,7 @@ export async function prepareRun(
     plan,
     await compareWithTrusted(client, sized.pkg, resolveRunTerms(terms).options, call),
   );
+  await draft.reservation?.requireActive();
   return plan;
 }
 

@@ -5,29 +5,42 @@ import type { PlannedJob, TermsComparison } from "../../requester/request/compar
 import type { JobOptions } from "../../requester/request/job-options.ts";
 import type { TriedTask } from "../../tasks/trial.ts";
 import type { BatchParameters } from "../batch/types.ts";
+import type { Reservation, RunState } from "../engine/state.ts";
 import type { Fallback } from "../fallback.ts";
+import type { Identities, Match } from "../find/match-runs.ts";
 import type { FitLimitsOptions, FittedRun } from "../fit-limits.ts";
 import type { RunTerms } from "../pricing/prices.ts";
 import type { RunParameters } from "../types.ts";
 
 /** Parameters before preparation. Without a price, the run gets the suggested one. */
-export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> & {
-  readonly options: PlannedJob["wishes"];
-  /** Throws if no provider is trusted. A run that is paid for needs none. */
-  readonly checkTrust?: (() => void) | undefined;
-  readonly hooks?: PrepareHooks | undefined;
-  /** The interpreter that the local run tries too. */
-  readonly fallback?: Fallback | undefined;
-  /** Hash of what the caller passed to a connection, by which the same call finds its run again. */
-  readonly callHash?: string | undefined;
-};
+export type Draft<Parameters extends RunTerms> = Omit<Parameters, "options"> &
+  Omit<Identities, "package"> & {
+    readonly options: PlannedJob["wishes"];
+    /** Throws if no provider is trusted. A run that is paid for needs none. */
+    readonly checkTrust?: (() => void) | undefined;
+    readonly hooks?: PrepareHooks | undefined;
+    /** The interpreter that the local run tries too. */
+    readonly fallback?: Fallback | undefined;
+    /** Set if the call has an `id`. */
+    readonly reservation?: Reservation | undefined;
+    /** Told if the run began with another package than its call makes today. */
+    readonly warn?: ((message: string) => void) | undefined;
+  };
 
 /** A job before preparation. With `draw`, its package is a dry run that still needs a seed. */
 export type JobDraft = Draft<RunParameters> & {
   readonly draw?: DrawDraft | undefined;
+  /** Told which paid run the call continues, or that there's none. */
+  readonly onLookup?: ((paid: Match<RunState> | undefined) => Promise<void>) | undefined;
   /** Asked after the preparation, for the first job's record. */
   readonly getNotes?: (() => string | undefined) | undefined;
 };
+
+/** What is known of a job before anything is loaded. */
+export type JobCall = Omit<JobDraft, "package">;
+
+/** A draft with its seed, if it's a draw, and with its files encoded. */
+export type PackagedDraft = JobCall & { readonly package: Package };
 
 /** A batch before preparation. */
 export type BatchDraft = Draft<BatchParameters> &
@@ -36,10 +49,6 @@ export type BatchDraft = Draft<BatchParameters> &
     readonly localRun?: boolean | undefined;
     /** Caps the number of tasks that fit into a job, unless `perJob` sets it. */
     readonly maxPerJob?: number | undefined;
-    /** The packages that releases without a call hash made of the same call. */
-    readonly loadReleased?: (() => Promise<readonly Package[]>) | undefined;
-    /** Told that the batch began with another package than its call makes today. */
-    readonly onChangedReading?: (() => void) | undefined;
   };
 
 /** How a draw gets its seed. */

@@ -19,6 +19,7 @@ import { resumeRun, startDraft } from "../run-job.ts";
 import { getRuntime } from "../runtime.ts";
 import { findRun, findRuns, getRunCost } from "../storage/run-record.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "../storage/series-store.ts";
+import { toDraft } from "../to-draft.ts";
 import type { RunAttempt, RunEvent, RunOptions, RunParameters } from "../types.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
 import { type PeriodPorts, runPeriod } from "./run-period.ts";
@@ -102,7 +103,7 @@ export async function runSeries(
     if (job === undefined) return undefined;
 
     checkJobArguments("runSeries", [job, RUN_PARAMETERS], [{}, RUN_OPTIONS]);
-    return pickOptions(job, RUN_PARAMETERS);
+    return toDraft(client, job);
   };
   return runSeriesDraft(client, { ...parameters, getJob }, options);
 }

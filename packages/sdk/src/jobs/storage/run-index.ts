@@ -13,6 +13,9 @@ export const ID_PREFIX = "job-id-";
 const CALL_PREFIX = "call-";
 const CLOSED_PREFIX = "closed-";
 
+/** A lookup reads this many runs at most. Those that have ended get marked, so a large store is cleared bit by bit. */
+const MAX_READS = 16;
+
 /** The value of a record whose key says everything. */
 const MARKER = JSON.stringify({ version: 1 });
 
@@ -67,10 +70,17 @@ export async function listUnclosedKeys(store: RunStore, prefix: string = RUN_PRE
   return keys.filter((key) => !closed.has(CLOSED_PREFIX + key));
 }
 
-/** Those of {@link listUnclosedKeys} that no call points to. */
-export async function listUnindexedKeys(store: RunStore): Promise<string[]> {
-  const indexed = new Set((await store.keys(CALL_PREFIX)).map((entry) => entry.slice(entry.indexOf(RUN_PREFIX))));
-  return (await listUnclosedKeys(store)).filter((key) => !indexed.has(key));
+/** Whether one of these keys may hold a run without a call hash. */
+export async function hasUnhashedRun(
+  store: RunStore,
+  keys: readonly string[],
+  read: (keys: readonly string[]) => Promise<readonly Indexed[]>,
+): Promise<boolean> {
+  const indexed = new Set((await store.keys(CALL_PREFIX)).map((entry) => entry.replace(/^call-\w+-/, "")));
+  const others = keys.filter((key) => !indexed.has(key));
+
+  const runs = await read(others.slice(0, MAX_READS));
+  return others.length > MAX_READS || runs.some((run) => run.callHash === undefined);
 }
 
 function isRunWithoutId(key: string): boolean {

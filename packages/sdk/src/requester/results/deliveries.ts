@@ -82,16 +82,8 @@ export async function tryDeliveries(
     const { provider, place } = body;
     try {
       const sealed = await fetchDelivery(context, record, body, signal);
-      const { bytes, resultHash: found } = await context.openResult({
-        encryptionPrivateKey: record.encryptionPrivateKey,
-        resultKey: expected.resultKey,
-        aad: sealAad({ jobId: record.jobId, provider, ...context.domain }),
-        sealed,
-      });
-
-      // The contract stores 27 bytes, and its event has all 32.
-      const isSettled = found.startsWith(expected.hashPrefix) && found === (expected.panel?.resultHash ?? found);
-      if (isSettled) return { outcome: "ok", bytes, resultHash: found, from: provider };
+      const result = await openDelivery(context, record, expected, provider, sealed);
+      if (result !== undefined) return result;
       tried.set(key, { place, provider, code: "RESULT_MISMATCH" });
     } catch (error) {
       if (signal.aborted) return undefined;
@@ -101,6 +93,26 @@ export async function tryDeliveries(
   }
 
   return undefined;
+}
+
+/** Decrypts a result. Undefined if it isn't the settled one. */
+export async function openDelivery(
+  context: RequesterContext,
+  record: JobRecord,
+  expected: Expected,
+  provider: Address,
+  sealed: Uint8Array,
+): Promise<JobResult | undefined> {
+  const { bytes, resultHash: found } = await context.openResult({
+    encryptionPrivateKey: record.encryptionPrivateKey,
+    resultKey: expected.resultKey,
+    aad: sealAad({ jobId: record.jobId, provider, ...context.domain }),
+    sealed,
+  });
+
+  // The contract stores 27 bytes, and its event has all 32.
+  const isSettled = found.startsWith(expected.hashPrefix) && found === (expected.panel?.resultHash ?? found);
+  return isSettled ? { outcome: "ok", bytes, resultHash: found, from: provider } : undefined;
 }
 
 /** The first few deliveries of each sender. */

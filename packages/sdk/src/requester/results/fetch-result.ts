@@ -31,6 +31,9 @@ export type FetchResultOptions = {
   readonly known?: Uint8Array | undefined;
 };
 
+// Loaded on demand, because most results are delivered in time.
+const loadSavedResults = () => import("./saved-result.ts");
+
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
 const POLL_MS = 1_000;
 
@@ -168,12 +171,17 @@ async function awaitDelivery(
       if (result !== undefined) return result;
 
       signal?.throwIfAborted();
-      if (!hasAsked && (tried.size > 0 || deadline.aborted || isOverdue())) {
+      // Not any sooner, because a certificate relies on this wait for the settlement to be final.
+      const isLate = deadline.aborted || isOverdue();
+      const saved = isLate ? await (await loadSavedResults()).readSavedResult(context, record, expected) : undefined;
+      if (saved !== undefined) return saved;
+
+      if (!hasAsked && (tried.size > 0 || isLate)) {
         hasAsked = true;
         wasRedeliveryRequested = await requestRedelivery(context, record, signal);
       }
 
-      if (deadline.aborted) {
+      if (isLate && deadline.aborted) {
         const clock = describeClockSkew(context.relays);
         if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
         throw reach.isReached

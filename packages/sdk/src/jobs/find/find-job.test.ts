@@ -1,0 +1,139 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Package } from "@quorate/core";
+import { buildRequest, testAddress, testHash } from "@quorate/testkit";
+import { memoryRunStore } from "../../internal/storage/run-store.ts";
+import { loadReleasedPackages } from "../../legacy/released-packages.ts";
+import { loadProgram } from "../../load/load-program.ts";
+import type { LoadOptions, ProgramSource } from "../../load/types.ts";
+import { memoryKeyStore } from "../../requester/storage/key-store.ts";
+import type { JobRecord } from "../../requester/storage/record.ts";
+import type { JobClient } from "../client.ts";
+import { identifyBatch } from "../engine/identity.ts";
+import { saveState } from "../engine/saved-state.ts";
+import type { RunState } from "../engine/state.ts";
+import { withLimits } from "../fit-limits.ts";
+import { adoptJob } from "../job-session.ts";
+import { indexCall } from "../storage/run-index.ts";
+import { getIdentities, toDraft, toDraftBatch } from "../to-draft.ts";
+import { withSavedBatch } from "./find-batch.ts";
+import { findJobRuns, identifyDraft } from "./find-job.ts";
+import { getKeptPackage } from "./match-runs.ts";
+
+const options = { token: testAddress(3), priceCeiling: 5n };
+
+/** Releases sent its third column, and today's loader doesn't. */
+const toSource = (row = "North;12;rent") => ({
+  program: "totals",
+  files: { "costs.csv": `group;amount;memo\n${row}\n` },
+});
+
+/** A store with the run that a release saved for a source. */
+async function setUp(source: ProgramSource = toSource(), callHash?: string) {
+  const account = { client: { chainId: 1, market: testAddress(1) }, contract: { address: testAddress(2) } };
+  const client = { ...account, runStore: memoryRunStore(), keyStore: memoryKeyStore() } as JobClient;
+
+  const save = async (identity: Pick<RunState, "key" | "fingerprint" | "callHash">) => {
+    const record = { jobId: testHash(1), createdAt: Date.now(), request: buildRequest() } as JobRecord;
+    await saveState(client.runStore, { ...adoptJob(record), ...identity });
+    await indexCall(client.runStore, identity);
+  };
+  const finds = async (pkg: Package, changes: object = {}) =>
+    !(await findJobRuns(client, { ...toDraft(client, { package: pkg, options, ...changes }), ...changes }).next()).done;
+
+  const released = (await loadReleasedPackages(source, {})).at(-1) ?? assert.fail();
+  const { keyPrefixes, fingerprints } = identifyDraft(client, { package: released, options });
+  await save({ key: `${keyPrefixes[0]}0`, fingerprint: fingerprints[0], callHash });
+  return { client, released, save, finds };
+}
+
+test("a loaded program and its shallow copies find the run that a release made of its source", async () => {
+  const { finds } = await setUp();
+  const pkg = await loadProgram(toSource());
+
+  for (const copy of [pkg, { ...pkg }, { ...pkg, files: new Map(pkg.files) }, withLimits(pkg, {})])
+    assert.equal(await finds(copy), true);
+  assert.equal(await finds(withLimits(pkg, { fuel: 7 }), { autoLimits: pkg.manifest.limits }), true);
+  assert.deepEqual(structuredClone(pkg), pkg);
+});
+
+test("a modified program doesn't", async () => {
+  const { finds } = await setUp();
+  const pkg = await loadProgram(toSource());
+  assert.equal(await finds({ ...pkg, manifest: { ...pkg.manifest, args: ["other"] } }), false);
+
+  pkg.files.get("costs.csv")?.fill(0x39, -2, -1);
+  assert.equal(await finds(pkg), false);
+});
+
+test("a source that changes after loading doesn't lead to the run of its new content", async () => {
+  const { finds } = await setUp();
+  const source = toSource("South;99;food");
+  const pkg = await loadProgram(source);
+
+  Object.assign(source, toSource());
+  assert.equal(await finds(pkg), false);
+});
+
+test("a source that changes during a prompt gets no hash", async () => {
+  const source = toSource("North;1,250;rent");
+  const pkg = await loadProgram(source, { ask: async () => Object.assign(source, toSource()) && "," });
+  assert.partialDeepStrictEqual(getIdentities(pkg), { inputsHash: undefined });
+});
+
+test("the answers to prompts are part of a source, and nobody is asked twice", async (t) => {
+  const source = toSource("North;1,250;rent");
+  const { finds } = await setUp({ ...source, table: { decimal: "," } });
+  const ask = t.mock.fn(async () => ",");
+  const [comma, point] = [await loadProgram(source, { ask }), await loadProgram(source, { ask: async () => "." })];
+
+  assert.deepEqual([await finds(comma), await finds(point), ask.mock.callCount()], [true, false, 1]);
+  assert.notEqual(getIdentities(comma)?.inputsHash, getIdentities(point)?.inputsHash);
+});
+
+test("a release's run is found although a mapping was confirmed since", async () => {
+  const { finds } = await setUp();
+  const confirmMapping: LoadOptions["confirmMapping"] = async (_, review) =>
+    review.setFilter(review.proposal, "memo", ["rent"]);
+  assert.equal(await finds(await loadProgram(toSource(), { confirmMapping })), true);
+});
+
+test("a run with a call hash is found by that, whatever its package", async () => {
+  const { client, save, finds } = await setUp();
+  const pkg = await loadProgram(toSource("East;3;tea"));
+  await save({ key: "job-other", fingerprint: "", callHash: toDraft(client, { package: pkg, options }).callHash });
+
+  assert.equal(await finds(await loadProgram(toSource("East;3;tea"))), true);
+  assert.equal(await finds(pkg, { options: { ...options, quorum: 3 } }), false);
+});
+
+test("no earlier loader runs for a store whose runs all have a call hash", async () => {
+  const callHash = "0".repeat(32);
+  const { client, save, finds } = await setUp(toSource(), callHash);
+  await save({ key: "batch-other", fingerprint: "", callHash });
+
+  const draft = { package: await loadProgram(toSource()), options, tasks: [], loadEarlier: () => assert.fail() };
+  assert.equal(await finds(draft.package, draft), false);
+  assert.equal(await withSavedBatch(client, draft), draft);
+});
+
+test("a loaded program finds a release's batch, unless the caller has their own fingerprint", async () => {
+  const { client, released, save } = await setUp();
+  const batch = { package: await loadProgram(toSource()), options, tasks: [{ args: [] }] };
+  const identity = identifyBatch(client, { ...batch, package: released });
+  const find = async (fingerprint?: string) =>
+    (await withSavedBatch(client, toDraftBatch(client, { ...batch, fingerprint }))).fingerprint;
+
+  await save(identity);
+  assert.equal(await find(), identity.fingerprint);
+
+  await save({ ...identity, callHash: toDraftBatch(client, batch).callHash });
+  assert.equal(await find("own"), "own");
+});
+
+test("a batch keeps a superseded package, unless its preview moved it to another interpreter", async () => {
+  const { manifest, files } = await loadProgram(toSource());
+  const pkg = { manifest, files, isSuperseded: true };
+  const keep = (interpreter?: string) => getKeptPackage({ run: { key: "", interpreter }, pkg, isChanged: true }, pkg);
+  assert.deepEqual([keep(), keep("python-3.13.5.wasm")], [{ manifest, files }, undefined]);
+});

@@ -1,0 +1,239 @@
+// Takes a job from its call to a session of the engine: on its paid run if it has one, and otherwise on a new one.
+import { FatalError, type Package, RetryableError } from "@quorate/core";
+import type { Hex } from "viem";
+import { toPackage } from "../internal/encode-files.ts";
+import type { PreparedPackage } from "../programs/make-package.ts";
+import { resolveVia } from "../requester/payment/resolve-via.ts";
+import { assertNotCanceled } from "../requester/storage/update-record.ts";
+import { requireRecord } from "../requester/tracking/recover-job.ts";
+import { getRequesterContext, type JobClient } from "./client.ts";
+import { type Claim, claimJobRun, claimNewRun, type FoundRun, idReused, requireLock } from "./engine/claim.ts";
+import { dropRequest, readPartStatus } from "./engine/request.ts";
+import { loadState, toRun } from "./engine/saved-state.ts";
+import { getFirstJob, type RunState } from "./engine/state.ts";
+import { getInterpreterToSave, getMovedPackage } from "./fallback.ts";
+import { identifyDraft, identifyMoved } from "./find/find-job.ts";
+import { isSameLimits } from "./fit-limits.ts";
+import { adoptJob, createJobSession, type JobSession } from "./job-session.ts";
+import { withLockedSeed, withSeed } from "./prepare/draw.ts";
+import { type Preparation, prepareRun } from "./prepare/prepare-run.ts";
+import { sizeJob } from "./prepare/size-job.ts";
+import type { JobCall, JobDraft, PackagedDraft, SizedWork } from "./prepare/types.ts";
+import { resolveRunTerms } from "./pricing/prices.ts";
+import { repeatSession, resumeSession } from "./resume-session.ts";
+import { getRuntime } from "./runtime.ts";
+import { indexCall } from "./storage/run-index.ts";
+import { findRun } from "./storage/run-record.ts";
+import type { RunOptions } from "./types.ts";
+import type { LocalState } from "./verify-job.ts";
+
+export type StartOptions = RunOptions & Pick<Preparation, "opensNow">;
+
+/** A call, and how to load its program. Its paid run is continued even if that fails. */
+type UnloadedJob = JobCall & { readonly load: () => Promise<JobDraft> };
+
+export type Use<T> = (session: JobSession, result?: LocalState["result"]) => Promise<T>;
+
+type PreparedDraft = PackagedDraft & { readonly prepared: PreparedPackage };
+
+/** How far a call got without sending anything. A draw has no `draft` until its list is locked. */
+type Loaded = { readonly given?: JobDraft; readonly draft?: PreparedDraft | undefined; readonly error?: unknown };
+
+/** Finds or prepares a call's run, and holds its lock while `use` runs with it. */
+export async function withJob<T>(client: JobClient, job: UnloadedJob, options: StartOptions, use: Use<T>): Promise<T> {
+  const { opensNow: _, ...call } = options;
+  const { signal } = call;
+  signal?.throwIfAborted();
+
+  const loaded = await tryLoad(client, job, signal);
+  const known = loaded.given ?? job;
+  const loadEarlier = known.loadEarlier && (() => seedEarlier(client, known, signal));
+  const found = await claimJobRun(client, { ...known, package: loaded.draft?.package, loadEarlier }, signal);
+
+  let unlock = found?.unlock;
+  try {
+    await job.onLookup?.(found?.isPaid ? found : undefined);
+    if (found?.isPaid) return await use(await continuePaid(client, found, { ...loaded, job: known }, call));
+
+    if (loaded.given === undefined) throw loaded.error;
+    await job.reservation?.requireActive();
+    const draft = loaded.draft ?? (await prepare(client, await withSeed(client, loaded.given, options)));
+
+    const jobId = await draft.hooks?.findEarlierJob?.(draft.package);
+    if (jobId !== undefined) {
+      const run = toRun(adoptJob(await requireRecord(getRequesterContext(client), jobId)));
+      call.onEvent?.({ type: "resumed", jobId, run });
+      return await withRunOfJob(client, jobId, async (state) =>
+        use(await resumeSession(client, state, {}, { ...call, verify: draft.localRun !== false })),
+      );
+    }
+
+    const claimed =
+      found === undefined ? await claimNewRun(client, draft) : { key: found.run.key, saved: found.run, unlock };
+    unlock = claimed.unlock;
+    return await withNewRun(client, { ...claimed, draft }, options, use);
+  } finally {
+    await unlock?.();
+  }
+}
+
+/** Holds the lock of a job's run while `use` runs with it. A job that was requested without a run gets one. */
+export async function withRunOfJob<T>(client: JobClient, jobId: Hex, use: (state: RunState) => Promise<T>): Promise<T> {
+  const adopted = adoptJob(await requireRecord(getRequesterContext(client), jobId));
+  const { key } = (await findRun(client.runStore, jobId)) ?? adopted;
+
+  const unlock = await requireLock(client, key);
+  try {
+    return await use((await loadState(client.runStore, key)) ?? adopted);
+  } finally {
+    await unlock();
+  }
+}
+
+async function tryLoad(client: JobClient, job: UnloadedJob, signal: AbortSignal | undefined): Promise<Loaded> {
+  try {
+    const given = { ...job, ...(await job.load()) };
+    const seeded = await withLockedSeed(client, given, signal);
+    return { given, draft: seeded && (await prepare(client, seeded)) };
+  } catch (error) {
+    signal?.throwIfAborted();
+    return { error };
+  }
+}
+
+async function prepare(client: JobClient, draft: JobDraft): Promise<PreparedDraft> {
+  const prepared = await getRequesterContext(client).makePackage({ ...draft.package, ...toPackage(draft.package) });
+  return { ...draft, package: prepared.package, prepared };
+}
+
+/** What earlier releases loaded, with a draw's seed. The user only hears of the seed of today's package. */
+async function seedEarlier(client: JobClient, job: JobCall, signal: AbortSignal | undefined): Promise<Package[]> {
+  const quiet = { ...job, hooks: undefined, draw: job.draw && { ...job.draw, onProgress: undefined } };
+
+  const packages: Package[] = [];
+  for (const pkg of (await job.loadEarlier?.()) ?? []) {
+    const seeded = await withLockedSeed(client, { ...quiet, package: pkg }, signal);
+    if (seeded !== undefined) packages.push({ ...pkg, ...toPackage(seeded.package) });
+  }
+  return packages;
+}
+
+async function continuePaid(
+  client: JobClient,
+  { run, pkg, isChanged, isPreviousVersion }: FoundRun,
+  { job, draft, error }: Loaded & { readonly job: JobCall },
+  call: RunOptions,
+): Promise<JobSession> {
+  if (draft !== undefined && !isChanged && !isPreviousVersion) {
+    const isOwn = run.callHash !== undefined && run.callHash === draft.callHash;
+    if (!isOwn) requireSameInterpreter(run, draft);
+    return await repeatSession(client, run, { draft, pkg }, call);
+  }
+
+  // Data that can't be fetched right now needn't have changed.
+  const isRefused = error instanceof FatalError && !error.code.startsWith("ORIGIN_");
+  if (error === undefined || isRefused) job.warn?.(describeChange(run, job));
+
+  // A result that the caller passed is from today's package. Releases also reused the keys of a previous version.
+  const later = { ...job, localRun: job.localRun !== false };
+  const own = pkg === undefined || isPreviousVersion ? undefined : toPackage(pkg);
+  return await repeatSession(client, run, { draft: later, pkg: own }, call);
+}
+
+/** Prepares a run under a key that the call has locked. It replaces the unpaid request that is `saved` there. */
+async function withNewRun<T>(
+  client: JobClient,
+  { key, saved, draft }: Omit<Claim, "unlock"> & { readonly draft: PreparedDraft },
+  { opensNow, ...call }: StartOptions,
+  use: Use<T>,
+): Promise<T> {
+  const runtime = getRuntime(client);
+  const { context } = runtime;
+  const { id, label, callHash, reservation, package: pkg } = draft;
+  const { signal } = call;
+
+  const status = saved && (await readPartStatus(runtime, saved, 0, signal));
+  if (status?.isUnpaid === false)
+    throw new RetryableError(
+      "JOB_PAYMENT_PENDING",
+      `A payment for job ${status.record.jobId} has just turned up. Repeat the call to finish that job.`,
+    );
+
+  // A cancellation also ends the calls that were waiting for the same run.
+  const isCanceledSince = reservation !== undefined && (status?.record.canceledAt ?? 0) > reservation.calledAt;
+  if (status !== undefined && isCanceledSince && saved?.finishedAt !== undefined) assertNotCanceled(status.record);
+
+  const size = (): Promise<SizedWork> => sizeJob(client, pkg, draft, call);
+  const plan = await prepareRun(client, draft, { pkg, size, opensNow, call });
+  const movedPackage = getMovedPackage(pkg, plan.pkg);
+  const moved = movedPackage && { ...draft, package: movedPackage, callHash: undefined, loadEarlier: undefined };
+
+  // A call that chose this interpreter may have paid already.
+  const other = moved && id === undefined ? await claimJobRun(client, moved, signal) : undefined;
+  try {
+    if (other?.isPaid) return await use(await repeatSession(client, other.run, { draft, pkg: movedPackage }, call));
+  } finally {
+    await other?.unlock?.();
+  }
+
+  const isRaised = !isSameLimits(plan.pkg.manifest.limits, pkg.manifest.limits);
+  const prepared = isRaised || moved !== undefined ? await context.makePackage(plan.pkg) : draft.prepared;
+
+  if (saved !== undefined && status !== undefined) {
+    // It may have been canceled during the preparation.
+    if (status.record.canceledAt === undefined) assertNotCanceled(await requireRecord(context, status.record.jobId));
+    await dropRequest(runtime, saved, 0, status, signal);
+  }
+
+  const terms = resolveRunTerms({ ...draft, options: plan.options });
+  const staysMoved = saved?.moved !== undefined && saved.interpreter === pkg.manifest.program;
+  const hasMoved = moved !== undefined || staysMoved;
+  const interpreter = hasMoved ? plan.pkg.manifest.program : getInterpreterToSave(pkg, plan.pkg);
+  const state: RunState = {
+    version: 2,
+    key,
+    fingerprint: identifyDraft(client, draft).fingerprints[0],
+    callHash,
+    interpreter,
+    moved: hasMoved ? identifyMoved(client, moved ?? draft) : undefined,
+    createdAt: context.clock.now(),
+    secondPanel: terms.secondPanel,
+    maxTotal: terms.maxTotal,
+    via: draft.via ?? (await resolveVia(context)),
+    public: draft.public === true,
+    preferred: draft.preferred ?? [],
+    excluded: draft.excluded,
+    snapshot: draft.snapshot,
+    candidates: [],
+    parts: [[]],
+    replaced: saved?.replaced,
+  };
+  if (id === undefined) await indexCall(client.runStore, state);
+
+  const local = { package: prepared.package, result: plan.result };
+  const job = { state, options: terms.options, label, local, prepared, reservation, notes: draft.getNotes?.() };
+  return await use(createJobSession(client, job, call), plan.result);
+}
+
+/** A call that chooses the default Python loads the same package as one whose preview moved it to another. */
+function requireSameInterpreter(saved: RunState, { id, fallback, package: { manifest } }: PackagedDraft): void {
+  const { interpreter = manifest.program } = saved;
+  if (interpreter === manifest.program || fallback !== undefined) return;
+
+  const jobId = getFirstJob(saved);
+  if (id !== undefined) throw idReused(jobId, `the interpreter ${interpreter}`);
+  throw new FatalError(
+    "USAGE_RUNTIME",
+    `Job ${jobId} began on ${interpreter}, but this call asks for ${manifest.program}. Nothing more was paid. ` +
+      "Finish it first, by repeating the call that began it.",
+    { details: { jobId } },
+  );
+}
+
+function describeChange(saved: RunState, { id }: JobCall): string {
+  return (
+    `Job ${getFirstJob(saved)} was paid for when this call's program or data was read differently, as by an earlier ` +
+    "release. You get that job's result, which may be one of the corrected results on the upgrade page. " +
+    `To pay for a new job, ${id === undefined ? "repeat the call once this one has finished" : "use a new id"}.`
+  );
+}

@@ -1,0 +1,64 @@
+import { statSync } from "node:fs";
+import { FatalError, type Package } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
+import { addOrigins, requireUnchanged } from "./add-origins.ts";
+import { loadCustom } from "./load-custom.ts";
+import { requireInMemory } from "./require-in-memory.ts";
+import { SOURCE_SPELLING } from "./spelling.ts";
+import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
+
+/** Makes the package of a source, as this release or an earlier one does it. */
+export async function loadProgramAs(
+  source: ProgramSource,
+  options: LoadOptions & Pick<LoadContext, "released">,
+): Promise<LoadedProgram & { readonly superseded?: Package | undefined }> {
+  const { origins = [], spelling = SOURCE_SPELLING } = options;
+  const pkg = await loadSource(addOrigins(source, origins), { ...options, spelling });
+  requireUnchanged(pkg, origins);
+  return pkg;
+}
+
+async function loadSource(source: ProgramSource, options: LoadContext): Promise<LoadedProgram> {
+  const { program, settings, table = {}, localFiles = true } = source;
+  const { spelling } = options;
+  const ready = await (options.findProgram ?? findProgram)(program);
+  if (!localFiles) requireInMemory(source, ready);
+
+  const isFile =
+    Object.hasOwn(source.files ?? {}, program) ||
+    (localFiles && statSync(program, { throwIfNoEntry: false })?.isFile() === true);
+  if (ready !== undefined && !isFile) {
+    // The table readers take longer to load than a short script takes to run.
+    const { loadReady } = await import("./load-ready.ts");
+    return await loadReady(ready, source, options);
+  }
+
+  if (ready !== undefined && source.runtime === undefined) {
+    throw new FatalError(
+      "USAGE_PROGRAM",
+      `${program} is a file here, and also a ready program. ` +
+        `Write ./${program} for the file, or ${ready.name}@${ready.version} for the program.`,
+    );
+  }
+
+  const columnsOption = (["columns", "where", "mapping"] as const).find((name) => table[name] !== undefined);
+  const foreign = settings === undefined ? columnsOption : "settings";
+  if (foreign !== undefined) {
+    throw new FatalError(
+      "USAGE_PROGRAM",
+      `${spelling.option(foreign)} is for ready programs. ` +
+        `Give ${program} its arguments with ${spelling.option("args")}.`,
+    );
+  }
+
+  if (!isFile && /^[a-z][a-z0-9-]*(@[\d.]*)?$/.test(program)) {
+    const advice =
+      options.findProgram === undefined ? "" : `. If somebody published it: quorate program add ${program}`;
+    throw new FatalError(
+      "USAGE_PROGRAM",
+      `There is no file ${program}, and you have no program of that name. See: quorate program list${advice}`,
+    );
+  }
+
+  return await loadCustom(source, options);
+}
