@@ -4,9 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
+import { readDataNote } from "@quorate/core";
 import type { Context } from "../framework/context.ts";
 import { createOutput } from "../output/output.ts";
-import { loadAndConfirm, loadWithInputs } from "./confirm-mapping.ts";
+import { loadAndConfirm } from "./confirm-mapping.ts";
 
 /** A terminal that types `lines` at its prompts. */
 function createTerminal(t: TestContext) {
@@ -17,7 +18,7 @@ function createTerminal(t: TestContext) {
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   t.mock.getter(process, "stdin", () => stdin);
   t.mock.method(process.stderr, "write", (text: unknown) => {
-    if (/(a change|Number): $/.test(String(text)))
+    if (/(a change:|Number:|\[y\/N\]) $/.test(String(text)))
       setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
     return true;
   });
@@ -30,12 +31,13 @@ function createTerminal(t: TestContext) {
     output: createOutput({ json: false, stdout: stream, stderr: stream }),
   } as Context;
   const file = join(home, "gifts.csv");
-  const read = async (options: object = {}) =>
-    (await loadAndConfirm(context, "totals", { data: [file], ...options }, false)).tables?.[0];
+  const load = (options: object = {}) => loadAndConfirm(context, "totals", { data: [file], ...options }, false);
+  const read = async (options: object = {}) => (await load(options)).tables?.[0];
   const pay = async (options: object = {}) =>
-    (await loadWithInputs(context, "totals", { data: [file], ...{ yes: true }, ...options }, false)).pkg.tables?.[0];
+    (await loadAndConfirm(context, "totals", { data: [file], ...{ yes: true }, ...options }, false, { isPaying: true }))
+      .tables?.[0];
 
-  return { lines, file, read, pay, getLog: () => logged };
+  return { lines, file, load, read, pay, getLog: () => logged };
 }
 
 const gifts = "group,amount,Net,Status\nA,12,10,Paid\nA,90,80,Refunded\nB,25,21,Paid\n";
@@ -43,7 +45,7 @@ const gifts = "group,amount,Net,Status\nA,12,10,Paid\nA,90,80,Refunded\nB,25,21,
 test("a terminal confirms a mapping once, and scripts pass its file or get a warning", async (t) => {
   const { lines, file, read, getLog } = createTerminal(t);
   writeFileSync(file, gifts);
-  lines.push("1=ignore", "", "1=group", "3=sum", "Net=amount", "4=only Payed", "4=only paid", "");
+  lines.push("1=ignore", "", "1=group", "3=sum", "Net=amount", "4=only Payed", "4=only paid", "", "y");
   const confirmed = await read();
   assert.deepEqual([confirmed?.rows, confirmed?.mapping?.ignore, lines], [2, ["amount"], []]);
   assert.match(
@@ -62,7 +64,7 @@ test("a terminal confirms a mapping once, and scripts pass its file or get a war
   assert.match(getLog(), /You confirmed another reading/);
 
   // One job's filter changes neither the default nor the file that scripts pass.
-  lines.push("");
+  lines.push("", "y");
   assert.equal((await read({ where: ["Status=Refunded"] }))?.rows, 1);
   assert.deepEqual([(await read())?.rows, (await read({ mapping }))?.rows], [2, 2]);
 
@@ -84,7 +86,7 @@ test("a script doesn't pay for another reading than the confirmed one", async (t
   writeFileSync(file, gifts);
   assert.equal((await pay())?.rows, 3);
 
-  lines.push("4=not Refunded", "");
+  lines.push("4=not Refunded", "", "y");
   await read();
   const [, mapping] = /--mapping '?([^'\n]+)/.exec(getLog()) ?? [];
 
@@ -100,7 +102,7 @@ test("a script doesn't pay for another reading than the confirmed one", async (t
 test("it goes on if the proposal was confirmed, until a preview with options confirms another", async (t) => {
   const { lines, file, read, pay } = createTerminal(t);
   writeFileSync(file, gifts);
-  lines.push("", "");
+  lines.push("", "", "y");
   await read();
   assert.equal((await pay())?.rows, 3);
 
@@ -116,4 +118,31 @@ test("nor does it drop a line that the user said is data", async (t) => {
 
   await assert.rejects(pay(), /add: --keep-lines 3/);
   assert.equal((await pay({ skipLines: ["3"] }))?.rows, 2);
+});
+
+test("it asks once whether a filter is public, and no script's guess overrides a no", async (t) => {
+  const { lines, file, load, pay, getLog } = createTerminal(t);
+  writeFileSync(file, gifts);
+  lines.push("4=only Paid", "", "");
+
+  for (const pkg of [await load(), await load()]) {
+    assert.doesNotMatch(readDataNote(pkg) ?? "Paid", /Paid|skipHashes/);
+    assert.match(pkg.notes?.join() ?? "", /is private and leaves out rows/);
+  }
+  assert.match(getLog(), /public: .*get "Paid", and guessable hashes of "Refunded"\.\s+private: .*amber/);
+  await assert.rejects(pay({ where: ["Status=Paid"] }), /leave out --where and --column, and add: --mapping/);
+});
+
+test("a stated total is saved without its line number, and can be taken back", async (t) => {
+  const { lines, file, load, read } = createTerminal(t);
+  writeFileSync(file, `${gifts},127,111,\n`);
+  lines.push("1", "", "y", "1");
+  for (const pkg of [await load(), await load()]) {
+    assert.equal(pkg.tables?.[0]?.mapping?.endsWithTotal, true);
+    assert.doesNotMatch(readDataNote(pkg) ?? "", /skipLines/);
+  }
+
+  writeFileSync(file, gifts);
+  lines.push("total=no", "");
+  assert.deepEqual([(await read())?.rows, lines], [3, []]);
 });

@@ -1,15 +1,15 @@
 import { FatalError, shellWord } from "@quorate/core";
-import type { MapTask } from "@quorate/sdk";
+import { readTableRecord } from "@quorate/sdk/internal";
 import type { ConfirmMapping } from "@quorate/sdk/node";
-import type { MappingReview, ReviewedColumn, TableMapping } from "@quorate/tables";
+import type { MappingReview, TableMapping } from "@quorate/tables";
 import type { Context } from "../framework/context.ts";
 import { confirmOnScreen, type MappingEditor } from "../input/mapping-screen.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
+import { completeMapping, describeFilter } from "./complete-mapping.ts";
 import { type LoadedPackage, type LoadHooks, loadPackage, type ProgramOptions } from "./load-package.ts";
 import { createNamePreview } from "./preview.ts";
 import { findDefaultMapping, findOtherReading, getMappingPath, saveLineAnswers } from "./saved-readings.ts";
-import type { Inputs } from "./track-inputs.ts";
 
 const MEANINGS = new Map([
   ["1", "the first choices"],
@@ -22,16 +22,17 @@ const MEANINGS = new Map([
 /**
  * Loads a package, and reports its tables. In a terminal, a table's mapping is confirmed once, and saved for tables
  * with the same headings. Scripts never get a saved mapping unless they pass it.
+ *
+ * @throws FatalError `USAGE_PROGRAM` with `isPaying`, if the user confirmed another reading of a table and passed none.
  */
 export async function loadAndConfirm(
   context: Context,
   program: string,
   options: ProgramOptions & { readonly preview?: boolean | undefined },
   mayRehearse: boolean,
-  hooks?: Pick<LoadHooks, "tasks" | "onInputs">,
+  { isPaying = false, ...hooks }: Pick<LoadHooks, "tasks"> & { readonly isPaying?: boolean } = {},
 ): Promise<LoadedPackage> {
   const { home, output } = context;
-  const isPaying = hooks?.onInputs !== undefined;
   const unsaved = new Map<string, string | undefined>();
 
   const confirmMapping: ConfirmMapping = async (file, review) => {
@@ -45,7 +46,8 @@ export async function loadAndConfirm(
     }
 
     unsaved.set(file, isReusable ? getMappingPath(home, program, review.headings.toSorted()) : undefined);
-    return await confirmOnScreen(context, createEditor(file, review), saved ?? review.proposal);
+    const accepted = await confirmOnScreen(context, createEditor(file, review), saved ?? review.proposal);
+    return await completeMapping(context, review, accepted);
   };
 
   const askUser = createAsk(context, options);
@@ -65,11 +67,12 @@ export async function loadAndConfirm(
   });
   reportTables(output, pkg.tables);
 
+  const withheld = readTableRecord(pkg)?.tables.flatMap(({ choices }) => Object.keys(choices.privateFilters ?? {}));
   for (const table of pkg.tables ?? []) {
     const { file, mapping } = table;
     if (askedAboutLines.has(file)) saveLineAnswers(home, table);
 
-    const other = unsaved.has(file) ? undefined : findOtherReading(home, program, table, options);
+    const other = unsaved.has(file) ? undefined : findOtherReading(home, program, { ...table, withheld }, options);
     if (other !== undefined && isPaying) throw new FatalError("USAGE_PROGRAM", `Nothing was locked or paid. ${other}`);
     if (other !== undefined) output.warn(other);
     if (!unsaved.has(file)) continue;
@@ -81,23 +84,6 @@ export async function loadAndConfirm(
     );
   }
   return pkg;
-}
-
-/**
- * {@link loadAndConfirm} for a command that pays.
- *
- * @throws FatalError `USAGE_PROGRAM` if the user confirmed another reading of a table, and passed none.
- */
-export async function loadWithInputs(
-  context: Context,
-  program: string,
-  options: ProgramOptions,
-  mayRehearse: boolean,
-  tasks?: readonly MapTask[],
-): Promise<{ readonly pkg: LoadedPackage; readonly inputs: Inputs }> {
-  const inputs: Inputs = {};
-  const onInputs = (found: Inputs): void => void Object.assign(inputs, found);
-  return { pkg: await loadAndConfirm(context, program, options, mayRehearse, { tasks, onInputs }), inputs };
 }
 
 function createEditor(file: string, review: MappingReview): MappingEditor<TableMapping> {
@@ -113,6 +99,9 @@ function createEditor(file: string, review: MappingReview): MappingEditor<TableM
       );
       const help = [
         "2=not A|B leaves out the rows with these values.",
+        ...(mapping.endsWithTotal === undefined
+          ? []
+          : ["total=yes or total=no says whether the file ends in a total."]),
         `Roles: ${roles.join(", ")}`,
         ...explained,
         ...optional,
@@ -127,14 +116,7 @@ function createEditor(file: string, review: MappingReview): MappingEditor<TableM
       review.view(mapping).roles.includes(role) ? review.setRole(mapping, name, role) : undefined,
     setFilter: (mapping, { name }, keep) => review.setFilter(mapping, name, keep),
     exclude: (mapping, { name }, values) => review.exclude(mapping, name, values),
+    setOption: (mapping, name, value) =>
+      name === "total" && ["yes", "no"].includes(value) ? { ...mapping, endsWithTotal: value === "yes" } : undefined,
   };
-}
-
-function describeFilter({ name, keep, isPrivate }: ReviewedColumn): readonly string[] {
-  if (keep === undefined) return [];
-  return [
-    isPrivate
-      ? `The filter on "${name}" stays on this computer. A certificate will say that rows were left out unannounced.`
-      : `Providers will see the values that the filter on "${name}" keeps.`,
-  ];
 }

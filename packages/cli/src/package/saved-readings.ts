@@ -15,6 +15,9 @@ import type { ProgramOptions } from "./load-package.ts";
 
 type SavedMapping = { readonly path: string; readonly mapping: TableMapping };
 
+/** How a table was read, with the columns whose filters its job keeps private. */
+type Reading = FileReport & { readonly withheld?: readonly string[] | undefined };
+
 const linesSchema = z.object({ version: z.literal(1), keep: z.array(z.int()), skip: z.array(z.int()) });
 
 /** @param key Sorted headings for the mapping that is reused, or else the mapping itself. */
@@ -46,7 +49,7 @@ export function saveLineAnswers(home: string, { file, keptLines, leftOut }: File
 export function findOtherReading(
   home: string,
   program: string,
-  table: FileReport,
+  table: Reading,
   options: ProgramOptions,
 ): string | undefined {
   const lines = listOtherLineAnswers(home, table);
@@ -54,26 +57,31 @@ export function findOtherReading(
   const flags = [...(path === undefined ? [] : [`--mapping ${shellWord(path)}`]), ...lines];
   if (flags.length === 0) return undefined;
 
+  const isReplacing = path !== undefined && (options.where ?? options.column) !== undefined;
+  const action = isReplacing ? "leave out --where and --column, and add" : "add";
   return (
-    `You confirmed another reading of ${table.file}, and it isn't applied here. To apply it, add: ${flags.join(" ")}\n` +
+    `You confirmed another reading of ${table.file}, and it isn't applied here. To apply it, ${action}: ${flags.join(" ")}\n` +
     `To forget it, delete ${path ?? getLinesPath(home, table.file)}`
   );
 }
 
-function findOtherMapping(
-  home: string,
-  program: string,
-  table: FileReport,
-  options: ProgramOptions,
-): string | undefined {
-  const { mapping, used } = table;
+function findOtherMapping(home: string, program: string, table: Reading, options: ProgramOptions): string | undefined {
+  const { mapping, used, withheld = [] } = table;
   if (mapping === undefined || options.mapping !== undefined) return undefined;
+
+  // A guess mustn't send what the user has called private.
+  const isExposed = ({ where = {} }: TableMapping, column: string): boolean =>
+    mapping.where?.[column]?.public === undefined &&
+    !withheld.includes(column) &&
+    Object.entries(where).some(
+      ([name, filter]) => normalizeName(name) === normalizeName(column) && filter.public === false,
+    );
 
   const isOther = ({ mapping: saved }: SavedMapping): boolean => {
     const has = (name: keyof TableMapping): boolean => isDeepStrictEqual(fold(saved[name]), fold(mapping[name]));
     const hasRows = options.where !== undefined || (has("where") && has("unique"));
     const hasColumns = options.column !== undefined || (has("columns") && has("ranking"));
-    return !hasRows || !hasColumns;
+    return !hasRows || !hasColumns || Object.keys(mapping.where ?? {}).some((column) => isExposed(saved, column));
   };
 
   const headings = listHeadings(
@@ -125,8 +133,12 @@ function listHeadings(
 
 /** Another file with the same headings may have another format. */
 function readRoles(path: string): TableMapping {
-  const { version, columns, ranking, unique, where, ignore } = readJsonFile(path, "mapping", parseTableMapping);
-  return { version, columns, ranking, unique, where, ignore };
+  const { version, columns, ranking, unique, where, ignore, endsWithTotal } = readJsonFile(
+    path,
+    "mapping",
+    parseTableMapping,
+  );
+  return { version, columns, ranking, unique, where, ignore, endsWithTotal };
 }
 
 /** Drops letter case, and the roles that no column has. */

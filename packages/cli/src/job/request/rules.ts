@@ -17,8 +17,8 @@ type RulesOptions = ProgramOptions & { readonly announce?: string };
 const WORKBOOK = /\.(xlsx|ods)$/i;
 
 const UNCHOSEN_VERSION =
-  "The script chooses no version of Python, so this hash is for the older one. If it fails there, its job gets the " +
-  "newer one and won't match. Choose before you publish the hash.";
+  "The script chooses no version of Python, so this hash is for the one that it starts on. If it fails there, its job " +
+  "gets the other one and won't match. Choose before you publish the hash.";
 
 /** `quorate job rules`: prints the hash that an organizer publishes before a job. */
 export async function showRules(context: Context, program: string, options: RulesOptions): Promise<void> {
@@ -85,13 +85,7 @@ function describeTables(ready: Program | undefined, options: RulesOptions): read
   return [
     options.mapping === undefined
       ? "It covers your table options. If the table has other columns than these and the program's, add --mapping."
-      : "It covers the mapping and your table options. If it filters by people, don't publish it: " +
-        "announce it without that filter, which no checker can confirm.",
-    ...(options.where === undefined
-      ? []
-      : [
-          "--where doesn't announce the values that are left out, so a check with --table gets a caveat. A mapping's skip does.",
-        ]),
+      : "It covers the mapping and your table options, so only a certificate that shows everything can meet it.",
   ];
 }
 
