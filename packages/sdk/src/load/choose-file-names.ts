@@ -1,6 +1,6 @@
 // A data file such as `May sales.csv` can reach a program under that name, or as `May_sales.csv`. Programs exist for
 // both spellings, so previews show which one a program needs. This file also runs in browsers.
-import { equalBytes, FailureCause, type Package, readTaskResults } from "@quorate/core";
+import { equalBytes, FailureCause, type Package, readTaskResults, stripComments } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { guessSpacedNames, searchSpacedNames } from "../legacy/spaced-names.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
@@ -80,7 +80,9 @@ export async function reviseFileNames(
   const held = await runRenamed(pkg, earlier.kept, run, sample);
   if (hasCrashed(held)) return await chooseFileNames(pkg, names, run, tasks);
 
-  const missed = [...names.keys()].filter((name) => !held.opened.has(name));
+  // A script that quotes a file's present name could have opened it. The warning about the guess remains.
+  const isSkipped = (name: string): boolean => earlier.isGuess && quotesName(pkg, earlier.kept.get(name) ?? name);
+  const missed = [...names.keys()].filter((name) => !held.opened.has(name) && !isSkipped(name));
   if (missed.length === 0) return earlier;
 
   const respelled = new Map([...names].filter(([name]) => earlier.kept.has(name) !== missed.includes(name)));
@@ -88,6 +90,13 @@ export async function reviseFileNames(
   const findsMore = missed.some((name) => other.opened.has(name));
   const matters = findsMore && !hasSameOutput(held.result, other.result, (output) => output);
   return matters ? await chooseFileNames(pkg, names, run, tasks) : earlier;
+}
+
+function quotesName({ files }: Package, name: string): boolean {
+  return [...files]
+    .filter(([file]) => file.endsWith(".py"))
+    .map(([, bytes]) => stripComments(new TextDecoder().decode(bytes), "py"))
+    .some((code) => code.includes(`"${name}"`) || code.includes(`'${name}'`));
 }
 
 /** The tasks that a trial runs. */

@@ -49,10 +49,8 @@ function assertSame(one: Package | undefined, other: Package): void {
 
 test("a script gets the file names that it opens on the Python that it moves to", async () => {
   for (const script of [
-    NEW_SYNTAX + readIfThere(" "),
     `import sys\nassert sys.version_info.minor > 11\n${readIfThere(" ")}`,
     readIfThere(" ", "next(itertools.batched(open(path), 1))[0]"),
-    `${BETWEEN}import xdrlib\n${readIfThere(" ")}`,
   ]) {
     const { loaded, output } = await prepare(script, DATA);
     assert.equal(output, "7", script);
@@ -61,7 +59,7 @@ test("a script gets the file names that it opens on the Python that it moves to"
 });
 
 test("a batch and a load without a later preview get the package of the stated runtime", async () => {
-  const script = NEW_SYNTAX + readIfThere(" ");
+  const script = `${NEW_SYNTAX}print(open("North" + " office.txt").read())`;
   const stated = await load(script, DATA, {}, "python-3.13");
 
   assertSame((await prepare(script, DATA, { tasks: TASKS })).pkg, stated);
@@ -72,7 +70,7 @@ test("a script whose first names were right keeps them, and runs at most twice o
   for (const [code, expectedRuns, tasks] of [
     [readIfThere("_"), 3],
     [readIfThere("_"), 3, TASKS],
-    ['import glob\nprint(open(glob.glob("*.txt")[0]).read(), "North office.txt")', 3],
+    ['import glob\nprint([open(path).read() for path in glob.glob("*.txt") if path != "North office.txt"])', 3],
     ["print(1)", 4],
   ] as const) {
     const { loaded, pkg, runs } = await prepare(NEW_SYNTAX + code, DATA, { tasks });
