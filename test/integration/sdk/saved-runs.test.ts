@@ -290,6 +290,17 @@ describe("an id that has no job yet", () => {
     await quorate.cancelRun("invoice");
   });
 
+  it("doesn't crash a process that only awaits the canceled call later", async (t) => {
+    const { quorate } = await setUp(t);
+    const running = quorate.runJob(invoice);
+    await quorate.cancelRun("invoice");
+
+    // This waits until the call has ended, and then until Node.js has looked for unhandled rejections.
+    await assert.rejects(quorate.resumeRun("invoice"), CANCELED);
+    await new Promise(setImmediate);
+    await assert.rejects(running, CANCELED);
+  });
+
   it("is canceled by another connection, up to the moment that its run is saved", async (t) => {
     const { quorate, open, store, countPaid } = await setUp(t);
     const other = await open();

@@ -1,3 +1,4 @@
+import { isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import type { CheckLifecycle, Checks } from "../checks/types.ts";
@@ -64,16 +65,32 @@ const ABORTABLE = [
 export async function connect(options: ConnectOptions): Promise<Connection> {
   const connection = bindConnection(await createConnectionContext(options));
   for (const name of ABORTABLE) Object.assign(connection, { [name]: withRpcSignal(connection[name]) });
-  if (options.store === undefined) return connection;
+  if (options.store !== undefined) {
+    Object.assign(connection, {
+      runJob: abortOnLostLock(connection.runJob),
+      resumeRun: abortOnLostLock(connection.resumeRun),
+      runBatch: abortOnLostLock(connection.runBatch),
+      startCheck: abortOnLostLock(connection.startCheck),
+      finishCheck: abortOnLostLock(connection.finishCheck),
+      runSeries: abortOnLostLock(connection.runSeries),
+    });
+  }
 
   return Object.assign(connection, {
-    runJob: abortOnLostLock(connection.runJob),
-    resumeRun: abortOnLostLock(connection.resumeRun),
-    runBatch: abortOnLostLock(connection.runBatch),
-    startCheck: abortOnLostLock(connection.startCheck),
-    finishCheck: abortOnLostLock(connection.finishCheck),
-    runSeries: abortOnLostLock(connection.runSeries),
+    runJob: allowLateAwait(connection.runJob),
+    runBatch: allowLateAwait(connection.runBatch),
   });
+}
+
+/** A caller may await `cancelRun` before the call that it ends. That mustn't count as an unhandled rejection. */
+function allowLateAwait<Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>): typeof call {
+  return (...args) => {
+    const running: Promise<Result> = call(...args).catch((error: unknown) => {
+      if (isQuorateError(error, "JOB_CANCELED")) running.catch(() => {});
+      throw error;
+    });
+    return running;
+  };
 }
 
 /** Binds the workflows to a market, an account and its stores. The command line brings its own of each. */
