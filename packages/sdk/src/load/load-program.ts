@@ -1,4 +1,4 @@
-import type { Package } from "@quorate/core";
+import type { EarlierPackage } from "../jobs/find/match-runs.ts";
 import { carryIdentities } from "../jobs/to-draft.ts";
 import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { hashContent, hashPackage, hashSource } from "./hash-source.ts";
@@ -30,10 +30,9 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
   const inputs = JSON.stringify([sourceHash, answers, (options.origins ?? []).map(({ origin }) => origin)]);
   const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;
 
-  const loadEarlier = async (): Promise<readonly Package[]> => {
+  const loadEarlier = async (): Promise<readonly EarlierPackage[]> => {
     const released = await loadReleasedPackages(source, options, answers.length > 0 ? answered : undefined);
     const isValid = inputsHash !== undefined && (await isSameSource());
-    // 0.5.0 only made another package of a script whose package of today crashes on that release's interpreter.
     return [...(superseded === undefined ? [] : [{ ...superseded, isSuperseded: true }]), ...(isValid ? released : [])];
   };
 

@@ -3,6 +3,9 @@ import type { Package } from "@quorate/core";
 import { toPreviousVersion } from "../../legacy/previous-version.ts";
 import type { RunState } from "../engine/state.ts";
 
+/** What a release loaded. With `isSuperseded`, today's package crashes on that one's interpreter. */
+export type EarlierPackage = Package & { readonly isSuperseded?: boolean };
+
 /** What a call's run may have been saved under. */
 export type Identities = {
   /** Hash of what the caller passed. No change to a loader, a default or an engine affects it. */
@@ -10,7 +13,7 @@ export type Identities = {
   /** What the call loads today. Undefined if it's refused. */
   readonly package?: Package | undefined;
   /** What earlier releases loaded, which is all that identifies a run without a call hash. */
-  readonly loadEarlier?: (() => Promise<readonly Package[]>) | undefined;
+  readonly loadEarlier?: (() => Promise<readonly EarlierPackage[]>) | undefined;
 };
 
 type Saved = Pick<RunState, "key" | "callHash" | "interpreter">;
@@ -26,7 +29,7 @@ export type SavedRuns<Run> = {
 export type Match<Run> = {
   readonly run: Run;
   /** The package that it was found by, if any. */
-  readonly pkg?: Package | undefined;
+  readonly pkg?: EarlierPackage | undefined;
   /** Whether the call's program or data was read differently then. */
   readonly isChanged: boolean;
   /** Whether it has the previous version of the call's ready program. */
@@ -63,7 +66,7 @@ export function getKeptPackage({ run, pkg }: Match<Saved>, current: Package): Pa
 
   const { program } = pkg.manifest;
   const hasMoved = (run.interpreter ?? program) !== program;
-  const needsOther = program !== current.manifest.program || "isSuperseded" in pkg;
+  const needsOther = program !== current.manifest.program || pkg.isSuperseded;
   return needsOther && !hasMoved ? { manifest: pkg.manifest, files: pkg.files } : undefined;
 }
 
