@@ -110,7 +110,8 @@ it("the low-level runJob returns what 0.4.0 paid for, and doesn't hold today's l
   const pkg = await today.loadProgram(source);
   const terms = { token: market.chain.token, priceCeiling: 10n ** 6n, spares: 0 };
   const { client } = await today.connect(options);
-  const output = await jobs.runJob(client, { package: pkg, options: terms, localRun: await runPackage(pkg) });
+  const parameters = { package: pkg, options: terms, localRun: await runPackage(pkg) };
+  const output = await jobs.runJob(client, parameters, { onEvent: ({ type }) => assert.notEqual(type, "localRun") });
 
   assert.deepEqual([output.text, output.dishonest, await countPaid()], ["first\n", [], paid]);
   assert.match(output.warnings?.join() ?? "", /read differently/);
