@@ -1,6 +1,5 @@
 import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core";
 import type { Program } from "@quorate/programs";
-import { readProgram } from "@quorate/sdk";
 import { readShared } from "../../lib/share.ts";
 import { stories } from "../../parts/story.ts";
 import { type DraftFile, emptyDraft, noFiles, once, type RequestDraft } from "./draft.ts";
@@ -32,7 +31,10 @@ async function readyForm(
   published: string | undefined,
 ): Promise<Draft & { readonly program: Program }> {
   const { findProgram } = await import("@quorate/programs");
-  const program = published === undefined ? findProgram(name ?? "") : await readProgram(published);
+  const program =
+    published === undefined
+      ? findProgram(name ?? "")
+      : await import("./published-program.ts").then(({ readProgram }) => readProgram(published));
   if (program === undefined)
     throw new FatalError("LINK_INVALID", `There is no program called ${name}. Choose one below.`);
   const file: DraftFile = { name: `${program.name}.js`, bytes: utf8(await program.source()) };

@@ -1,5 +1,4 @@
 import type { Program } from "@quorate/programs";
-import { readProgram } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { missingSetting } from "../../parts/program-words.ts";
@@ -46,6 +45,7 @@ export function useReady(
       const { findProgram, settingsOf, settingsProblem, argumentsOf, nativeFormat } = await import("@quorate/programs");
       const programs = { settingsOf, settingsProblem, argumentsOf, nativeFormat };
       if (published === undefined) return { programs, program: findProgram(example ?? ""), author: undefined };
+      const { readProgram } = await import("./published-program.ts");
       const program = await readProgram(published);
       return { programs, program, author: program.author };
     },
