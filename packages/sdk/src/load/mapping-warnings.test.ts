@@ -25,6 +25,7 @@ const cases: Record<string, [TableOptions, text: string | undefined, RegExp]> = 
   "rules with a private one": [map({ where: { Status: { ...paid, public: false } } }), undefined, /doesn't cover it/],
   "rules that don't say": [{ where: { Status: "Paid" } }, undefined, /can fail.*"public": true.*"skip"/],
   "a stated total": [map({ endsWithTotal: true }), `${DUES}Total,113,,\n`, /^$/],
+  "one that may be a row": [map({ endsWithTotal: true }), `${DUES}C,113,Paid,Yes\n`, /line 5 .* isn't a row/],
   "a total": [map({}), `${DUES}Total,113,,\n`, /line 5 .* be amber.*"endsWithTotal": true/],
   "a wrong total": [map({ endsWithTotal: true }), `${DUES}Grand total,9,,\n`, /isn't the sum.* be amber/],
   "a remark": [map({}), `${DUES}Source: the till,,,\n`, /be amber.*delete them/],

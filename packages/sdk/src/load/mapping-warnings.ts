@@ -9,7 +9,7 @@ const AMBER = "the certificate's verdict will be amber";
 /** Warns about a main table's filters and totals. A mapping that states everything and ends green gets none. */
 export function listMappingWarnings(name: string, table: PreparedFile): readonly string[] {
   const { input, options } = table;
-  const { mapping, privateFilters = {}, filtered = [] } = input;
+  const { mapping, privateFilters = {}, filtered = [], total } = input;
   if (options.mapping === undefined && mapping.where === undefined) return [];
 
   const picking = listPickingFilters({ privateFilters }).map(([column]) => column);
@@ -29,6 +29,9 @@ export function listMappingWarnings(name: string, table: PreparedFile): readonly
       .filter((column) => filtered.length > 0 && !Object.hasOwn(privateFilters, column))
       .map((column) => `the ${describeOpenFilter(column)}`),
     ...describeTotals(table),
+    ...(total?.isAssumed
+      ? [`line ${total.line} is left out as the mapping's total. Check that it isn't a row that happens to be the sum.`]
+      : []),
   ];
   return warnings.map((warning) => `${name}: ${warning}`);
 }
@@ -74,7 +77,7 @@ function describeSent({ keep, skip = [] }: RowFilter): string {
 function describeWithheld(dropsRows: boolean): string {
   return (
     `It's taken for private, so the job doesn't list its values${dropsRows ? `, and ${AMBER}` : ""}. ` +
-    "If you announced a rules hash with this filter, a check without the original table will fail."
+    "If you announced a rules hash with this filter, checks will fail, except with an original table that has exactly the announced values."
   );
 }
 

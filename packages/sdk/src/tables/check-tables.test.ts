@@ -353,3 +353,14 @@ test("a final total is green if it's announced or evident, and adds up in the re
     assert.deepEqual([await judge(pkg, { rules }), await judge(pkg, { rules, table: utf8(text) })], expected, end);
   }
 });
+
+test("a total in a column that doesn't count has to be announced, because a group may have that name", async () => {
+  const text = "Brand,Pumps\nShell,4\nBP,3\nTotal,7\n";
+  for (const [endsWithTotal, expected] of [
+    [undefined, "tableRows"],
+    [true, ""],
+  ] as const) {
+    const table = { mapping: { version: 1, columns: { group: "Brand" }, ignore: ["Pumps"], endsWithTotal } } as const;
+    assert.equal(await judge(await load(table, text), { rules: await announce(table), table: utf8(text) }), expected);
+  }
+});

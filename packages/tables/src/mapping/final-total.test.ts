@@ -21,15 +21,12 @@ async function read(last: string, endsWithTotal: boolean | undefined, keepLines?
 }
 
 const cases: Record<string, [Parameters<typeof read>, RegExp]> = {
-  "a sum that could be chance counts": [["Both,10,3.5", undefined], /^3 rows/],
-  "a stated total is left out whatever its label, and whatever its unused cells hold": [
-    ["Both,10,3.5", true],
-    /^2 rows/,
-  ],
+  "a row that is a sum by chance isn't the stated total": [["West,10,7", true], /counts as data/],
+  "a stated total may hold anything in its unused cells": [["Total,10,3.5", true], /^2 rows/],
   "a sum without a label is a question": [[",10,7", undefined], /^asks/],
   "a stated total answers it": [[",10,7", true], /^2 rows/],
   "a file that lacks its stated total loses no row": [["West,11,2", true], /last line counts as data/],
-  "nor does one whose last row only adds up in an unused column": [["West,11,7", true], /counts as data/],
+  "a sum in an unused column settles nothing": [["Total Energy,,7", true], /^asks/],
   "a row that only sounds like the stated total is still a question": [["Total Energy,11,2", true], /^asks/],
   "a stated total can't be counted": [["Total,10,7", true, [4]], /last line counts as data/],
   "a file without a total passes if none is stated": [["Both,10,3.5", false], /^3 rows/],
