@@ -10,23 +10,31 @@ const MAX_LISTED = 20;
 export async function completeMapping(
   { output, signal }: Pick<Context, "output" | "signal">,
   review: MappingReview,
-  accepted: TableMapping,
+  { proposal, accepted }: Readonly<Record<"proposal" | "accepted", TableMapping>>,
 ): Promise<TableMapping> {
-  const confirm = async (question: string): Promise<boolean> =>
-    isAffirmative(await askTerminal({ input: process.stdin, output: process.stderr }, `${question} [y/N] `, signal));
+  const confirm = async (question: string, otherwise = false): Promise<boolean> => {
+    const prompt = `${question} ${otherwise ? "[Y/n]" : "[y/N]"} `;
+    const answer = await askTerminal({ input: process.stdin, output: process.stderr }, prompt, signal);
+    return answer.trim() === "" ? otherwise : isAffirmative(answer);
+  };
 
+  const given = review.view(proposal).columns.filter(({ filter }) => filter !== undefined);
   const { columns, totalLine } = review.view(accepted);
   let mapping = accepted;
 
-  for (const { name, filter } of columns) {
+  for (const { name, filter, isPrivate } of columns) {
     if (filter === undefined || filter.public !== undefined) continue;
 
     output.step(
       `The filter on ${quote(name)} can be public or private. Keep it private if its values identify people.\n` +
         `  public:  You can announce it. ${describeSent(filter)}\n` +
-        "  private: The job only has line numbers. If it leaves out rows, the certificate's verdict will be amber.",
+        "  private: The job only has line numbers. If it leaves out rows, the certificate's verdict will be amber. " +
+        "It won't match a rules hash that already covers this filter.",
     );
-    mapping = review.setPublic(mapping, name, await confirm("Make it public?"));
+
+    // One from --where or an earlier release's mapping may have been announced, so Enter keeps what it always got.
+    const wasPublic = !isPrivate && given.some((column) => column.name === name);
+    mapping = review.setPublic(mapping, name, await confirm("Make it public?", wasPublic));
   }
 
   if (totalLine === undefined || mapping.endsWithTotal !== undefined) return mapping;

@@ -18,7 +18,7 @@ function createTerminal(t: TestContext) {
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
   t.mock.getter(process, "stdin", () => stdin);
   t.mock.method(process.stderr, "write", (text: unknown) => {
-    if (/(a change:|Number:|\[y\/N\]) $/.test(String(text)))
+    if (/(a change:|Number:|\[y\/n\]) $/i.test(String(text)))
       setImmediate(() => (lines.length === 0 ? stdin.end() : stdin.write(`${lines.shift()}\r`)));
     return true;
   });
@@ -102,11 +102,11 @@ test("a script doesn't pay for another reading than the confirmed one", async (t
 test("it goes on if the proposal was confirmed, until a preview with options confirms another", async (t) => {
   const { lines, file, read, pay } = createTerminal(t);
   writeFileSync(file, gifts);
-  lines.push("", "", "y");
+  lines.push("", "", "");
   await read();
   assert.equal((await pay())?.rows, 3);
 
-  await read({ where: ["Status=Paid"] });
+  assert.equal((await read({ where: ["Status=Paid"] }))?.mapping?.where?.Status?.public, true);
   await assert.rejects(pay(), /another reading/);
 });
 

@@ -46,8 +46,9 @@ export async function loadAndConfirm(
     }
 
     unsaved.set(file, isReusable ? getMappingPath(home, program, review.headings.toSorted()) : undefined);
-    const accepted = await confirmOnScreen(context, createEditor(file, review), saved ?? review.proposal);
-    return await completeMapping(context, review, accepted);
+    const proposal = saved ?? review.proposal;
+    const accepted = await confirmOnScreen(context, createEditor(file, review), proposal);
+    return await completeMapping(context, review, { proposal, accepted });
   };
 
   const askUser = createAsk(context, options);
