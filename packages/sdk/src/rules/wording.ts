@@ -86,7 +86,7 @@ export const rulesWording: Required<RulesWording> = {
     differs:
       "The job doesn't have the rules hash that you require. It has other columns, filters or options for its table.",
     privateFilter:
-      "The job doesn't prove the rules hash that you require. Its table was read differently, or that hash covers a filter that the job keeps private. Only the original table can prove such a filter.",
+      "The job doesn't prove the rules hash that you require. Its table was read differently, or that hash covers a filter that the job keeps private. Proving such a filter takes the original table, with exactly the announced values.",
     hidden:
       "The rules that you require say how the table is read, and the certificate hides that with the data. Ask for one that shows everything.",
   },
