@@ -68,7 +68,13 @@ export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
 export { readHistory } from "./requester/tracking/read-history.ts";
-export { getFormatOptions, isPlainReading, NO_ORIGINAL, parseTableMapping, readTableRecord } from "./tables/record.ts";
+export {
+  getFormatOptions,
+  hasOriginalHash,
+  isPlainReading,
+  parseTableMapping,
+  readTableRecord,
+} from "./tables/record.ts";
 export { areBallotsSorted, sortBallots } from "./tables/sort-ballots.ts";
 export { encodeTableRecord, withoutTotalLine } from "./tables/write-record.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";

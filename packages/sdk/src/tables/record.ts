@@ -227,3 +227,11 @@ export function readTableRecord(pkg: Package): TableRecord | undefined {
     return undefined;
   }
 }
+
+/** Whether a job has the hash of a table that it doesn't include, as those up to 0.5.0 do. */
+export function hasOriginalHash(pkg: Package): boolean {
+  const { tables = [] } = readTableRecord(pkg) ?? {};
+  return tables.some(
+    ({ file, original }) => original !== NO_ORIGINAL && `0x${original}` !== sha256(pkg.files.get(file) ?? "0x"),
+  );
+}

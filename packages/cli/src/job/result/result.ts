@@ -10,6 +10,7 @@ import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { isLocal, type Network } from "../../state/config.ts";
 import { detail, shortId } from "../run/progress.ts";
 import { proposeShows } from "./certificate-prompt.ts";
+import { findTableWarning } from "./certificate-warnings.ts";
 import { describeFiles, type PackageSource, print } from "./print-result.ts";
 import { type OutOptions, requireWritableFile, saveResult } from "./save-result.ts";
 
@@ -86,6 +87,9 @@ export async function certify(
   const shows = isAsking ? await proposeShows(context, requester, jobId) : typed;
   const certificate = await requester.certify(jobId, { shows, title, signal });
   const text = encodeCertificate(certificate);
+
+  const warning = shows !== "result" && findTableWarning(await requester.fetchPackage(jobId, { signal }), shows);
+  if (warning) output.warn(warning);
 
   const { network } = context.network();
   if (out === undefined) {

@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { CertificateShows } from "@quorate/sdk";
-import { areBallotsSorted, NO_ORIGINAL, readTableRecord } from "@quorate/sdk/internal";
+import { areBallotsSorted, hasOriginalHash } from "@quorate/sdk/internal";
 
 /** What a certificate shows unless its owner says otherwise, and what *Everything* would reveal. */
 export type SharingAdvice = { readonly shows: CertificateShows; readonly note?: string };
@@ -28,9 +28,7 @@ export function adviseSharing(name: string, { manifest, files }: Package): Shari
       shows: "program",
       note: "Includes the ballots in your file's order, with any weights. That can reveal who voted how.",
     };
-
-  const hasOriginalHash = readTableRecord({ manifest, files })?.tables.some(({ original }) => original !== NO_ORIGINAL);
-  if (hasOriginalHash !== false && data.some(canGuessOrder))
+  if (hasOriginalHash({ manifest, files }) && data.some(canGuessOrder))
     return {
       shows: "program",
       note: "Includes the sorted ballots and your file's hash, which readers need to fully verify the count. With so few different ballots, they may be able to work out who voted how.",
