@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { packageNames, root } from "./workspace.ts";
 
 /** The commit of each release that tests run, oldest first. */
-export const RELEASE_COMMITS = { "0.3.0": "9c138307", "0.4.0": "f63ebccb" } as const;
+export const RELEASE_COMMITS = { "0.3.0": "9c138307", "0.4.0": "f63ebccb", "0.5.0": "d86bb7be" } as const;
 
 /** A version in {@link RELEASE_COMMITS}. */
 export type Release = keyof typeof RELEASE_COMMITS;

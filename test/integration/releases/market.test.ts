@@ -80,7 +80,7 @@ describe(`a market and a checker of ${LAST_RELEASE}`, () => {
       }
     });
 
-  test("serve a job on the current Python, which they don't have", async () => {
+  test("serve a job on the current Python", async () => {
     const args = ["version.py", "--runtime", "python-3.13", "--out", "version.txt", "--yes"];
     const { jobId } = await runToday("job", "run", ...args);
     assert.equal(readFileSync(join(cwd, "version.txt"), "utf8"), "3.1.2\n");

@@ -9,6 +9,19 @@ export type Call = {
   readonly source: ProgramSource;
 };
 
+/** The origin of the call that comes with a ready program. */
+export const EXAMPLE = "a ready program's example";
+
+export function isScript({ source }: Call): boolean {
+  return source.program in (source.files ?? {});
+}
+
+/** One line, with the start of each file. */
+export function describeCall({ origin, source }: Call): string {
+  const files = Object.entries(source.files ?? {}).map(([name, data]) => [name, String(data).slice(0, 160)]);
+  return `${source.program} ${JSON.stringify(Object.fromEntries(files))} (${origin})`;
+}
+
 /** Gives a table to a ready program, with the settings of the program's own example. */
 export function withTable(program: string, table: string | Uint8Array, file = "table.csv"): ProgramSource {
   return { program, files: { [file]: table }, settings: findProgram(program)?.example.options };

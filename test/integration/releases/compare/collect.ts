@@ -5,7 +5,7 @@ import { newestPrograms, programs } from "@quorate/programs";
 import type { ProgramSource } from "@quorate/sdk/node";
 import { isTestFile, repositoryFiles } from "../../../../scripts/lib/files.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
-import { type Call, withTable } from "./call.ts";
+import { type Call, EXAMPLE, withTable } from "./call.ts";
 import { type Literal, listLiterals } from "./literals.ts";
 
 const SCRIPT_FILE = /\.([cm]?js|py|rb|lua|sql)$/;
@@ -29,8 +29,8 @@ export function collectCalls(): readonly Call[] {
   );
 
   return [
-    ...examples.map((source) => ({ origin: "a ready program's example", source })),
     ...repositoryFiles().flatMap((origin) => findSources(origin).map((source) => ({ origin, source }))),
+    ...examples.map((source) => ({ origin: EXAMPLE, source })),
   ];
 }
 

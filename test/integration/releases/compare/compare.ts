@@ -1,19 +1,24 @@
-import { RELEASE_VERSIONS, type Release } from "../../../../scripts/lib/releases.ts";
-import { type Call, getCallKey } from "./call.ts";
+import { extname } from "node:path";
+import { LAST_RELEASE, RELEASE_VERSIONS, type Release } from "../../../../scripts/lib/releases.ts";
+import { type Call, describeCall, getCallKey, isScript } from "./call.ts";
 import { collectCalls } from "./collect.ts";
-import { CORRECTIONS, type Correction } from "./corrections.ts";
-import { loadVersion, type Outcome, UNFINISHED, type Version } from "./observe.ts";
+import { CORRECTIONS } from "./corrections.ts";
+import { load, type Outcome, observe, UNSUPPORTED } from "./observe.ts";
 import { getReleasedOutcomes, type ReleasedOutcomes } from "./recorded.ts";
+import type { PaidRuns } from "./runs.ts";
 import { listVariations } from "./variations.ts";
+import type { Version } from "./version.ts";
 
-/** How a version differs from a release on one call. */
+/** How a version differs from a release on one call or check. */
 export type Difference = {
-  readonly call: Call;
   readonly release: Release;
   readonly what: string;
+  readonly subject: string;
   /** Without one, the difference is a fault. */
-  readonly correction?: Correction | undefined;
+  readonly correction?: { readonly row: string } | undefined;
 };
+
+type Observed = { readonly call: Call; readonly released: ReleasedOutcomes; readonly now: Outcome };
 
 /** Picks the variations. The outcomes of the default are recorded. */
 export const SEED: number = Number(process.env.SEED ?? 1);
@@ -23,34 +28,43 @@ export function listCalls(): ReadonlyMap<string, Call> {
   return new Map([...collectCalls(), ...listVariations(SEED)].map((call) => [getCallKey(call.source), call]));
 }
 
-/** Gives calls to the version in a folder, and compares each result, rules hash and run with every release's. */
-export async function compareCalls(folder: string, calls: ReadonlyMap<string, Call>): Promise<Difference[]> {
-  const version = await loadVersion(folder);
-  const differences: Difference[] = [];
-  for (const [key, released] of await getReleasedOutcomes(calls))
-    differences.push(...(await compareCall(version, calls.get(key) as Call, released)));
+/** Gives calls to a version, and compares each result, rules hash and run with every release's. */
+export async function compareCalls(
+  version: Version,
+  calls: ReadonlyMap<string, Call>,
+  paid: PaidRuns,
+): Promise<Difference[]> {
+  const observed: Observed[] = [];
+  for (const [key, released] of await getReleasedOutcomes(calls)) {
+    const call = calls.get(key) as Call;
+    observed.push({ call, released, now: await observe(version, call, released[LAST_RELEASE]) });
+  }
+
+  const differences = observed.flatMap(compareOutcomes);
+  // A release can't read what a later one stores.
+  const count = version === "checkout" ? undefined : RELEASE_VERSIONS.indexOf(version);
+  for (const release of RELEASE_VERSIONS.slice(0, count))
+    for (const call of await chooseRepeatedCalls(observed, release)) {
+      const misses = await paid.listMisses(version, release, call.source);
+      // No correction excuses paying twice.
+      if (misses.length > 0)
+        differences.push({ release, what: `its run isn't found by ${misses.join(", ")}`, subject: describeCall(call) });
+    }
   return differences;
 }
 
-async function compareCall(version: Version, call: Call, released: ReleasedOutcomes): Promise<Difference[]> {
-  const isEndless = Object.values(released).every(({ result }) => result === UNFINISHED);
-  const now = await version.observe(call.source, { isEndless });
+function compareOutcomes({ call, released, now }: Observed): Difference[] {
   const correction = CORRECTIONS.find(({ covers }) => covers(call, released));
   const isStillWrong = correction?.result?.test(now.result) === false;
-  const differences: Difference[] = [];
 
-  for (const release of RELEASE_VERSIONS) {
+  return RELEASE_VERSIONS.flatMap((release) => {
     const then = released[release];
-    const isCorrected = !isStillWrong && correction?.wrongIn.includes(release);
     const what = isStillWrong ? `${JSON.stringify(now.result)} isn't the corrected result` : describeChange(then, now);
-    if (what !== undefined) differences.push({ call, release, what, correction: isCorrected ? correction : undefined });
+    if (what === undefined || then.result === UNSUPPORTED) return [];
 
-    // No correction excuses paying twice.
-    const isMoved = then.run !== undefined && then.run.join() !== now.run?.join();
-    if (isMoved && !(await version.findsRun(call.source, then.run)))
-      differences.push({ call, release, what: "its run isn't found" });
-  }
-  return differences;
+    const isCorrected = !isStillWrong && correction?.wrongIn.includes(release);
+    return { release, what, subject: describeCall(call), correction: isCorrected ? correction : undefined };
+  });
 }
 
 function describeChange(then: Outcome, now: Outcome): string | undefined {
@@ -58,8 +72,39 @@ function describeChange(then: Outcome, now: Outcome): string | undefined {
   return then.rules === now.rules ? undefined : "the rules hash changed";
 }
 
-/** One line, with the start of each file. */
-export function formatDifference({ call: { origin, source }, release, what }: Difference): string {
-  const files = Object.entries(source.files ?? {}).map(([name, data]) => [name, String(data).slice(0, 160)]);
-  return `since ${release}, ${what}: ${source.program} ${JSON.stringify(Object.fromEntries(files))} (${origin})`;
+/** Picks one of each kind from the calls that a release could pay for. */
+async function chooseRepeatedCalls(observed: readonly Observed[], release: Release): Promise<readonly Call[]> {
+  const chosen = new Map<string, Call>();
+  for (const each of observed) {
+    const { call, released } = each;
+    const kind = getRunKind(each, release);
+    if (chosen.has(kind) || released[release].package === undefined) continue;
+
+    // A draw is paid for with its seed. The upgrade scenario repeats those.
+    const { isRehearsal } = await load(release, call.source);
+    if (!isRehearsal) chosen.set(kind, call);
+  }
+  return [...chosen.values()];
+}
+
+/** Calls with unchanged packages are alike. The others differ by when and why their packages changed. */
+function getRunKind({ call, released, now }: Observed, release: Release): string {
+  const { program, table = {} } = call.source;
+  const form = isScript(call) ? "script" : `table ${Object.keys(table)}`;
+  if (released[release].package === now.package) return form;
+
+  const packages = [...Object.values(released), now].map((outcome) => outcome.package);
+  const history = packages.map((hash) => hash && packages.indexOf(hash));
+  const cause = CORRECTIONS.findIndex(({ covers }) => covers(call, released));
+  return [
+    form,
+    isScript(call) ? extname(program) : program,
+    history,
+    cause,
+    released[release].result.startsWith("ok"),
+  ].join();
+}
+
+export function formatDifference({ release, what, subject }: Difference): string {
+  return `since ${release}, ${what}: ${subject}`;
 }

@@ -2,7 +2,7 @@
 
 import ts from "typescript";
 import type { Release } from "../../../../scripts/lib/releases.ts";
-import type { Call } from "./call.ts";
+import { type Call, isScript } from "./call.ts";
 import type { Outcome } from "./observe.ts";
 import type { ReleasedOutcomes } from "./recorded.ts";
 
@@ -18,8 +18,6 @@ export type Correction = {
 
 const listTexts = ({ source }: Call): readonly string[] => Object.values(source.files ?? {}).map(String);
 
-const isScript = ({ source }: Call): boolean => source.program in (source.files ?? {});
-
 const hasCode = (call: Call, pattern: RegExp): boolean => isScript(call) && pattern.test(listTexts(call).join("\n"));
 
 const hasTable = (call: Call, pattern: RegExp): boolean => !isScript(call) && pattern.test(listTexts(call).join("\n"));
@@ -28,6 +26,14 @@ const hasSpacedName = (call: Call): boolean =>
   isScript(call) && Object.keys(call.source.files ?? {}).some((name) => name.includes(" "));
 
 const isOk = ({ result }: Outcome): boolean => result.startsWith("ok");
+
+const keptResult = (released: ReleasedOutcomes, since: Release): boolean =>
+  released[since].result === released["0.5.0"].result;
+
+const hasMappedFilter = ({ source }: Call): boolean =>
+  typeof source.table?.mapping === "object" && source.table.mapping.where !== undefined;
+
+const NEWER_HEADER = /^# \/\/\/ script\n(#.*\n)*# .*(python = "[>=~]=3\.1[2-9]|(pandas|numpy)[>=~]=[2-9])/m;
 
 const STREAMS = /Stream\b|\bstream\b|readline|process\.stdin|__(dir|file)name|import\.meta/;
 
@@ -47,10 +53,49 @@ function usesStreams({ source }: Call): boolean {
 /** The first one that covers a call counts. */
 export const CORRECTIONS: readonly Correction[] = [
   {
+    row: "A script whose header neither Python meets",
+    wrongIn: ["0.5.0"],
+    covers: (call, released) => hasCode(call, NEWER_HEADER) && isOk(released["0.4.0"]) && !isOk(released["0.5.0"]),
+  },
+  {
     row: "ran on Python 3.11 whatever its header asked for",
     wrongIn: ["0.3.0", "0.4.0"],
-    covers: (call) =>
-      hasCode(call, /^# \/\/\/ script\n(#.*\n)*# .*(python = "[>=~]=3\.1[2-9]|(pandas|numpy)[>=~]=[2-9])/m),
+    // A script that worked may get another rules hash, but no other result.
+    covers: (call, released) =>
+      hasCode(call, NEWER_HEADER) && (!isOk(released["0.4.0"]) || keptResult(released, "0.4.0")),
+  },
+  {
+    row: "order program ID and perhaps result",
+    wrongIn: ["0.3.0", "0.4.0"],
+    // The package seeds the random numbers.
+    covers: (call) => hasCode(call, NEWER_HEADER) && hasCode(call, /\bsys\.version|\brandom\.\w+\(/),
+  },
+  {
+    row: "where a chained assignment",
+    wrongIn: ["0.3.0", "0.4.0"],
+    covers: (call) => hasCode(call, NEWER_HEADER) && hasCode(call, /\]\.\w+\(.*inplace=True/),
+  },
+  {
+    row: "could miss a data file with spaces in its name",
+    wrongIn: ["0.3.0", "0.4.0", "0.5.0"],
+    covers: (call, released) =>
+      hasSpacedName(call) && hasCode(call, /^type \w+ = .*\nprint\(open\(/m) && !isOk(released["0.5.0"]),
+    result: /^ok \d+\n$/,
+  },
+  {
+    row: "`1.250` among semicolons",
+    wrongIn: ["0.4.0"],
+    covers: ({ origin }) => origin === "variation: a decimal point among semicolons",
+  },
+  {
+    row: "Announce it again, with `skip` and `public`",
+    wrongIn: ["0.4.0"],
+    covers: (call, released) => hasMappedFilter(call) && keptResult(released, "0.4.0"),
+  },
+  {
+    row: "the rules hash didn't cover table options",
+    wrongIn: ["0.3.0"],
+    covers: ({ source }, released) => source.table !== undefined && keptResult(released, "0.3.0"),
   },
   {
     row: "could be dropped as a total",
@@ -65,7 +110,7 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     row: "mentioned `Sales 2026.csv`",
     wrongIn: ["0.4.0"],
-    covers: (call, released) => hasSpacedName(call) && isOk(released["0.3.0"]),
+    covers: (call, released) => hasSpacedName(call) && isOk(released["0.3.0"]) && keptResult(released, "0.3.0"),
   },
   {
     row: "didn't find a name with spaces",
@@ -107,8 +152,9 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     row: "`Month` and `Order #`",
     wrongIn: ["0.3.0", "0.4.0"],
-    covers: (call) =>
+    covers: (call, released) =>
       call.origin === "variation: label heading" &&
+      isOk(released["0.4.0"]) &&
       call.source.program !== "statistics" &&
       hasTable(call, /^(\w+[,;](month|order #)|(month|order #)[,;]\w+)\n/i),
     // As 0.3.0 treats `Year` in the same tables: `totals` counts lines, and `chart` asks for its amounts.

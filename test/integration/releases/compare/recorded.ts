@@ -1,15 +1,15 @@
 // What the releases make of each call. They never change, so a file saves running them again.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkOutRelease, RELEASE_VERSIONS, type Release } from "../../../../scripts/lib/releases.ts";
+import { RELEASE_VERSIONS, type Release } from "../../../../scripts/lib/releases.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
 import type { Call } from "./call.ts";
-import { loadVersion, type Outcome, type Version } from "./observe.ts";
+import { type Outcome, observe } from "./observe.ts";
 
 /** One call's outcome with each release. */
 export type ReleasedOutcomes = Readonly<Record<Release, Outcome>>;
 
-type Row = readonly [result: string, rules?: string, ...run: string[]];
+type Row = readonly [result: string, rules?: string, pkg?: string];
 
 /** Each line has a call's key, and a row for each release. `null` repeats the row before it. */
 const FILE = join(root, "test/vectors/released-outcomes.jsonl");
@@ -17,17 +17,14 @@ const FILE = join(root, "test/vectors/released-outcomes.jsonl");
 /** Returns the outcomes by call key. Whatever the file lacks, the release itself is asked. */
 export async function getReleasedOutcomes(calls: ReadonlyMap<string, Call>): Promise<Map<string, ReleasedOutcomes>> {
   const recorded = readRecorded();
-  const versions: Partial<Record<Release, Version>> = {};
-  const observe = async (release: Release, { source }: Call): Promise<Outcome> => {
-    versions[release] ??= await loadVersion(checkOutRelease(release));
-    return versions[release].observe(source);
-  };
 
   const all = new Map<string, ReleasedOutcomes>();
   for (const [key, call] of calls) {
     const outcomes = {} as Record<Release, Outcome>;
-    for (const [index, release] of RELEASE_VERSIONS.entries())
-      outcomes[release] = recorded.get(key)?.[index] ?? (await observe(release, call));
+    for (const [index, release] of RELEASE_VERSIONS.entries()) {
+      const earlier = Object.values(outcomes).at(-1);
+      outcomes[release] = recorded.get(key)?.[index] ?? (await observe(release, call, earlier));
+    }
     all.set(key, outcomes);
   }
   return all;
@@ -52,10 +49,10 @@ function readRecorded(): ReadonlyMap<string, readonly Outcome[]> {
   );
 }
 
-function toRow({ result, rules, run = [] }: Outcome): Row {
-  return rules === undefined ? [result] : [result, rules, ...run];
+function toRow({ result, rules, package: pkg }: Outcome): Row {
+  return rules === undefined || pkg === undefined ? [result] : [result, rules, pkg];
 }
 
-function toOutcome([result, rules, ...run]: Row): Outcome {
-  return rules === undefined ? { result } : { result, rules, run };
+function toOutcome([result, rules, pkg]: Row): Outcome {
+  return { result, rules, package: pkg };
 }

@@ -2,6 +2,7 @@
 import type { ProgramSource } from "@quorate/sdk/node";
 import { type Random, seededRandom } from "@quorate/testkit";
 import { type Call, withTable } from "./call.ts";
+import { TABLE_JOBS, toSource } from "./table-jobs.ts";
 
 type Language = {
   readonly program: string;
@@ -43,6 +44,27 @@ sales = pd.Series([1, 2, 4], pd.to_datetime(["2026-01-05", "2026-01-20", "2026-0
 period = "MS"
 print(sales.resample(period).sum().tolist())`;
 const PANDAS_MENTIONS = ["", 'state = "ME"', 'pass  # or freq="ME"', `note = 'format="mixed"'`];
+
+const withHeader = (line: string, code: string): string => `# /// script\n# ${line}\n# ///\n${code}`;
+const STOCK = 'import pandas as pd\nstock = pd.DataFrame({"units": [3, None]})';
+
+/** Scripts whose Python is in doubt. */
+const PYTHONS: Readonly<Record<string, Record<string, string>>> = {
+  "a header that asks for a newer Python": { "main.py": withHeader('requires-python = ">=3.12"', "print(7)") },
+  "a pinned pandas, with a call that pandas 3 lacks": {
+    "main.py": withHeader('dependencies = ["pandas==2.2.3"]', `${STOCK}\nprint(stock.applymap(abs).units.sum())`),
+  },
+  "a newer pandas, which ignores a chained assignment": {
+    "main.py": withHeader(
+      'dependencies = ["pandas>=2"]',
+      `${STOCK}\nstock["units"].fillna(5, inplace=True)\nprint(stock.units.sum())`,
+    ),
+  },
+  "newer syntax, and a name with spaces": {
+    "main.py": 'type Year = int\nprint(open(f"Sales {2026}.csv").read())',
+    "Sales 2026.csv": "250",
+  },
+};
 
 /** Headings of numeric columns, with typical cells. */
 const COLUMNS: Readonly<Record<string, readonly (readonly [headings: string[], cells: string[]])[]>> = {
@@ -89,15 +111,21 @@ export function listVariations(seed: number): readonly Call[] {
   return [
     ...LANGUAGES.flatMap((language) => varyScripts(language, random)),
     ...pandas.map((source) => ({ origin: "variation: mentions a feature", source })),
+    ...Object.entries(PYTHONS).map(([kind, files]) => ({
+      origin: `variation: ${kind}`,
+      source: { program: "main.py", files },
+    })),
     ...varyTables(random),
+    ...Object.entries(TABLE_JOBS).map(([name, job]) => ({ origin: `variation: ${name}`, source: toSource(job) })),
     ...Object.entries(ROWS).map(([kind, source]) => ({ origin: `variation: ${kind}`, source })),
   ];
 }
 
 function varyScripts({ program, mentions, open, sum }: Language, random: Random): readonly Call[] {
-  return mentions.flatMap((mention) => {
-    const pattern = random.pick(FILE_NAMES.slice(0, 3));
-    return [pattern, random.pick(FILE_NAMES)].flatMap((names) => {
+  return mentions.flatMap((mention, index) => {
+    // A name without spaces has one spelling, so once per language is enough.
+    const plain = index === 0 ? [random.pick(FILE_NAMES.slice(3))] : [];
+    return [random.pick(FILE_NAMES.slice(0, 3)), ...plain].flatMap((names) => {
       const [first = "", second = ""] = ["2025", "2026"].map((year) => names.replace("YEAR", year));
       const prefix = toUnderscores(names.slice(0, names.indexOf("YEAR")));
       const vary = (kind: string, text: string, code: string): Call => ({
