@@ -26,6 +26,13 @@
 // - in both: `commands.txt` and `expected`, as above.
 // - `backend`: a dump of a PostgreSQL store, a `directory` with a daily budget, a table mapping, and in `rpc.json` what
 //   their chain answered.
+//
+// d86bb7be has:
+// - `market`: a launcher with its relay, a founder with two jobs, and a requester with a certificate.
+// - `data-provider`: three months of records, with a leaver, a rehire, an erased person, an audit log and a receipt.
+// - `requester`: a state folder, mappings and certificates, and in `file-store` a `directory` with a daily budget.
+//   `runs.json` has the calls of its finished, open and erased runs, and `rpc.json` what their chain answered.
+// - in all three: `commands.txt` and `expected`.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +44,7 @@ import { brotliDecompressSync } from "node:zlib";
 export const STORED_RELEASES = ["c8374195", "9c138307"] as const;
 
 /** A release that has an archive here. */
-export type StoredRelease = (typeof STORED_RELEASES)[number] | "f63ebccb";
+export type StoredRelease = (typeof STORED_RELEASES)[number] | "f63ebccb" | "d86bb7be";
 
 /**
  * Unpacks data that a release stored.

@@ -81,7 +81,9 @@ async function assertPrinted(t: TestContext, folder: string, commandCount: numbe
       /http:\/\/127\.0\.0\.1:(\d+)/g,
       file.includes("markets") ? gone.url : `${gone.url}/$1`,
     );
-  for (const file of globSync(["*/config.json", "*/markets/*/*.json", "expected/*.json"], { cwd: folder }))
+  // An audit log names the login of its time.
+  const withUrls = ["*/config.json", "*/markets/*/*.json", "*/domain/domain.json", "expected/*.json"];
+  for (const file of globSync(withUrls, { cwd: folder, exclude: ["expected/*-audit.json"] }))
     writeFileSync(join(folder, file), redirect(file));
 
   // The commands have relative paths.
@@ -277,21 +279,35 @@ describe("what release 9c138307 stored", () => {
   });
 });
 
-describe("what release f63ebccb stored", () => {
-  for (const [sample, commandCount] of Object.entries({ market: 9, consent: 4 }))
-    test(`gives everything that its commands printed: ${sample}`, (t) =>
-      assertPrinted(t, join(unpackForTest(t, "f63ebccb", sample), sample), commandCount));
+for (const { release, commandCounts, requester, jobs } of [
+  {
+    release: "f63ebccb",
+    commandCounts: { market: 9, consent: 4 },
+    requester: "market/requester",
+    jobs: ["0x15b181e7", "0x3364bdbb"],
+  },
+  {
+    release: "d86bb7be",
+    commandCounts: { market: 8, "data-provider": 4, requester: 9 },
+    requester: "requester/home",
+    jobs: ["0x4df75ec3", "0xc5f55457", "0xf71c0a95"],
+  },
+] as const)
+  describe(`what release ${release} stored`, () => {
+    for (const [sample, commandCount] of Object.entries(commandCounts))
+      test(`gives everything that its commands printed: ${sample}`, (t) =>
+        assertPrinted(t, join(unpackForTest(t, release, sample), sample), commandCount));
 
-  test("has the requester's runs, and the keys of their jobs", async (t) => {
-    const context = openHome(unpackForTest(t, "f63ebccb", "market/requester"), "market/requester");
-    const runs = await listRuns(fileRunStore({ directory: join(context.home, "workflows") }));
-    const jobIds = runs.flatMap(({ attempts }) => attempts.map(({ jobId }) => jobId)).sort();
-    assert.deepEqual(
-      jobIds.map((jobId) => jobId.slice(0, 10)),
-      ["0x15b181e7", "0x3364bdbb"],
-    );
+    test("has the requester's runs, and the keys of their jobs", async (t) => {
+      const context = openHome(unpackForTest(t, release, requester), requester);
+      const runs = await listRuns(fileRunStore({ directory: join(context.home, "workflows") }));
+      const jobIds = runs.flatMap(({ attempts }) => attempts.map(({ jobId }) => jobId)).sort();
+      assert.deepEqual(
+        jobIds.map((jobId) => jobId.slice(0, 10)),
+        jobs,
+      );
 
-    for (const jobId of jobIds)
-      assert.match((await jobStore(context).get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
+      for (const jobId of jobIds)
+        assert.match((await jobStore(context).get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
+    });
   });
-});

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { cpSync, globSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it, type TestContext } from "node:test";
 import { type Bucket, connectPostgres, moveToPostgres, moveToSqlite, openBlobs, readLink } from "@quorate/cluster";
@@ -22,6 +22,8 @@ for (const archive of ["released.tgz", "relay-released.tgz"])
 unpackReleasedData("c8374195", samples, "sqlite-4", "sqlite-4.json", "postgres-4", "postgres-4.sql");
 unpackReleasedData("9c138307", samples, "launcher/relay", "expected");
 unpackReleasedData("f63ebccb", samples, "market/launcher/relay", "market/expected");
+mkdirSync(join(samples, "d86bb7be"));
+unpackReleasedData("d86bb7be", join(samples, "d86bb7be"), "market/launcher/relay", "market/expected");
 
 /** Each sample's folder, and the file with its answers. */
 const SAMPLES = {
@@ -31,6 +33,7 @@ const SAMPLES = {
   postgres: { folder: "postgres", recorded: "postgres.json" },
   "9c138307": { folder: "launcher/relay", recorded: "expected/launcher-relay.json" },
   f63ebccb: { folder: "market/launcher/relay", recorded: "market/expected/launcher-relay.json" },
+  d86bb7be: { folder: "d86bb7be/market/launcher/relay", recorded: "d86bb7be/market/expected/launcher-relay.json" },
 };
 
 type Sample = keyof typeof SAMPLES;
@@ -108,7 +111,7 @@ async function restorePostgres(bucket?: Bucket): Promise<{ url: string; folder: 
 }
 
 describe("a released relay's data in SQLite", { timeout: 300_000 }, () => {
-  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4", "9c138307", "f63ebccb"] as const) {
+  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4", "9c138307", "f63ebccb", "d86bb7be"] as const) {
     it(`opens whole: ${name}`, (t) => assertWhole(t, copySample(name), name));
 
     it(`moves to PostgreSQL, serves from a restored backup, and moves back whole: ${name}`, async (t) => {

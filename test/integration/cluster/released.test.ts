@@ -14,11 +14,21 @@ import { dumpSqlite, testHash } from "@quorate/testkit";
 import { type StoredRelease, unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder } from "./servers.ts";
 
-const released = { a7a4c89: newFolder(), c8374195: newFolder(), "9c138307": newFolder(), f63ebccb: newFolder() };
+const released = {
+  a7a4c89: newFolder(),
+  c8374195: newFolder(),
+  "9c138307": newFolder(),
+  f63ebccb: newFolder(),
+  d86bb7be: newFolder(),
+};
 execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released.a7a4c89]);
 unpackReleasedData("c8374195", released.c8374195, "agent", "data-provider");
 unpackReleasedData("9c138307", released["9c138307"], "launcher", "data-provider");
 unpackReleasedData("f63ebccb", released.f63ebccb, "market/provider", "consent/data-provider");
+unpackReleasedData("d86bb7be", released.d86bb7be, "market/provider", "data-provider/data-provider");
+
+/** Of the smaller samples. */
+const MIN_ROWS: Readonly<Record<string, number>> = { f63ebccb: 150, d86bb7be: 100 };
 
 const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
 const contents = ({ folder, files }: StorageLayout): unknown => [
@@ -36,12 +46,14 @@ describe("folders of earlier releases", () => {
     ["9c138307", "domain", "data-provider/domain/data", getDomainStorage],
     ["f63ebccb", "provider", "market/provider/provider/data", getAgentStorage],
     ["f63ebccb", "domain", "consent/data-provider/domain/data", getDomainStorage],
+    ["d86bb7be", "provider", "market/provider/provider/data", getAgentStorage],
+    ["d86bb7be", "domain", "data-provider/data-provider/domain/data", getDomainStorage],
   ] as const)
     it(`move to PostgreSQL and back, and are equal: ${name} of ${release}`, async () => {
       const holdings = holdingsOf(newFolder(join(released[release], folder)));
       const before = contents(holdings);
       const moved = await moveToPostgres(holdings, { url: await newDatabase(), name });
-      assert.ok((moved?.rows ?? 0) > (release === "f63ebccb" ? 150 : 500));
+      assert.ok((moved?.rows ?? 0) > (MIN_ROWS[release] ?? 500));
       // All has to come from there.
       assert.deepEqual(listBlocks(holdings.folder), []);
       for (const file of holdings.files) rmSync(join(holdings.folder, file));

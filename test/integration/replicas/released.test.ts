@@ -1,12 +1,12 @@
-// What a backend stored with release f63ebccb.
+// What a backend stored with releases f63ebccb and d86bb7be.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { postgresStore } from "@quorate/postgres";
-import type { Connection } from "@quorate/sdk";
-import { listRuns } from "@quorate/sdk/jobs";
+import { type Connection, checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
+import { listRuns, type RunOptions } from "@quorate/sdk/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { fakeClock, startLimitedNode } from "@quorate/testkit";
 import { encodeFunctionData, type Hex, pad } from "viem";
@@ -20,26 +20,29 @@ const RESERVATION = { at: 1_798_846_553_334, escrow: 385_500n };
 /** The 16 words of a `JobState`, with only its phase set. */
 const ACCEPTED_JOB = pad(pad("0x02"), { dir: "right", size: 16 * 32 });
 
-async function openSample(t: TestContext) {
-  const folder = join(unpackForTest(t, "f63ebccb", "backend"), "backend");
-  const readJson = (name: string) => JSON.parse(readFileSync(join(folder, name), "utf8"));
-  const expected = readJson("expected.json");
+const readJson = (...path: readonly string[]) => JSON.parse(readFileSync(join(...path), "utf8"));
 
-  // A store on a local chain belongs to that chain's first block. The budget also asks whether its job was paid for.
-  const readJobState = encodeFunctionData({
-    abi: jobMarketAbi,
-    functionName: "jobState",
-    args: [expected.files.jobId],
-  });
-  const answers = { ...readJson("rpc.json"), [readJobState]: ACCEPTED_JOB };
+/** Replays a sample's chain, on which its jobs are paid for, and returns the options of `connect`. */
+async function startEndpoint(t: TestContext, folder: string, privateKey: Hex, jobIds: readonly Hex[]) {
+  // A store on a local chain belongs to that chain's first block.
+  const answers = readJson(folder, "rpc.json");
+  for (const jobId of jobIds)
+    answers[encodeFunctionData({ abi: jobMarketAbi, functionName: "jobState", args: [jobId] })] = ACCEPTED_JOB;
+
   const chain = await startLimitedNode({}, async (method, [call]) => {
     const answer = answers[method === "eth_call" ? (call as { data: Hex }).data : method];
     return answer ?? Promise.reject({ code: -32_601, message: `${method} wasn't recorded` });
   });
   t.after(() => chain.close());
 
-  const network = { ...readJson("network.json"), rpc: [chain.url], relays: [chain.url] };
-  return { folder, expected, options: { network, wallet: privateKeyToAccount(expected.privateKey), home: folder } };
+  const network = { ...readJson(folder, "network.json"), rpc: [chain.url], relays: [chain.url] };
+  return { network, wallet: privateKeyToAccount(privateKey), home: folder };
+}
+
+async function openSample(t: TestContext) {
+  const folder = join(unpackForTest(t, "f63ebccb", "backend"), "backend");
+  const expected = readJson(folder, "expected.json");
+  return { folder, expected, options: await startEndpoint(t, folder, expected.privateKey, [expected.files.jobId]) };
 }
 
 async function assertPaidJob({ client }: Connection, { jobId, cost }: { jobId: Hex; cost: string }): Promise<void> {
@@ -81,4 +84,85 @@ test("a table mapping of f63ebccb selects the same rows", async (t) => {
   const { files } = await loadProgram({ program: "totals", data: join(folder, "gifts.csv"), table: { mapping } });
 
   assert.equal(new TextDecoder().decode(files.get("gifts.csv")), "group,amount\nNorth,25\nSouth,30\nNorth,5\n");
+});
+
+const unpackRequester = (t: TestContext): string => join(unpackForTest(t, "d86bb7be", "requester"), "requester");
+
+/** Opens that directory on the day it was written, because the budget and a run without an id expire. */
+async function openRuns(t: TestContext) {
+  const folder = unpackRequester(t);
+  const { privateKey, madeAt, runs } = readJson(folder, "runs.json");
+  t.mock.timers.enable({ apis: ["Date"], now: madeAt });
+
+  const jobIds = [runs.finished.jobId, runs.open.jobId, runs.withoutId.jobId];
+  const options = await startEndpoint(t, folder, privateKey, jobIds);
+  const warnings: string[] = [];
+  const quorate = await connect({
+    ...options,
+    directory: join(folder, "file-store"),
+    dailyJobBudget: "20",
+    onWarning: (warning) => warnings.push(warning),
+  });
+  return { quorate, runs, warnings };
+}
+
+test("a directory of d86bb7be keeps each run's status, and an erased id never pays", async (t) => {
+  const { quorate, runs } = await openRuns(t);
+  const { jobId, cost } = runs.finished;
+
+  assert.partialDeepStrictEqual(await quorate.getRun("finished"), { status: "finished", jobId, cost: BigInt(cost) });
+  assert.partialDeepStrictEqual(await quorate.getRun("open"), { status: "running", jobId: runs.open.jobId });
+  assert.partialDeepStrictEqual(await quorate.getRun("erased"), { status: "erased" });
+  await assert.rejects(quorate.runJob(runs.erased.request), { code: "RUN_ERASED" });
+});
+
+test("a repeated call finds its run of d86bb7be, with its keys and its warning", async (t) => {
+  const { quorate, runs, warnings } = await openRuns(t);
+
+  for (const { request, jobId } of [runs.finished, runs.open, runs.withoutId]) {
+    const stop = new AbortController();
+    const onEvent: RunOptions["onEvent"] = (event) => event.type === "resumed" && stop.abort(event.jobId);
+    await assert.rejects(quorate.runJob(request, { signal: stop.signal, onEvent }));
+
+    assert.equal(stop.signal.reason, jobId);
+    assert.match((await quorate.client.keyStore.get(jobId))?.packageKey ?? "", /^0x[0-9a-f]{64}$/);
+  }
+  assert.deepEqual(warnings, runs.finished.warnings);
+});
+
+test("the ledger of d86bb7be counts its open, finished and erased jobs", async (t) => {
+  const { client } = (await openRuns(t)).quorate;
+  const left = 20_000_000n - 4n * RESERVATION.escrow;
+
+  await reserveDailyBudget(client, { escrow: left }, {});
+  await assert.rejects(reserveDailyBudget(client, { escrow: left + 1n }, {}), { code: "DAILY_BUDGET_SPENT" });
+});
+
+test("the table mappings of d86bb7be select the same rows", async (t) => {
+  const folder = unpackRequester(t);
+  for (const [file, mapping, rows] of [
+    ["weights.csv", "home/mappings/totals-4ebaf33a45ba.json", "Pool,1.25\nPark,2.50\nHall,07.125"],
+    ["gifts.csv", "work/gifts.mapping.json", "Pool,25\nPark,40\nPark,15\nPark,32\nPool,11"],
+    ["gifts.csv", "work/private.mapping.json", "Pool,25\nPark,40\nPark,15\nPark,32"],
+  ] as const) {
+    const table = { mapping: join(folder, mapping) };
+    const { files } = await loadProgram({ program: "totals", data: join(folder, "work", file), table });
+    assert.equal(new TextDecoder().decode(files.get(file)), `group,amount\n${rows}\n`);
+  }
+});
+
+test("the certificates of d86bb7be fit their table and their rules, and are written back unchanged", async (t) => {
+  const folder = unpackRequester(t);
+  const { rules } = readJson(folder, "expected/gifts-rules.json");
+  const table = readFileSync(join(folder, "work/gifts.csv"));
+
+  for (const [name, required] of Object.entries({ gifts: { rules, table }, private: { table }, python: {} })) {
+    const text = readFileSync(join(folder, `work/${name}.certificate.json`), "utf8");
+    const certificate = parseCertificate(text);
+    assert.deepEqual(JSON.parse(encodeCertificate(certificate)), JSON.parse(text));
+
+    const { chainId, market } = certificate;
+    const { verdict, sentence } = await checkCertificate(text, { accepts: { chainId, market, ...required } });
+    assert.equal(verdict, "unanchored", sentence);
+  }
 });
