@@ -276,6 +276,17 @@ describe("packed packages", () => {
     });
   });
 
+  it("run a program that was built against release d86bb7be", async (t) => {
+    // As it printed with that release.
+    assert.partialDeepStrictEqual(await runOnMarket(t, "d86bb7be", "runs"), {
+      statuses: ["none", "unpaid", "canceled", "running", "finished", "erased"],
+      result: { text: "42\n", verified: true, cost: "2750000" },
+      isReplaced: true,
+      isPaidOnce: true,
+      refusals: ["RUN_ERASED", "RUN_UNKNOWN"],
+    });
+  });
+
   for (const name of ISOMORPHIC) {
     it(`@quorate/${name} bundles for the browser without Node modules`, async () => {
       const result = await build({

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { findProgram, type Program } from "@quorate/programs";
 import { createProgram } from "../../../packages/cli/src/program.ts";
-import { checkOutRelease, RELEASE_VERSIONS, type Release } from "../../../scripts/lib/releases.ts";
+import { checkOutRelease, importReleased, RELEASE_VERSIONS, type Release } from "../../../scripts/lib/releases.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { run } from "./install.ts";
-import { listCommands, listRouteParts } from "./released-usage.ts";
+import { listCommands, listErrorCodes, listRouteParts } from "./released-usage.ts";
 
 type Usage = { readonly commands: Record<string, readonly string[]>; readonly routes: readonly string[] };
 type Command = Awaited<ReturnType<typeof createProgram>>;
@@ -55,5 +56,23 @@ for (const release of RELEASES) {
       routes.filter((part) => !today.has(part)),
       [],
     );
+  });
+}
+
+for (const release of RELEASE_VERSIONS) {
+  test(`every error code of release ${release} is still there`, () => {
+    const codes = listErrorCodes(checkOutRelease(release));
+    assert.ok(codes.includes("RUN_ID_REUSED"));
+
+    const today = listErrorCodes(root);
+    const missing = codes.filter((code) => !today.includes(code));
+    assert.deepEqual(missing, []);
+  });
+
+  test(`every ready program of release ${release} keeps its code`, async () => {
+    const { programs } = await importReleased<{ programs: Program[] }>(release, "packages/programs/src/index.ts");
+    assert.ok(programs.length > 0);
+    for (const { name, version, sha256 } of programs)
+      assert.equal(findProgram(`${name}@${version}`)?.sha256, sha256, `${name}@${version}`);
   });
 }

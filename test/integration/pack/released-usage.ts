@@ -1,4 +1,4 @@
-// The commands and routes that scripts and clients rely on, read from a checkout's generated references.
+// The commands, routes and errors that scripts and clients rely on, read from a checkout's generated references.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -11,6 +11,10 @@ export function listCommands(checkout: string): Readonly<Record<string, readonly
   return Object.fromEntries(
     sections.map((section) => [section.split("\n", 1)[0], section.match(/(?<=^\| `|^As for .* `)-[^`]+/gm) ?? []]),
   );
+}
+
+export function listErrorCodes(checkout: string): readonly string[] {
+  return readReference(checkout, "errors.md").match(/(?<=^\| `)[A-Z0-9_]+(?=`)/gm) ?? [];
 }
 
 /** Lists the path to everything that the HTTP APIs name: routes, parameters, statuses, members and their types. */
