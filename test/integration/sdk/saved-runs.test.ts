@@ -301,6 +301,22 @@ describe("an id that has no job yet", () => {
     await assert.rejects(running, CANCELED);
   });
 
+  it("belongs to the call that has just begun, and not to a canceled request", async (t) => {
+    const { quorate } = await setUp(t);
+    const decline = (call: Promise<unknown>) => assert.rejects(call, { code: "RUN_DECLINED" });
+    await Promise.all([quorate.runJob(invoice, DECLINE), quorate.resumeRun("invoice", DECLINE)].map(decline));
+    await quorate.cancelRun("invoice");
+
+    const repeated = decline(quorate.runJob(invoice, DECLINE));
+    assert.equal((await quorate.getRun("invoice"))?.status, "unpaid");
+    await repeated;
+    await quorate.cancelRun("invoice");
+
+    const batch = quorate.runBatch({ ...invoice, tasks: [{}] });
+    await quorate.cancelRun("invoice");
+    await assert.rejects(batch, CANCELED);
+  });
+
   it("is canceled by another connection, up to the moment that its run is saved", async (t) => {
     const { quorate, open, store, countPaid } = await setUp(t);
     const other = await open();
@@ -351,7 +367,8 @@ describe("a finished run whose relays have dropped its job", () => {
 
   it("has its result in the store, encrypted, and refuses any other one there", async (t) => {
     const { quorate, values, output } = await finish(t, { ...invoice, files: { "main.js": 'print("top secret!")' } });
-    assert.equal((await quorate.resumeRun("invoice", BRIEFLY)).text, "top secret!\n");
+    const subscribe = t.mock.method(quorate.client.relays, "subscribe");
+    assert.deepEqual([(await quorate.resumeRun("invoice")).text, subscribe.mock.callCount()], ["top secret!\n", 0]);
     assert.doesNotMatch([...values.values()].join(), new RegExp(`top secret|${btoa(output.text)}`));
 
     const forged = { ...output, outcome: "ok", bytes: Uint8Array.of(1) } as const;
@@ -412,6 +429,8 @@ it("no call reads all of 10,000 stored runs", async (t) => {
   await quorate.cancelRun("next");
   await quorate.resumeRun("invoice");
   await quorate.eraseRun("invoice");
+
+  assert.doesNotMatch([...values.keys()].join(), /result-/, "a result that nobody can erase");
 
   const reads = store.get.mock.calls.filter(({ arguments: [key] }) => copies.has(key)).length;
   assert.ok(reads <= 16, `${reads} reads`);

@@ -62,7 +62,7 @@ export async function runRequest(
   const loadEarlier = () => loadRefused(client, request, signal);
   const unloaded = { ...job, reservation, callHash, warn, load, loadEarlier, onLookup };
   const output = await withJob(client, unloaded, { ...options, opensNow: true }, (session) =>
-    finishJob(session, options),
+    finishJob(session, options, job.id),
   );
   return withPlainJson({ ...output, warnings, tables });
 }

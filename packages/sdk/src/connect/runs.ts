@@ -5,6 +5,7 @@ import { claim } from "../jobs/engine/claim.ts";
 import { getRunKey } from "../jobs/engine/identity.ts";
 import { finishJob } from "../jobs/finish-job.ts";
 import { cancelRun, eraseRun, getRun, type RunStatus, requirePayable, requireRun } from "../jobs/manage-run.ts";
+import { waitForCalls } from "../jobs/reservation.ts";
 import { resumeSession } from "../jobs/resume-session.ts";
 import type { RunOptions, RunOutput } from "../jobs/types.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
@@ -62,7 +63,10 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
       await context.market.refresh?.(options.signal);
 
       const client = getClient();
-      const claimed = await claim(client, getRunKey(client, id), options.signal);
+      const key = getRunKey(client, id);
+      await waitForCalls(client.runStore, key, options.signal);
+
+      const claimed = await claim(client, key, options.signal);
       try {
         const run = await requireRun(client, claimed);
         await requirePayable(client, run, options.signal);
@@ -70,7 +74,7 @@ export function createRunCalls(context: ConnectionContext, getClient: () => JobC
         const notes = await readNotes(client, run);
         for (const warning of notes.warnings) context.warn(warning);
 
-        const output = await finishJob(await resumeSession(client, run, {}, options), options);
+        const output = await finishJob(await resumeSession(client, run, {}, options), options, id);
         return withPlainJson({ ...output, ...notes });
       } finally {
         await claimed.unlock();

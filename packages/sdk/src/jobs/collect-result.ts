@@ -1,13 +1,11 @@
 import { isQuorateError, systemClock } from "@quorate/core";
 import type { Hex } from "viem";
-import { saveResult } from "../requester/results/saved-result.ts";
-import { getRequesterContext, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { tryClaim } from "./engine/claim.ts";
 import { getRepairReason } from "./engine/plan.ts";
 import { saveState } from "./engine/saved-state.ts";
 import { getCurrent } from "./engine/state.ts";
 import { type CheckedResult, type GetJobResultOptions, getJobResult, waitForSettlement } from "./get-job-result.ts";
-import { ID_PREFIX } from "./storage/run-index.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunAttempt } from "./types.ts";
 import { verifyJob } from "./verify-job.ts";
@@ -32,11 +30,11 @@ export async function collectResult(
   const result = await getJobResult(client, jobId, options).catch(async (error: unknown) => {
     if (!NO_RESULT.some((code) => isQuorateError(error, code))) throw error;
     // The providers' engine may side with the panel, against an earlier local run.
-    if ((await saveEnd(client, jobId, options))?.outcome !== "result") throw error;
+    if ((await saveEnd(client, jobId, options, false))?.outcome !== "result") throw error;
     return getJobResult(client, jobId, options);
   });
   await options.onResult?.(result);
-  if (options.onResult !== undefined) await saveEnd(client, jobId, options, result);
+  if (options.onResult !== undefined) await saveEnd(client, jobId, options, true);
   return result;
 }
 
@@ -45,7 +43,7 @@ async function saveEnd(
   client: JobClient,
   jobId: Hex,
   { signal, onEvent }: GetJobResultOptions,
-  handedOver?: CheckedResult,
+  isHandedOver: boolean,
 ): Promise<RunAttempt["end"]> {
   const { runStore, clock = systemClock } = client;
   const found = await findRun(runStore, jobId);
@@ -57,10 +55,9 @@ async function saveEnd(
 
     attempt.end ??= await verifyJob(client, await waitForSettlement(client, jobId, { signal }), { signal, onEvent });
     const mayRepair = getRepairReason(state, attempt, []) !== undefined;
-    const isFinished = attempt.end.outcome === "result" ? handedOver !== undefined : !mayRepair;
+    const isFinished = attempt.end.outcome === "result" ? isHandedOver : !mayRepair;
     if (isFinished) state.finishedAt = clock.now();
 
-    if (handedOver && state.key.startsWith(ID_PREFIX)) await saveResult(getRequesterContext(client), jobId, handedOver);
     await saveState(runStore, state);
     return attempt.end;
   } finally {

@@ -8,11 +8,14 @@ import { toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getDishonest, getSpent, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { hasLocalResult, isNew, type JobSession } from "./job-session.ts";
-import { ID_PREFIX } from "./storage/run-index.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 
-/** Takes a job's run to its end. */
-export async function finishJob(session: JobSession, { onResult }: RunOptions): Promise<RunOutput> {
+/**
+ * Takes a job's run to its end.
+ *
+ * @param id - The caller's own. Only with that can a result be asked for again and erased, so only then is it saved.
+ */
+export async function finishJob(session: JobSession, { onResult }: RunOptions, id?: string): Promise<RunOutput> {
   const { state, context } = session;
   const finish = (): Promise<void> => {
     state.finishedAt ??= context.clock.now();
@@ -28,8 +31,7 @@ export async function finishJob(session: JobSession, { onResult }: RunOptions): 
 
   const result = session.collected.get(0)?.result as CheckedResult;
   const output = toOutput(state, result);
-  // Only a run with an `id` can be asked for again, and erased.
-  if (state.key.startsWith(ID_PREFIX)) await saveResult(context, output.jobId, result);
+  if (id !== undefined) await saveResult(context, output.jobId, result);
 
   await onResult?.(withPlainJson(output));
   await finish();

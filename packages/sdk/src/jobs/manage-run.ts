@@ -38,6 +38,9 @@ export async function getRun(client: JobClient, id: string, signal?: AbortSignal
     if (state === undefined) return reserved && { id, status: reserved };
 
     const status = await readStatus(client, state, signal);
+    const isRepeated = status === "canceled" && state.finishedAt !== undefined && reserved === "unpaid";
+    if (isRepeated) return { id, status: "unpaid" };
+
     return withPlainJson({ id, status, jobId: getLatest(state).jobId, cost: getSpent(state), run: toRun(state) });
   } catch (error) {
     if (!isQuorateError(error, "RUN_ERASED")) throw error;
@@ -67,18 +70,22 @@ export async function cancelRun(client: JobClient, id: string, signal?: AbortSig
   return canceled;
 }
 
-/** A job and a batch can have the same `id`. The job comes first, unless it was canceled before it was requested. */
+/** A job and a batch can have the same `id`. A call that can still be stopped comes first, and then the job. */
 async function findKeyToCancel(client: JobClient, id: string): Promise<string> {
-  let canceled: string | undefined;
+  const { runStore } = client;
+  const [job, batch] = [getRunKey(client, id), getBatchKey(client, { id })];
 
-  for (const key of [getRunKey(client, id), getBatchKey(client, { id })]) {
-    const reserved = await readReservation(client.runStore, key);
-    if (reserved === "unpaid" || (await loadState(client.runStore, key)) !== undefined) return key;
-    if (reserved === "canceled") canceled ??= key;
-  }
+  const jobCall = await readReservation(runStore, job);
+  if (jobCall === "unpaid") return job;
 
-  if (canceled === undefined) throw runUnknown();
-  return canceled;
+  const batchCall = await readReservation(runStore, batch);
+  const hasBatch = (await runStore.get(batch)) !== undefined;
+  if (batchCall === "unpaid" && !hasBatch) return batch;
+
+  if ((await loadState(runStore, job)) !== undefined) return job;
+  if (hasBatch || batchCall === "canceled") return batch;
+  if (jobCall === "canceled") return job;
+  throw runUnknown();
 }
 
 /** See `RunCalls.eraseRun`. */

@@ -2,7 +2,7 @@
 //
 // A cancellation saves a marker, and then looks for the run. The call saves its run, and then looks for a marker that
 // is new since it began. So at least one of them sees the other, also across processes, and neither has to wait.
-import { FatalError, systemClock } from "@quorate/core";
+import { FatalError, systemClock, waitForLock } from "@quorate/core";
 import type { RunStore } from "../internal/storage/run-store.ts";
 import type { JobClient } from "./client.ts";
 import { claim } from "./engine/claim.ts";
@@ -16,6 +16,8 @@ type Target = {
 };
 
 type Call = { readonly runStore: RunStore; readonly key: string; isCanceled: boolean };
+
+const POLL_MS = 50;
 
 const RESERVED_PREFIX = "reserved-";
 const CANCELED_PREFIX = "canceled-";
@@ -45,11 +47,11 @@ export async function withReservation<T>(
 
     const { saved, unlock } = await claim(client, key, signal);
     try {
-      if (saved === undefined) await runStore.put(RESERVED_PREFIX + key, encodeReservation(marker));
+      await runStore.put(RESERVED_PREFIX + key, encodeReservation(marker));
       return await use({ key, saved, calledAt, requireActive });
     } finally {
       // The record means nothing without the lock, so it may stay behind.
-      if (saved === undefined) await runStore.delete(RESERVED_PREFIX + key).catch(() => {});
+      await runStore.delete(RESERVED_PREFIX + key).catch(() => {});
       await unlock();
     }
   } finally {
@@ -57,7 +59,7 @@ export async function withReservation<T>(
   }
 }
 
-/** Where a key stands while it has no saved run. Undefined if no call has it, and none was canceled. */
+/** Where a key stands, apart from its saved run. Undefined if no call has it, and none was canceled. */
 export async function readReservation(runStore: RunStore, key: string): Promise<"unpaid" | "canceled" | undefined> {
   if (listCalls(runStore, key).some((call) => !call.isCanceled)) return "unpaid";
 
@@ -68,6 +70,12 @@ export async function readReservation(runStore: RunStore, key: string): Promise<
     await unlock();
   }
   return marker === undefined ? undefined : "canceled";
+}
+
+/** Waits for the calls that this process has begun with a key, which may not have its lock yet. */
+export async function waitForCalls(runStore: RunStore, key: string, signal: AbortSignal | undefined): Promise<void> {
+  const begun = listCalls(runStore, key);
+  await waitForLock(() => (begun.some((call) => calls.has(call)) ? undefined : true), POLL_MS, signal);
 }
 
 /** Keeps the calls that have begun with this key from requesting a first job. */

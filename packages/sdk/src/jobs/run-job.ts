@@ -41,7 +41,7 @@ export async function runJob(
   const warnings: string[] = [];
   const draft = { ...toDraft(client, parameters), warn: (text: string) => warnings.push(text) };
   const output = await withDraft(client, draft, { ...options, opensNow: true }, (session) =>
-    finishJob(session, options),
+    finishJob(session, options, draft.id),
   );
   return warnings.length === 0 ? output : withPlainJson({ ...output, warnings });
 }

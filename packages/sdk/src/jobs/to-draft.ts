@@ -15,6 +15,8 @@ import type { RunParameters } from "./types.ts";
 export type ProgramIdentities = {
   /** Hash of its source, and of the answers that it was loaded with. Undefined if the source changed meanwhile. */
   readonly inputsHash: string | undefined;
+  /** The same, with the loader's options. */
+  readonly loadHash: string | undefined;
   /** What earlier releases made of the same source. */
   readonly loadEarlier: () => Promise<readonly Package[]>;
   readonly isUnmodified: (pkg: Package) => boolean;
@@ -48,15 +50,15 @@ export function getIdentities(
 
 export function toDraft(client: JobClient, parameters: RunParameters): PackagedDraft {
   const { package: pkg, ...job } = pickOptions(parameters, RUN_PARAMETERS);
-  const { inputsHash, loadEarlier } = getIdentities(pkg, job.autoLimits) ?? {};
+  const { loadHash, loadEarlier } = getIdentities(pkg, job.autoLimits) ?? {};
 
   return {
     ...job,
     package: { ...pkg, ...toPackage(pkg) },
     fallback: getCarriedFallback(pkg),
-    callHash: hashJobCall(client, inputsHash, job),
+    callHash: hashJobCall(client, loadHash, job),
     loadEarlier,
-    getNotes: () => inputsHash && NOTES_NOT_SAVED,
+    getNotes: () => loadHash && NOTES_NOT_SAVED,
   };
 }
 
@@ -68,7 +70,7 @@ export function toDraftBatch(client: JobClient, parameters: BatchParameters): Ba
   return {
     ...pickOptions(parameters, BATCH_PARAMETERS),
     fallback: getCarriedFallback(pkg),
-    callHash: hashBatchCall(client, identities?.inputsHash, tasks),
+    callHash: hashBatchCall(client, identities?.loadHash, tasks),
     loadEarlier: identities?.loadEarlier,
   };
 }

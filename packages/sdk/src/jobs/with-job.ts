@@ -57,7 +57,17 @@ export async function withJob<T>(client: JobClient, job: UnloadedJob, options: S
 
     if (loaded.given === undefined) throw loaded.error;
     await job.reservation?.requireActive();
-    const draft = loaded.draft ?? (await prepare(client, await withSeed(client, loaded.given, options)));
+
+    const { draft } = loaded;
+    if (draft === undefined) {
+      await unlock?.();
+      unlock = undefined;
+
+      // A lagging endpoint may have missed this draw's lock, so its run is looked up again with the seed.
+      const seeded = await withSeed(client, loaded.given, options);
+      const again = { ...seeded, onLookup: undefined, load: async () => ({ ...seeded, loadEarlier: undefined }) };
+      return await withJob(client, again, options, use);
+    }
 
     const jobId = await draft.hooks?.findEarlierJob?.(draft.package);
     if (jobId !== undefined) {

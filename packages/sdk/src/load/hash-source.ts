@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { MAX_PACKAGE_BYTES, type Package } from "@quorate/core";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
-import { hashJson } from "../jobs/engine/identity.ts";
+import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import type { LoadOptions, ProgramSource } from "./types.ts";
@@ -28,7 +28,7 @@ export async function hashSource(
   const given: Record<keyof ProgramSource, unknown> = {
     program,
     data: [data].flat(),
-    files: mapValues(files, hashContent),
+    files: mapValues(files instanceof Map ? Object.fromEntries(files) : files, hashContent),
     localFiles: onDisk,
     stdin,
     args,
@@ -68,6 +68,29 @@ function listPaths(source: ProgramSource, ready: Program | undefined): string[] 
     ...inSettings.map(({ file }) => file).filter(isPath),
     ...(typeof table?.mapping === "string" ? [table.mapping] : []),
   ];
+}
+
+/**
+ * Adds what else a direct caller of `loadProgram` can vary. No schema has checked their source, so one with members
+ * that a hash could miss gets none.
+ */
+export async function hashLoad(
+  inputsHash: string,
+  source: ProgramSource,
+  options: LoadOptions,
+): Promise<string | undefined> {
+  const { program, files = {}, settings = {}, table = {}, limits = {} } = source;
+  const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value));
+  if (![files, settings, table, limits].every(isPlain)) return undefined;
+
+  return hashJson({
+    inputsHash,
+    order: [Object.keys(files), Object.keys(settings)],
+    previews: options.preview !== false,
+    tasks: options.tasks?.map((task) => ({ ...task, files: hashFiles(task.files) })),
+    origins: options.origins?.map(({ bytes }) => hashContent(bytes)),
+    program: (await options.findProgram?.(program))?.sha256,
+  });
 }
 
 /** Shows whether a package was modified. This hash isn't saved. */

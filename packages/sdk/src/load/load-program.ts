@@ -1,7 +1,7 @@
 import type { EarlierPackage } from "../jobs/find/match-runs.ts";
 import { carryIdentities } from "../jobs/to-draft.ts";
 import { loadReleasedPackages } from "../legacy/released-packages.ts";
-import { hashContent, hashPackage, hashSource } from "./hash-source.ts";
+import { hashContent, hashLoad, hashPackage, hashSource } from "./hash-source.ts";
 import { loadProgramAs } from "./load-source.ts";
 import { recordAnswers } from "./record-answers.ts";
 import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
@@ -29,6 +29,7 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
 
   const inputs = JSON.stringify([sourceHash, answers, (options.origins ?? []).map(({ origin }) => origin)]);
   const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;
+  const loadHash = inputsHash && (await hashLoad(inputsHash, source, options));
 
   const loadEarlier = async (): Promise<readonly EarlierPackage[]> => {
     const released = await loadReleasedPackages(source, options, answers.length > 0 ? answered : undefined);
@@ -37,6 +38,11 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
   };
 
   const packageHash = hashPackage(pkg);
-  carryIdentities(pkg, { inputsHash, loadEarlier, isUnmodified: (other) => hashPackage(other) === packageHash });
+  carryIdentities(pkg, {
+    inputsHash,
+    loadHash,
+    loadEarlier,
+    isUnmodified: (other) => hashPackage(other) === packageHash,
+  });
   return pkg;
 }

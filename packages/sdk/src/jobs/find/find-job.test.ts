@@ -107,6 +107,25 @@ test("a run with a call hash is found by that, whatever its package", async () =
   assert.equal(await finds(pkg, { options: { ...options, quorum: 3 } }), false);
 });
 
+test("a run isn't found by a source that only differs in a Map, an inherited member or the loader's options", async () => {
+  const script = { program: "a.js", files: { "a.js": "" } };
+  const loads = [
+    (n: number) => loadProgram({ ...script, files: new Map([["a.js", `print(${n})`]]) as never }),
+    (n: number) => loadProgram({ ...script, limits: Object.create({ outputBytes: n }) }, { preview: false }),
+    (n: number) => loadProgram(toSource("East;3;tea"), n === 1 ? {} : { preview: false }),
+  ];
+
+  for (const load of loads) {
+    const { client, save, finds } = await setUp();
+    await save({
+      key: "job-1",
+      fingerprint: "",
+      callHash: toDraft(client, { package: await load(1), options }).callHash,
+    });
+    assert.equal(await finds(await load(2)), false);
+  }
+});
+
 test("no earlier loader runs for a store whose runs all have a call hash", async () => {
   const callHash = "0".repeat(32);
   const { client, save, finds } = await setUp(toSource(), callHash);

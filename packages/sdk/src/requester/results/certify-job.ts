@@ -39,7 +39,7 @@ export async function certifyJob(
 ): Promise<Certificate> {
   const titled = title === undefined ? {} : { title: parseCertificateTitle(title) };
   const record = await requireRecord(context, jobId);
-  const { bytes } = await fetchResult(context, jobId, signal === undefined ? {} : { signal });
+  const { bytes } = await fetchResult(context, jobId, { ...(signal && { signal }), needsFinality: true });
 
   const [opened, settled] = await Promise.all(
     (["JobOpened", "JobSettled"] as const).map((name) => findJobLog(context, jobId, name, record.createdAtBlock)),

@@ -31,11 +31,14 @@ export type FetchResultOptions = {
   readonly known?: Uint8Array | undefined;
 };
 
-// Loaded on demand, because most results are delivered in time.
+// Loaded on demand, because only the workflows save results.
 const loadSavedResults = () => import("./saved-result.ts");
 
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
 const POLL_MS = 1_000;
+
+/** A saved result only waits this long for the relays to confirm its settlement. */
+const OPENINGS_TIMEOUT_MS = 2_000;
 
 /** A requester's jobs share this many polls per interval, to stay within a relay's rate limit. */
 const MAX_POLLS = 8;
@@ -54,7 +57,7 @@ const waitingJobs = new WeakMap<RequesterContext, { count: number }>();
 export async function fetchResult(
   context: RequesterContext,
   jobId: Hex,
-  options: FetchResultOptions = {},
+  options: FetchResultOptions & { readonly needsFinality?: boolean } = {},
 ): Promise<JobResult> {
   const record = await requireRecord(context, jobId);
   const { signal } = options;
@@ -84,8 +87,13 @@ export async function fetchResult(
   }
 
   const senders = await recoverSenders(context, record);
+  const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
+  const settled = { panel: undefined, senders, resultKey, hashPrefix: job.resultHashPrefix };
+  const saved = context.runStore && (await (await loadSavedResults()).readSavedResult(context, record, settled));
+
+  const openingsSignal = saved === undefined ? signal : AbortSignal.timeout(OPENINGS_TIMEOUT_MS);
   const isReport = job.outcome === Outcome.Report;
-  const openings = sure && !isReport ? [] : await readOpenings(context, record, senders, signal);
+  const openings = sure && !isReport ? [] : await readOpenings(context, record, senders, openingsSignal);
   const signed = sure ? undefined : findQuorumVote(openings, record.request.quorum);
   const differsFromChain = (vote: { readonly outcome: number; readonly resultHash: Hex }): boolean =>
     vote.outcome !== job.outcome || !vote.resultHash.startsWith(job.resultHashPrefix);
@@ -114,13 +122,12 @@ export async function fetchResult(
     );
   }
 
-  const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
   if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
 
   const panel = await readPanel(context, record, job.resultHashPrefix);
-  const expected = { panel, senders, resultKey, hashPrefix: job.resultHashPrefix };
-  const result =
-    matchKnown(options.known, expected) ?? (await awaitDelivery(context, record, expected, panel?.settledAt, options));
+  const expected = { ...settled, panel };
+  const atHand = options.needsFinality ? undefined : (matchKnown(options.known, expected) ?? saved);
+  const result = atHand ?? (await awaitDelivery(context, record, expected, panel?.settledAt, { ...options, saved }));
 
   const confirmed = sure || signed?.resultHash === result.resultHash;
   if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
@@ -142,7 +149,7 @@ async function awaitDelivery(
   record: JobRecord,
   expected: Expected,
   settledAt: number | undefined,
-  options: FetchResultOptions,
+  { saved, ...options }: FetchResultOptions & { readonly saved: JobResult | undefined },
 ): Promise<JobResult> {
   const { jobId } = record;
   const { signal } = options;
@@ -173,8 +180,7 @@ async function awaitDelivery(
       signal?.throwIfAborted();
       // Not any sooner, because a certificate relies on this wait for the settlement to be final.
       const isLate = deadline.aborted || isOverdue();
-      const saved = isLate ? await (await loadSavedResults()).readSavedResult(context, record, expected) : undefined;
-      if (saved !== undefined) return saved;
+      if (isLate && saved !== undefined) return saved;
 
       if (!hasAsked && (tried.size > 0 || isLate)) {
         hasAsked = true;
