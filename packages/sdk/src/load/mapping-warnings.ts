@@ -47,7 +47,7 @@ export function listRulesWarnings(options: PrepareOptions): readonly string[] {
 
     return isPublic === false
       ? `The filter on ${quote(column)} is private, so the rules hash doesn't cover it. If it leaves out rows, ${AMBER}. ` +
-          "Delete its values from any copy of the mapping that you publish."
+          'If you publish the mapping, empty the lists "keep" and "skip" of that filter, which keeps the hash.'
       : `The filter on ${quote(column)} doesn't say whether it's public. The rules hash covers it, so readers' checks ` +
           `can fail if the job takes it for private. ${adviseStating(options)}`;
   });
@@ -91,7 +91,9 @@ function describeTotals(table: PreparedFile): readonly string[] {
   const record = recordTable(table);
 
   if (total?.isSum === false && mapping.endsWithTotal)
-    return [`the total in line ${total.line} isn't the sum of the rows, so with the original table, ${AMBER}.`];
+    return [
+      `the total in line ${total.line} isn't the sum of the rows. Correct the file, or ${AMBER}, at least with the original table.`,
+    ];
   if (!hasDroppedRows(record, mapping, undefined)) return [];
   if (hasDroppedRows(record, { endsWithTotal: true }, table))
     return [`lines are left out as totals or remarks, so ${AMBER}. To avoid that, delete them from the file.`];

@@ -81,12 +81,12 @@ export const rulesWording: Required<RulesWording> = {
     settings: (names) => `These settings differ from what you require: ${names}.`,
   },
   table: {
-    partly: "The rules that you require cover only part of this job. They don't settle how its table was read.",
+    partly: "The rules that you require cover only part of this job. They don't settle everything about its table.",
     partialHash: "Hash of part of its rules",
     differs:
-      "The job doesn't have the rules hash that you require. It has other columns, filters or options for its table.",
+      "The job doesn't have the rules hash that you require. It has other columns, filters or options for its table. To see them, check it without that hash.",
     privateFilter:
-      "The job doesn't prove the rules hash that you require. Its table was read differently, or that hash covers a filter that the job keeps private. Proving such a filter takes the original table, with exactly the announced values.",
+      "The job doesn't prove the rules hash that you require. Its table was read differently, or that hash covers a filter that the job keeps private. Proving such a filter takes the original table, with exactly the announced values. To see how it was read, check it without that hash.",
     hidden:
       "The rules that you require say how the table is read, and the certificate hides that with the data. Ask for one that shows everything.",
   },

@@ -304,6 +304,9 @@ test("an announced filter that was guessed to be private is only met with a tabl
   assert.match(await judge(pkg, { rules }), refusal);
   assert.match(await judge(pkg, { rules, table: utf8(GIFTS.replace("60", "61")) }), refusal);
   assert.match(await judge(await load(pick(["b", "c"], ["a"])), { rules, table }), refusal);
+
+  const options = { columns: mapping.columns, where: { Remark: ["a", "b"] } };
+  assert.equal(await judge(await load(options), { rules: await announce(options), table }), "tableRows,tableGuessed");
 });
 
 test("a private filter's caveat doesn't stand in for rows that nobody announced", async () => {

@@ -88,14 +88,15 @@ export async function checkTables(parameters: TableCheck): Promise<TableFindings
  * That hash has them if its mapping didn't say that they're private.
  */
 export async function revealFilters(job: IdentifiedJob, published: Uint8Array): Promise<Package> {
-  const { tables = [] } = readTableRecord(job) ?? {};
+  const { options, tables = [] } = readTableRecord(job) ?? {};
   const main = listTables(job, tables).find((table) => !isExtra(table));
   const claimed = tables.find(({ file }) => file === main?.file);
   const read = main && (await rereadOriginal(main, published, claimed));
   if (claimed === undefined || read === undefined) return job;
 
   const choices = withFilterValues(claimed.choices, read.cells);
-  return withDataNote(job, serializeRecord({ options: {}, tables: [{ ...claimed, choices }] }));
+  const record = { options: { ...options, where: choices.where }, tables: [{ ...claimed, choices }] };
+  return withDataNote(job, serializeRecord(record));
 }
 
 /** A recipe chose the columns of data from a chain. An earlier job's result can be any table. */
