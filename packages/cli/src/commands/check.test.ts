@@ -184,7 +184,7 @@ test("a reader checks the published table against an announced filter", async (t
   writeFileSync(file, "group,amount,Status\nA,5,Paid\nB,70,Failed\nB,2,Paid\n");
 
   const mapping = join(home, "gifts.json");
-  const where = { Status: { keep: ["Paid"], skip: ["Failed"] } };
+  const where = { Status: { keep: ["Paid"], skip: ["Failed"], public: true } };
   writeFileSync(mapping, JSON.stringify({ version: 1, columns: { group: "group", amount: "amount" }, where }));
 
   const { rules } = JSON.parse((await quorate("--json", "job", "rules", "totals", "--mapping", mapping)).text);
