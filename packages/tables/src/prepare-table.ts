@@ -16,7 +16,7 @@ import { type FinalTotal, findFinalTotal, requireStatedEnd, withoutStatedTotal }
 import { type LeftOutRows, listFilteredRows } from "./mapping/left-out-rows.ts";
 import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
-import { listDeciding, listRoles, requireSameColumns, respell } from "./mapping/roles.ts";
+import { listDeciding, listRoles, requireDistinctFilters, requireSameColumns, respell } from "./mapping/roles.ts";
 import { createRowFilter, filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
 import type { LineFilter, RowFilters, TableMapping } from "./mapping/types.ts";
 import { listMovedLines } from "./moved-lines.ts";
@@ -175,6 +175,8 @@ function applyMapping(
   options: PrepareOptions,
 ): PreparedTable {
   const { name: file, settings = {} } = options;
+  requireDistinctFilters(given, original.columns);
+
   const mapping = respell(given, original.columns);
   const needed = neededColumns(program, settings);
   const counted = selectRows(original, mapping, file);

@@ -122,6 +122,8 @@ test("a mapping stops at a new or missing column, or a new value, and names it",
     await runWith(good, { mapping: { ...mapping, ignore: ["Note", "Net"] } }),
     /both uses and ignores "Net"/,
   );
+  const twice = { ...mapping.where, status: { keep: ["Failed"] } };
+  assert.match(await runWith(good, { mapping: { ...mapping, where: twice } }), /two filters on "Status"/);
   assert.match(await runWith(good, { mapping: { ...mapping, were: {} } as TableMapping }), /isn't a table's mapping/);
 });
 

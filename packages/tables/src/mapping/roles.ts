@@ -84,6 +84,14 @@ export function requireSameColumns(mapping: TableMapping, names: readonly string
   if (both !== undefined) throw new TableProblem(`the mapping both uses and ignores "${both}"; remove one of the two`);
 }
 
+/** @throws TableProblem if a mapping has filters for two spellings of one heading, because only one would apply. */
+export function requireDistinctFilters({ where = {} }: TableMapping, names: readonly string[]): void {
+  const columns = Object.keys(where).map((name) => matchHeading(name, names));
+  const repeated = columns.find((column, place) => columns.indexOf(column) !== place);
+  if (repeated !== undefined)
+    throw new TableProblem(`the mapping has two filters on "${repeated}"; merge them into one`);
+}
+
 /** Gives a column a role, which its previous holder loses. `+name` joins it to the column that has that role. */
 export function assignRole(
   mapping: TableMapping,
