@@ -1,6 +1,6 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
-import { equalBytes, isQuorateError } from "@quorate/core";
+import { canonicalJson, equalBytes, isQuorateError } from "@quorate/core";
 import { nameKey, type Program } from "@quorate/programs";
 import {
   type Cells,
@@ -15,9 +15,9 @@ import {
   type TableReport,
 } from "@quorate/tables";
 import { listPickingFilters } from "./left-out.ts";
-import { listSkipHashes, type RecordedTable, type TableChoices } from "./record.ts";
+import { listSkipHashes, normalizeChoices, type RecordedTable, type TableChoices } from "./record.ts";
 import { sortBallots } from "./sort-ballots.ts";
-import type { PreparedFile } from "./write-record.ts";
+import { type PreparedFile, toChoices } from "./write-record.ts";
 
 /** A data file of a job that ran a ready program. */
 export type JobTable = {
@@ -73,6 +73,8 @@ async function readAsClaimed(
   if (stale.includes("encoding") && !isUnicode) return undefined;
 
   const mapping = choices && toMapping(choices, cells);
+  if (choices && mapping && !isRecordedAs(mapping, choices)) return undefined;
+
   const alwaysCopy = !equalBytes(original, table.bytes);
   const { input } = prepareTable(cells, table.program, { ...options, mapping, alwaysCopy });
   return (
@@ -136,6 +138,16 @@ function toMapping(choices: TableChoices, cells: Cells): TableMapping {
   const where = { ...Object.fromEntries(restored), ...choices.where };
   const ignore = (choices.ignore ?? []).filter((name) => !restored.has(name));
   return { version: 1, columns, ignore, ranking, unique, where, delimiter, decimal, dates, endsWithTotal };
+}
+
+/**
+ * Whether recording a mapping gives these choices. Otherwise a private filter, which no hash covers, could take the
+ * place of a public one, or excuse a column from being read or ignored as announced.
+ */
+function isRecordedAs(mapping: TableMapping, choices: TableChoices): boolean {
+  const privateColumns = listPickingFilters(choices).map(([name]) => name);
+  const serialize = ({ where, ignore }: TableChoices): string => canonicalJson(normalizeChoices({ where, ignore }));
+  return serialize(toChoices({ mapping }, privateColumns)) === serialize(choices);
 }
 
 /** Spells out a record's private filters, with the values that its table has. */

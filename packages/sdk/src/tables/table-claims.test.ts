@@ -9,7 +9,7 @@ import type { IdentifiedJob } from "../rules/coverage.ts";
 import { buildJob } from "../testing/identified-job.ts";
 import { TOKEN, TRANSFER } from "../testing/origin-chain.ts";
 import { checkTables, revealFilters, type TableFindings } from "./check-tables.ts";
-import { hashSkipped, NO_ORIGINAL, type RecordedTable, readTableRecord } from "./record.ts";
+import { hashSkipped, NO_ORIGINAL, type RecordedTable, readTableRecord, type TableChoices } from "./record.ts";
 import { tableWording as wording } from "./wording.ts";
 
 const DATA = "group,amount\nA,1\n";
@@ -69,6 +69,17 @@ const fromChain = withOrigin({
 });
 const fromJob = withOrigin({ kind: "job", jobId: testHash(1), resultKey: testHash(1) });
 
+/** A job on `ORIGINAL` with private filters, each of which keeps the value in one line. */
+function pickRows(data: string, choices: TableChoices, picked: Record<string, number>): Case {
+  const filters = Object.entries(picked).map(([name, line]) => [name, { action: "keep", lines: [line] }]);
+  const claim = { choices: { ...choices, privateFilters: Object.fromEntries(filters) } };
+  return { job: totals(data), claim, published: ORIGINAL, coverage: "all" };
+}
+
+const summed = { columns, ignore: ["Status"] };
+const counted = { columns: { group: "group" }, ignore: ["Status", "amount"] };
+const [VOID, COUNT] = ["group,amount\nB,2\n", "group\nA\n"];
+
 const cases: readonly (readonly [string, Case, string])[] = [
   ["a script's own file", { job: script, published: DATA }, ""],
   ["a script's file beside a note that only it may read", { job: script, published: DATA, claim: { rows: -1 } }, ""],
@@ -95,6 +106,20 @@ const cases: readonly (readonly [string, Case, string])[] = [
     { claim: filtered, published: ORIGINAL, coverage: "allButSkips" },
     "tableRows",
   ],
+  ["a private filter on a column that is read", pickRows(DATA, summed, { AMOUNT: 2 }), "tableRows"],
+  ["a private filter on one that is ignored", pickRows(COUNT, counted, { amount: 2 }), "tableRows"],
+  [
+    "a private filter that hides a missing role",
+    pickRows(COUNT, { ...counted, ignore: ["Status"] }, { amount: 2 }),
+    differs,
+  ],
+  ["a private filter that reads an ignored column", pickRows(DATA, { ...counted, columns }, { amount: 2 }), differs],
+  [
+    "the same, in other letter case",
+    pickRows(DATA, { ...counted, columns: { ...columns, amount: "AMOUNT" } }, { amount: 2 }),
+    differs,
+  ],
+  ["private filters in place of a public one", pickRows(VOID, filtered.choices, { Status: 3, status: 3 }), differs],
   ["a spare column without a note", { job: totals(SPARE), coverage: "all" }, "tableGuessed"],
   ["announced totals", { job: countingTotals, claim: { choices: { hasNoTotals: true } }, coverage: "all" }, ""],
   ["totals that weren't announced", { job: countingTotals, claim: { choices: { hasNoTotals: true } } }, "tableTotals"],

@@ -1,4 +1,5 @@
 // Decides what a job says about its tables. Providers read it, so it has no private value, and no hash of one.
+import { normalizeName } from "@quorate/programs";
 import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables";
 import { sha256 } from "viem";
 import {
@@ -104,8 +105,9 @@ export function toChoices(options: PrepareOptions, withheld: readonly string[]):
   const skipHashes = listSkipHashes({ where: Object.fromEntries(filters) });
 
   const read = [Object.values(columns).flatMap((name) => [name, ...name.split("+")]), ranking?.columns, unique].flat();
-  const ignore =
-    mapping === undefined ? [] : [...mapping.ignore, ...privateColumns.filter((name) => !read.includes(name))];
+  const isUnread = (column: string): boolean =>
+    !read.some((name) => name && normalizeName(name) === normalizeName(column));
+  const ignore = mapping === undefined ? [] : [...mapping.ignore, ...privateColumns.filter(isUnread)];
 
   const hasNoTotals = options.settings?.["total-line"]?.trim().toLowerCase() === "data" || undefined;
   const format = { ...getFormatOptions(options), hasNoTotals, keepLines, skipLines };
