@@ -38,13 +38,20 @@ for (const [what, [table, text, expected]] of Object.entries(cases)) {
   });
 }
 
-test("a private filter's column stays home, even if the program would get the whole file", async () => {
-  const where = { Plan: { keep: ["free"], public: false } };
-  const { files } = await loadProgram({
+const drawWith = (where: TableMapping["where"]) =>
+  loadProgram({
     program: "draw",
     settings: { seed: "ab".repeat(32), from: "dice" },
-    files: { "t.csv": "name,Plan\nAda,free\nBen,free\n" },
+    files: { "t.csv": "name,Member\nAda,yes\nBen,yes\n" },
     table: { mapping: { version: 1, columns: { name: "name" }, where, ignore: [] } },
   });
+
+test("a private filter's column stays home, even if the program would get the whole file", async () => {
+  const { files } = await drawWith({ Member: { keep: ["yes"], public: false } });
   assert.equal(fromUtf8(files.get("t.csv") as Uint8Array), "name\nAda\nBen\n");
+});
+
+test("a filter that is only guessed to be private isn't said to hide what that file has", async () => {
+  const { notes = [] } = await drawWith({ Member: { keep: ["yes"] } });
+  assert.match(notes.join(), /taken for private, but the job has the whole file/);
 });

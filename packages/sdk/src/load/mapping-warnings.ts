@@ -19,7 +19,9 @@ export function listMappingWarnings(name: string, table: PreparedFile): readonly
     if (filter.public !== undefined)
       return dropsRows ? [`${subject} is private and leaves out rows, so ${AMBER}.`] : [];
 
-    const effect = Object.hasOwn(privateFilters, column) ? describeWithheld(dropsRows) : describeSent(filter);
+    const effect = Object.hasOwn(privateFilters, column)
+      ? describeWithheld(input.isCopy, dropsRows)
+      : describeSent(filter);
     return [`${subject} doesn't say whether it's public. ${effect} ${adviseStating(options)}`];
   };
 
@@ -74,9 +76,10 @@ function describeSent({ keep, skip = [] }: RowFilter): string {
   return `It's taken for public, so the job sends ${keep.map(quote).join(", ")}${hashes}.`;
 }
 
-function describeWithheld(dropsRows: boolean): string {
+function describeWithheld(isCopy: boolean, dropsRows: boolean): string {
+  const effect = isCopy ? "so the job doesn't list its values" : "but the job has the whole file, with its values";
   return (
-    `It's taken for private, so the job doesn't list its values${dropsRows ? `, and ${AMBER}` : ""}. ` +
+    `It's taken for private, ${effect}${dropsRows ? `, and ${AMBER}` : ""}. ` +
     "If you announced a rules hash with this filter, checks will fail, except with an original table that has exactly the announced values."
   );
 }
