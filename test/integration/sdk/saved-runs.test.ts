@@ -339,6 +339,39 @@ describe("an id that has no job yet", () => {
     assert.deepEqual([(await other.getRun("job"))?.status, await countPaid()], ["canceled", 0]);
   });
 
+  it("stays canceled if its call crashes right after saving the run", async (t) => {
+    const { quorate, open, store, countPaid } = await setUp(t);
+    const other = await open();
+    const working = { ...store };
+    const cut = () => Promise.reject(new Error("cut"));
+
+    store.put = async (key, value) => {
+      if (!key.includes("/runs/job-")) return working.put(key, value);
+      await other.cancelRun("invoice");
+      await working.put(key, value);
+      Object.assign(store, { get: cut, put: cut, delete: cut });
+    };
+    await assert.rejects(quorate.runJob(invoice), /cut/);
+    Object.assign(store, working);
+
+    assert.equal((await other.getRun("invoice"))?.status, "canceled");
+    await assert.rejects(other.resumeRun("invoice"), CANCELED);
+    assert.equal(await countPaid(), 0);
+  });
+
+  it("isn't reported as canceled while a batch with the id of a canceled job is paying", async (t) => {
+    const { quorate } = await setUp(t);
+    await assert.rejects(quorate.runJob(invoice, DECLINE), { code: "RUN_DECLINED" });
+    await quorate.cancelRun("invoice");
+
+    let refusal: Promise<void> | undefined;
+    const onProgress = () => {
+      refusal ??= assert.rejects(quorate.cancelRun("invoice"), /a batch that has begun/);
+    };
+    await quorate.runBatch({ ...invoice, tasks: [{}] }, { onProgress });
+    await (refusal ?? assert.fail());
+  });
+
   it("is unpaid while it loads, and free after a failure that leaves its record behind", async (t) => {
     const { quorate, open, store } = await setUp(t);
     const other = await open();

@@ -11,7 +11,13 @@ import { getBatchKey, getRunKey } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
 import { loadState, toRun } from "./engine/saved-state.ts";
 import { type Attempt, getCurrent, getSpent, type RunState } from "./engine/state.ts";
-import { cancelReservation, eraseReservation, readReservation, runCanceled } from "./reservation.ts";
+import {
+  cancelReservation,
+  eraseReservation,
+  hasUnseenCancellation,
+  readReservation,
+  runCanceled,
+} from "./reservation.ts";
 import { getRuntime } from "./runtime.ts";
 import { unindexJob } from "./storage/run-index.ts";
 import { parseTombstone, saveTombstone } from "./storage/tombstone.ts";
@@ -70,7 +76,7 @@ export async function cancelRun(client: JobClient, id: string, signal?: AbortSig
   return canceled;
 }
 
-/** A job and a batch can have the same `id`. A call that can still be stopped comes first, and then the job. */
+/** A job and a batch can have the same `id`. A call that is running comes before a job that has ended. */
 async function findKeyToCancel(client: JobClient, id: string): Promise<string> {
   const { runStore } = client;
   const [job, batch] = [getRunKey(client, id), getBatchKey(client, { id })];
@@ -82,7 +88,9 @@ async function findKeyToCancel(client: JobClient, id: string): Promise<string> {
   const hasBatch = (await runStore.get(batch)) !== undefined;
   if (batchCall === "unpaid" && !hasBatch) return batch;
 
-  if ((await loadState(runStore, job)) !== undefined) return job;
+  const saved = await loadState(runStore, job);
+  const hidesRunningBatch = batchCall === "unpaid" && saved?.finishedAt !== undefined;
+  if (saved !== undefined && !hidesRunningBatch) return job;
   if (hasBatch || batchCall === "canceled") return batch;
   if (jobCall === "canceled") return job;
   throw runUnknown();
@@ -127,7 +135,8 @@ function runUnknown(): FatalError {
 }
 
 /**
- * Refuses an unpaid request that only its call can renew: one that has expired, or that an earlier release loaded.
+ * Refuses an unpaid request that only its call can renew: one that has expired, or that an earlier release loaded. It
+ * cancels one that `cancelRun` came too early to find.
  *
  * @throws FatalError `REQUEST_EXPIRED`
  */
@@ -135,6 +144,11 @@ export async function requirePayable(client: JobClient, run: RunState, signal: A
   const isFirst = getLatest(run).panel === "first";
   const payment = isFirst ? await readPartStatus(getRuntime(client), run, 0, signal) : undefined;
   if (payment?.isUnpaid !== true || payment.record.canceledAt !== undefined) return;
+
+  if (await hasUnseenCancellation(client.runStore, run.key)) {
+    await getRuntime(client).opener.cancel(payment.record.jobId, signal);
+    return;
+  }
   if (payment.isLive && run.callHash !== undefined) return;
 
   throw new FatalError(
@@ -178,7 +192,8 @@ async function readStatus(
   const payment = await readPartStatus(getRuntime(client), state, 0, signal);
   if (payment?.isUnpaid !== true) return "running";
   if (payment.record.canceledAt !== undefined) return "canceled";
-  return panel === "first" ? "unpaid" : "running";
+  if (panel !== "first") return "running";
+  return (await hasUnseenCancellation(client.runStore, state.key)) ? "canceled" : "unpaid";
 }
 
 function getLatest(state: RunState): Attempt {

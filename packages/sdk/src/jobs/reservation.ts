@@ -72,6 +72,12 @@ export async function readReservation(runStore: RunStore, key: string): Promise<
   return marker === undefined ? undefined : "canceled";
 }
 
+/** Whether a call was canceled and hasn't acted on that, as after a crash. Its request may then still be open. */
+export async function hasUnseenCancellation(runStore: RunStore, key: string): Promise<boolean> {
+  const reserved = await runStore.get(RESERVED_PREFIX + key);
+  return reserved !== undefined && reserved !== encodeReservation(await runStore.get(CANCELED_PREFIX + key));
+}
+
 /** Waits for the calls that this process has begun with a key, which may not have its lock yet. */
 export async function waitForCalls(runStore: RunStore, key: string, signal: AbortSignal | undefined): Promise<void> {
   const begun = listCalls(runStore, key);
