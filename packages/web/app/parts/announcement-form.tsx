@@ -20,12 +20,15 @@ const PROBLEMS = {
 export default function AnnouncementForm({
   isOpen,
   hasData,
+  hasNote,
   onCompare,
   onClose,
 }: {
   readonly isOpen: boolean;
   /** Whether the certificate shows data that a table can be compared with. */
   readonly hasData: boolean;
+  /** Whether the job says how its table was read. One that doesn't can't have followed a mapping. */
+  readonly hasNote: boolean;
   readonly onCompare: (required: Requirements) => void;
   readonly onClose: () => void;
 }): ReactNode {
@@ -34,7 +37,7 @@ export default function AnnouncementForm({
   const [skipsTable, setSkipsTable] = useState(false);
   const { run, error } = useTask();
   const { required, errors, isDraw, withoutTable } = useMemo(() => parseForm(typed), [typed]);
-  const canSkipTable = !hasData && withoutTable !== undefined && withoutTable !== required?.rules;
+  const canSkipTable = hasNote && !hasData && withoutTable !== undefined && withoutTable !== required?.rules;
 
   const bind = (name: keyof typeof EMPTY) => ({
     value: typed[name],

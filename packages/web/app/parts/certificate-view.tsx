@@ -1,4 +1,4 @@
-import { ReportCode } from "@quorate/core";
+import { ReportCode, readDataNote } from "@quorate/core";
 import { type Certificate, type CheckedCertificate, checkCertificate, parseCertificate } from "@quorate/sdk";
 import type { PackageRunner } from "@quorate/sdk/steps";
 import { useQuery } from "@tanstack/react-query";
@@ -24,17 +24,24 @@ export function CertificateView({ text }: { readonly text: string }): ReactNode 
   const [announced, setAnnounced] = useState<Requirements>();
   // Undefined until the form is first opened. After that, it keeps what was typed.
   const [isComparing, setComparing] = useState<boolean>();
+  const [hasNote, setHasNote] = useState(false);
   const given = useMemo(() => tryParse(text), [text]);
   const shown = typeof given === "string" ? undefined : given.package;
 
+  const openForm = ({ package: pkg }: CheckedCertificate): void => {
+    setHasNote(pkg !== undefined && readDataNote(pkg) !== undefined);
+    setComparing(true);
+  };
+
   return (
     <>
-      <CheckedView text={text} given={given} announced={announced} onCompare={() => setComparing(true)} />
+      <CheckedView text={text} given={given} announced={announced} onCompare={openForm} />
       <Suspense>
         {isComparing !== undefined && (
           <AnnouncementForm
             isOpen={isComparing}
             hasData={shown !== undefined && !("parts" in shown)}
+            hasNote={hasNote}
             onCompare={setAnnounced}
             onClose={() => setComparing(false)}
           />
@@ -53,7 +60,7 @@ function CheckedView({
   readonly text: string;
   readonly given: Certificate | string;
   readonly announced: Requirements | undefined;
-  readonly onCompare: () => void;
+  readonly onCompare: (checked: CheckedCertificate) => void;
 }): ReactNode {
   const { networks, network: selected } = useSession();
   const network = findNetwork(given, networks.all) ?? selected;
@@ -114,7 +121,7 @@ function CheckedView({
         <Button
           isSmall
           kind={needsAnnouncement && announced === undefined ? "primary" : "secondary"}
-          onPress={onCompare}
+          onPress={() => onCompare(checked)}
         >
           {announced === undefined ? "Compare with the announcement" : "Change the comparison"}
         </Button>
