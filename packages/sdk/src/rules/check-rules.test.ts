@@ -105,6 +105,7 @@ test("a job is only said to have a hash that covers all of it", () => {
     [plain, base, false, [], [has, label, base]],
     [mapped, base, true, [], [table.partly, label, mappedHash]],
     [mapped, base, false, [], [table.partly, table.partialHash, base]],
+    [mapped, undefined, false, [], [table.partialHash, base]],
     [mapped, mappedHash, true, ["tableUnsafe"], [table.partly, table.partialHash, mappedHash]],
     [mapped, undefined, true, ["tableChosen"], [label, mappedHash]],
     [mapped, undefined, true, ["tableRows", "tableChosen"], [table.partialHash, mappedHash]],

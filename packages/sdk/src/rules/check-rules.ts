@@ -94,7 +94,8 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
 
     const own = isWhole || program.kind === "ready" ? addTableRules(base, choices) : undefined;
     const hash = isPartial ? own : (wanted ?? own);
-    const isCovered = !(isPartial && hash === wanted) && tableCaveats.every(({ reason }) => reason !== "tableRows");
+    const hasUncoveredRows = tableCaveats.some(({ reason }) => reason === "tableRows");
+    const isCovered = !isReadingHidden && !hasUncoveredRows && !(isPartial && hash === wanted);
     const labels = isCovered ? wording.facts : { ...wording.facts, rules: wording.table.partialHash };
     return { met, facts: listRuleFacts(job, hash, labels) };
   };
