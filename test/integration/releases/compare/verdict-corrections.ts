@@ -65,7 +65,7 @@ export const VERDICT_CORRECTIONS: readonly VerdictCorrection[] = [
     verdict: "amber",
   },
   {
-    row: "a private filter that wasn't announced",
+    row: "Rows that are left out by a private filter",
     covers: ({ job, maker }, since) =>
       since === "0.4.0" && job === "an unannounced filter on names" && maker !== "0.4.0",
     verdict: "amber",
