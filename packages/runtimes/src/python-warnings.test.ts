@@ -33,8 +33,8 @@ test("compares a PEP 723 header with Python's version", () => {
   for (const met of [">=3.9", "==3.11.*", "~=3.10", ">3.11, <4", "!=3.12.*", "<=3.11.2", ">3.11.2"])
     assert.equal(check(met), "");
   for (const unmet of ["==3.11", "~=3.10.0", ">=3,<3.11", "!=3.*"])
-    assert.match(check(unmet), /it gets Python 3\.11\.2/, unmet);
-  for (const unmet of [">=3.14", ">3.13.5"]) assert.match(check(unmet), /it gets Python 3\.13\.5/, unmet);
+    assert.match(check(unmet), /it starts with Python 3\.11\.2/, unmet);
+  for (const unmet of [">=3.14", ">3.13.5"]) assert.match(check(unmet), /it starts with Python 3\.13\.5/, unmet);
   assert.match(check("new"), /can't be read/);
 });
 
@@ -43,8 +43,8 @@ test("compares a header's dependencies with the built-in packages and the wheels
   const check = (list: string): string => warnings(toHeader(`dependencies = [\n${list}, # "x"\n]`), wheels);
 
   assert.equal(check(`"pandas[excel]<2", 'Et.XmlFile (>=2)', "tomli; python_version < '3.11'"`), "");
-  assert.match(check('"pandas==2.*"'), /asks for pandas ==2\.\*, but it gets pandas 3\.1\.2/);
-  assert.match(check('"et-xmlfile<2"'), /gets et-xmlfile 2\.0\.0/);
+  assert.match(check('"pandas==2.*"'), /asks for pandas ==2\.\*, but it starts with pandas 3\.1\.2/);
+  assert.match(check('"et-xmlfile<2"'), /starts with et-xmlfile 2\.0\.0/);
   assert.match(check(`"scipy; sys_platform != 'win32'"`), /scipy, which providers don't have/);
   assert.match(check("rich"), /dependencies can't be read/);
   assert.equal(warnings(toHeader('[tool.other]\ndependencies = ["rich"]')), "");

@@ -4,7 +4,7 @@ export const NO_PLOTS =
   'Plotting libraries such as matplotlib can\'t run here. Remove those lines, and print the numbers or write them to a CSV file. The ready program "chart" draws a bar chart from that file.';
 
 export function describeUnmetVersion(wanted: string, found: string): string {
-  return `The script's header asks for ${wanted}, but it gets ${found}. Its result can differ from yours, so compare the preview before you pay.`;
+  return `The script's header asks for ${wanted}, but it starts with ${found}. Its result can differ from yours, so compare the preview before you pay.`;
 }
 
 export function describeUnmetHeader(from: string, to: string): string {

@@ -17,7 +17,11 @@ const cases: Record<string, [TableOptions, text: string | undefined, RegExp]> = 
   "a public filter": [map({ where: { Member: { keep: ["Yes"], skip: ["No"], public: true } } }), DUES, /^$/],
   "one without skip": [map({ where: { Member: { keep: ["Yes"], public: true } } }), DUES, /be amber.*"skip"/],
   "a private filter that keeps all": [map({ where: { Member: { keep: ["Yes", "No"], public: false } } }), DUES, /^$/],
-  "a private filter": [map({ where: { Status: { ...paid, public: false } } }), DUES, /is private .* be amber\.$/],
+  "a private filter": [
+    map({ where: { Status: { ...paid, public: false } } }),
+    DUES,
+    /is private .* be amber.*"public": true/,
+  ],
   "a guess of public": [map({ where: { Status: paid } }), DUES, /sends "Paid", .* hashes of "Void".*"public": true/],
   "a guess of private": [map({ where: { Member: { keep: ["Yes"] } } }), DUES, /be amber.* will fail.*"public": true/],
   "the option where": [{ where: { Status: "Paid" } }, DUES, /sends "Paid", .* hashes of "Void".*use a mapping/],

@@ -5,6 +5,7 @@ import { hasDroppedRows, listPickingFilters } from "../tables/left-out.ts";
 import { type PreparedFile, recordTable } from "../tables/write-record.ts";
 
 const AMBER = "the certificate's verdict will be amber";
+const ADVISE_PUBLIC = 'For a green one, filter by a column that names nobody, and announce it with "public": true.';
 
 /** Warns about a main table's filters and totals. A mapping that states everything and ends green gets none. */
 export function listMappingWarnings(name: string, table: PreparedFile): readonly string[] {
@@ -17,7 +18,7 @@ export function listMappingWarnings(name: string, table: PreparedFile): readonly
     const subject = `the filter on ${quote(column)}`;
     const dropsRows = picking.includes(column);
     if (filter.public !== undefined)
-      return dropsRows ? [`${subject} is private and leaves out rows, so ${AMBER}.`] : [];
+      return dropsRows ? [`${subject} is private and leaves out rows, so ${AMBER}. ${ADVISE_PUBLIC}`] : [];
 
     const effect = Object.hasOwn(privateFilters, column)
       ? describeWithheld(input.isCopy, dropsRows)

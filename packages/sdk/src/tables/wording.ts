@@ -47,7 +47,7 @@ export const tableWording: Required<TableWording> = {
       label: "table mapped",
       clause: "the requester chose how the table was read",
       words:
-        "The choice of columns and rows can change the result. Check how the table was read, or require a rules hash that covers its mapping.",
+        "The choice of columns and rows can change the result. Check how the table was read, or require a rules hash that covers its mapping and every option, such as a skipped line.",
     },
     tableTotals: {
       label: "totals counted",
