@@ -146,7 +146,8 @@ function toMapping(choices: TableChoices, cells: Cells): TableMapping {
  */
 function isRecordedAs(mapping: TableMapping, choices: TableChoices): boolean {
   const privateColumns = listPickingFilters(choices).map(([name]) => name);
-  const serialize = ({ where, ignore }: TableChoices): string => canonicalJson(normalizeChoices({ where, ignore }));
+  const serialize = ({ where, ignore = [] }: TableChoices): string =>
+    canonicalJson(normalizeChoices({ where, ignore }));
   return serialize(toChoices({ mapping }, privateColumns)) === serialize(choices);
 }
 
