@@ -1,9 +1,9 @@
 // The local market's payroll provider, behind links that can fail.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePorts } from "@quorate/testkit";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { type QueryServices, startQueryServices } from "../../packages/devnet/src/queries/index.ts";
-import { freePorts } from "../../test/e2e/support/free-ports.ts";
 
 /** Enough to have someone for each of the demo's roles. */
 const PEOPLE = 1_000;

@@ -1,7 +1,7 @@
 // `npm run chaos`: runs one of the files in scenarios/.
 
+import { freePorts } from "@quorate/testkit";
 import { readOptions } from "../../scripts/lib/check.ts";
-import { freePorts } from "../../test/e2e/support/free-ports.ts";
 import type { Scenario } from "./scenario.ts";
 
 const SCENARIOS = new Map<string, () => Promise<Scenario>>([

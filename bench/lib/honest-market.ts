@@ -5,11 +5,11 @@ import { join } from "node:path";
 import type { JobOptions } from "@quorate/sdk/jobs";
 import { fileKeyStore } from "@quorate/sdk/node";
 import type { Requester } from "@quorate/sdk/steps";
+import { freePorts } from "@quorate/testkit";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
-import { freePorts } from "../../test/e2e/support/free-ports.ts";
 
 export type HonestMarket = {
   readonly market: LocalMarket;

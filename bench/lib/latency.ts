@@ -8,9 +8,9 @@ import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { jobMarketAbi } from "@quorate/abi";
 import { type Hex, jobIdOf } from "@quorate/core";
+import { freePorts } from "@quorate/testkit";
 import { createRelayClient, REQUESTS_TOPIC } from "@quorate/wire";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
-import { freePorts } from "../../test/e2e/support/free-ports.ts";
 import { pickSize } from "./options.ts";
 
 /**

@@ -15,6 +15,7 @@ import {
   publishOrderProgram,
   toPlacedOrder,
 } from "@quorate/sdk/orders";
+import { freePorts } from "@quorate/testkit";
 import { createRelayClient } from "@quorate/wire";
 import { type Abi, createWalletClient, encodeDeployData, encodeFunctionData, http, parseEventLogs, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
@@ -23,7 +24,6 @@ import { dollars } from "../../packages/devnet/src/organizations.ts";
 import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
 import { readSources, runCompiler } from "../../scripts/verify/solidity.ts";
-import { freePorts } from "../../test/e2e/support/free-ports.ts";
 import { CHEATS, type Cheat, cheat } from "./cheating-keeper.ts";
 import { isSmoke, pickSize } from "./options.ts";
 import { encodeNumber, findTimeout, getSumOfSquares, squares } from "./order-samples.ts";

@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { freePorts } from "@quorate/testkit";
 import { startTestLogin } from "../../packages/devnet/src/queries/test-login.ts";
 import { root } from "../../scripts/lib/workspace.ts";
-import { freePorts } from "../../test/e2e/support/free-ports.ts";
 import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import type { Job } from "../../test/e2e/web/support/payroll.ts";
 

@@ -2,8 +2,8 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { shellWord } from "@quorate/core";
+import { freePorts } from "@quorate/testkit";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
-import { freePorts } from "../../../test/e2e/support/free-ports.ts";
 import type { User } from "../../../test/e2e/support/user.ts";
 
 /** A public URL, and the ports behind it. */

@@ -5,7 +5,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ChainProfile } from "@quorate/chain";
 import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
-import { until } from "@quorate/testkit";
+import { freePorts, until } from "@quorate/testkit";
 import {
   type Account,
   type Chain,
@@ -22,7 +22,6 @@ import {
 import { generatePrivateKey, privateKeyToAccount, privateKeyToAddress } from "viem/accounts";
 import { PROXY_CODE } from "../../../packages/sdk/src/internal/sending/deploy-singleton.ts";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
-import { freePorts } from "../../../test/e2e/support/free-ports.ts";
 import type { Running, User } from "../../../test/e2e/support/user.ts";
 import { localChain } from "../../../test/integration/chain/anvil.ts";
 import { buildOnce } from "../../../test/integration/pack/packed.ts";

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePorts } from "@quorate/testkit";
 import type { Address } from "viem";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { composeUp } from "../../../test/e2e/launch/containers.ts";
@@ -9,7 +10,6 @@ import { createParty, type Party, readGuide, type Step, succeed } from "../../..
 import { find, LINK, writeRecords } from "../../../test/e2e/launch/play.ts";
 import { enableKeeper } from "../../../test/e2e/presets/market.ts";
 import { type Member, toMember } from "../../../test/e2e/presets/member.ts";
-import { freePorts } from "../../../test/e2e/support/free-ports.ts";
 import type { Running } from "../../../test/e2e/support/user.ts";
 import { type Parts, PRESET } from "./parts.ts";
 

@@ -5,12 +5,12 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { chainOf } from "@quorate/chain";
+import { freePorts } from "@quorate/testkit";
 import { type Address, getAddress, parseEther, parseGwei } from "viem";
 import { createParty, type Party } from "../../../test/e2e/launch/guide.ts";
 import { createAuthorityFile, writeRecords } from "../../../test/e2e/launch/play.ts";
 import { type Chain, type Scope, startChain } from "../../../test/e2e/presets/chain.ts";
 import { PASSPHRASE } from "../../../test/e2e/presets/member.ts";
-import { freePorts } from "../../../test/e2e/support/free-ports.ts";
 import { createUser, type Running } from "../../../test/e2e/support/user.ts";
 
 export const BASE_FEE: bigint = parseGwei("0.005");

@@ -4,6 +4,7 @@ export * from "./clock.ts";
 export * from "./dead-servers.ts";
 export * from "./deadline.ts";
 export * from "./fault-proxy.ts";
+export * from "./free-ports.ts";
 export * from "./limited-node.ts";
 export * from "./logger.ts";
 export * from "./parsers.ts";

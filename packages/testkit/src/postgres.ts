@@ -2,12 +2,11 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, chmodSync, globSync, mkdtempSync, rmSync } from "node:fs";
-import type { AddressInfo } from "node:net";
-import { createServer } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
 import { until } from "./deadline.ts";
+import { freePorts } from "./free-ports.ts";
 
 /** A running server. */
 export type Postgres = AsyncDisposable & {
@@ -20,17 +19,6 @@ function programs(): string {
   const found = globSync("/usr/lib/postgresql/*/bin/initdb").sort().at(-1);
   if (found === undefined) throw new Error("Postgres is not installed: apt-get install -y postgresql");
   return join(found, "..");
-}
-
-/** A port of 127.0.0.1 that is free at the moment. */
-export async function findFreePort(): Promise<number> {
-  const server = createServer();
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
 }
 
 /**
@@ -60,7 +48,7 @@ export async function startPostgres({ tls = false }: { readonly tls?: boolean } 
     execFileSync("openssl", [...request, ...files], { ...options, stdio: "ignore" });
     appendFileSync(join(data, "postgresql.conf"), "ssl = on\n");
   }
-  const port = await findFreePort();
+  const port = await freePorts(1);
   const settings = ["fsync=off", "listen_addresses=127.0.0.1", `unix_socket_directories=${dir}`];
   const child = spawn(
     join(bin, "postgres"),

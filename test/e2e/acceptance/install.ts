@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
+import { freePorts } from "@quorate/testkit";
 import { minVersion } from "semver";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { readMarketArguments } from "../support/examples.ts";
-import { freePorts } from "../support/free-ports.ts";
 import { createUser, type User, type UserOptions } from "../support/user.ts";
 import { openTerminal } from "./terminal.ts";
 

@@ -1,7 +1,6 @@
 // Launching and joining from scripts. test/e2e/launch plays the guide at a terminal.
 import assert from "node:assert/strict";
-import { testAddress } from "@quorate/testkit";
-import { freePorts } from "../support/free-ports.ts";
+import { freePorts, testAddress } from "@quorate/testkit";
 import type { Terminal } from "./terminal.ts";
 
 export async function launchAndJoin(host: Terminal, member: Terminal, rpc: string): Promise<void> {

@@ -1,11 +1,10 @@
 // The requester commands that the README and the tutorials leave out. Each scenario has its own key and state folder.
 import assert from "node:assert/strict";
 import { createFaucet } from "@quorate/devnet/faucet";
-import { testAddress } from "@quorate/testkit";
+import { freePorts, testAddress } from "@quorate/testkit";
 import { type Address, createPublicClient, type Hex, http, numberToHex } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { deployConsumer } from "../support/consumer.ts";
-import { freePorts } from "../support/free-ports.ts";
 import { createWeakKey } from "../support/keys.ts";
 import { PASSPHRASE, type Terminal } from "./terminal.ts";
 

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before } from "node:test";
 import type { LocalMarket } from "@quorate/devnet";
+import { freePorts } from "@quorate/testkit";
 import { bundledDevnet } from "../../../scripts/lib/programs.ts";
-import { freePorts } from "../support/free-ports.ts";
 
 export const folder = mkdtempSync(join(tmpdir(), "quorate cli "));
 

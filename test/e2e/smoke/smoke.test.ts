@@ -7,10 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { promisify } from "node:util";
-import { until } from "@quorate/testkit";
+import { freePorts, until } from "@quorate/testkit";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { readExample } from "../support/examples.ts";
-import { freePorts } from "../support/free-ports.ts";
 
 const TIMEOUT_MS = 300_000;
 

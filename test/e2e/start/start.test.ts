@@ -7,8 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { stories } from "@quorate/devnet";
-import { startPostgres, until } from "@quorate/testkit";
-import { freePorts } from "../support/free-ports.ts";
+import { freePorts, startPostgres, until } from "@quorate/testkit";
 import { installCommand } from "../support/installed.ts";
 
 type Seat = { provider: string; role: string; status: string; paid: string };

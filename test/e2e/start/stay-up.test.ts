@@ -7,9 +7,8 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { promisify } from "node:util";
-import { until } from "@quorate/testkit";
+import { freePorts, until } from "@quorate/testkit";
 import { readTutorial, type Tutorial } from "../support/examples.ts";
-import { freePorts } from "../support/free-ports.ts";
 import { installCommandFromGit } from "../support/installed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-stay-up-"));

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
+import { freePorts } from "@quorate/testkit";
 import { startGuideSite } from "../../integration/web/guide-site.ts";
-import { freePorts } from "../support/free-ports.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { PAY } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { findFreePort, until } from "@quorate/testkit";
+import { freePorts, until } from "@quorate/testkit";
 import { AwsClient } from "aws4fetch";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
 
@@ -58,10 +58,9 @@ export async function startBucket(directory: string): Promise<TestBucket> {
   }));
   writeFileSync(join(directory, "users.json"), JSON.stringify({ identities }));
   writeFileSync(join(directory, "iam.json"), JSON.stringify(IAM));
-  const ports = new Set<number>();
-  while (ports.size < PORTS.length) ports.add(await findFreePort());
+  const firstPort = await freePorts(PORTS.length);
   const settings: Readonly<Record<string, unknown>> = {
-    ...Object.fromEntries([...ports].map((port, index) => [PORTS[index], port])),
+    ...Object.fromEntries(PORTS.map((name, index) => [name, firstPort + index])),
     dir: ".",
     ip: "127.0.0.1",
     "ip.bind": "127.0.0.1",

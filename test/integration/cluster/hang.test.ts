@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { describe, it, type TestContext } from "node:test";
 import { moveToPostgres, readLink, runWorker } from "@quorate/cluster";
 import { silentLogger as logger } from "@quorate/core";
-import { findFreePort, startTcpLink, until } from "@quorate/testkit";
+import { freePorts, startTcpLink, until } from "@quorate/testkit";
 import { newDatabase, newFolder } from "./servers.ts";
 
 const timeoutMs = 90_000;
@@ -20,7 +20,7 @@ async function createFolder(): Promise<string> {
 
 /** Starts a copy of a folder, with a link to PostgreSQL that can turn into a black hole. */
 async function startMachine(t: TestContext, original: string, failoverSeconds: number) {
-  const [folder, port, saved] = [newFolder(original), await findFreePort(), readLink(original) ?? assert.fail()];
+  const [folder, port, saved] = [newFolder(original), await freePorts(1), readLink(original) ?? assert.fail()];
   const link = await startTcpLink([saved.url]);
   writeFileSync(join(folder, "database.json"), JSON.stringify({ ...saved, url: link.url, failoverSeconds }));
   const child = spawn(process.execPath, [join(import.meta.dirname, "leader-process.ts"), folder, String(port)], {

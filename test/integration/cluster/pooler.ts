@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectPostgres } from "@quorate/cluster";
-import { findFreePort, until } from "@quorate/testkit";
+import { freePorts, until } from "@quorate/testkit";
 
 /** Starts PgBouncer in front of a database. */
 export async function startPooler(
@@ -12,7 +12,7 @@ export async function startPooler(
   settings: string,
 ): Promise<AsyncDisposable & { readonly url: string }> {
   const url = new URL(database);
-  const [folder, port] = [mkdtempSync(join(tmpdir(), "quorate-pooler-")), await findFreePort()];
+  const [folder, port] = [mkdtempSync(join(tmpdir(), "quorate-pooler-")), await freePorts(1)];
   const file = join(folder, "pgbouncer.ini");
   writeFileSync(
     file,

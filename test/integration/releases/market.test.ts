@@ -6,10 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { after, before, describe, test } from "node:test";
-import { until } from "@quorate/testkit";
+import { freePorts, until } from "@quorate/testkit";
 import { checkOutRelease, importReleased, LAST_RELEASE } from "../../../scripts/lib/releases.ts";
 import { ok } from "../../e2e/cli/quorate.ts";
-import { freePorts } from "../../e2e/support/free-ports.ts";
 
 type Programs = typeof import("../../../scripts/lib/programs.ts");
 

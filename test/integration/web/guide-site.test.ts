@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type MockReceiptKind, mockQueryMarket } from "@quorate/receipt-check/testing";
-import { freePorts } from "../../e2e/support/free-ports.ts";
+import { freePorts } from "@quorate/testkit";
 import { startGuideSite } from "./guide-site.ts";
 
 const attribute = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };

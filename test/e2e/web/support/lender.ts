@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePorts } from "@quorate/testkit";
 import { build } from "esbuild";
 import { root } from "../../../../scripts/lib/workspace.ts";
-import { freePorts } from "../../support/free-ports.ts";
 import type { WebMarket } from "./local-market.ts";
 
 /** The running site of `examples/lender`. */

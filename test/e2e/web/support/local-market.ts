@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createFaucet } from "@quorate/devnet/faucet";
+import { freePorts } from "@quorate/testkit";
 import type { NetworkConfig } from "@quorate/web";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import { type Address, createPublicClient, http, type PublicClient } from "viem";
 import { dollars, organizations } from "../../../../packages/devnet/src/organizations.ts";
 import type { SiteSettings } from "../../../../packages/devnet/src/queries/site-settings.ts";
-import { freePorts } from "../../support/free-ports.ts";
 
 const cli = fileURLToPath(new URL("../../../../scripts/quorate.ts", import.meta.url));
 

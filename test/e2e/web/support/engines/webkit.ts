@@ -1,6 +1,6 @@
 // Debian's WebKitGTK, over WebDriver. It has no headless mode, so it draws on a virtual display.
 import { expect } from "@playwright/test";
-import { freePorts } from "../../../support/free-ports.ts";
+import { freePorts } from "@quorate/testkit";
 import { createHome, type Driver, startProgram, TIMEOUT_MS, waitForOutput } from "./driver.ts";
 
 export async function startWebKit(resources: AsyncDisposableStack, proxyPort: number): Promise<Driver> {
