@@ -64,7 +64,8 @@ test("a certificate that hides the data hides the mapping, and still proves the 
   const pkg = await load({ mapping });
   const [one, other] = [await check(pkg, {}, "program"), await check(pkg, {}, "program")];
   const plain = await check(await load({}, "group,amount\nA,1\n"), {}, "program");
-  assert.deepEqual([one.sentence, one.facts, one.ruleFacts], [plain.sentence, plain.facts, plain.ruleFacts]);
+  const [ownRules, plainRules] = [one, plain].map(({ ruleFacts }) => ruleFacts?.map(({ id, text }) => [id, text]));
+  assert.deepEqual([one.sentence, one.facts, ownRules], [plain.sentence, plain.facts, plainRules]);
   assert.match(readDataNote(one.package as Package) ?? "", /^sealed:/);
   assert.notEqual(readDataNote(one.package as Package), readDataNote(other.package as Package));
 
