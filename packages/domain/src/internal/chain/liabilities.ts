@@ -39,9 +39,10 @@ export type Liabilities = {
    * Throws unless the balances cover one more quote on top of the rest. No other quote may be made until this one is
    * stored.
    *
+   * @param isAskerBusy Whether the asker has an open quote. Quotes are free, so the last one is kept for another asker.
    * @throws FatalError `BOND_SHORT`, `BOND_LIMIT`, `GAS_SHORT`, `GAS_PRICE_HIGH`, `PROVIDER_LEAVING`.
    */
-  assertCovered(balances: Balances, offer: Pick<DomainOfferConfig, "token" | "bond">): void;
+  assertCovered(balances: Balances, offer: Pick<DomainOfferConfig, "token" | "bond">, isAskerBusy?: boolean): void;
 };
 
 /** Creates a tracker of the provider's {@link Liabilities}. */
@@ -65,20 +66,22 @@ export function createLiabilities({
       // The reserve is unavailable, since the market rejects quotes that would use it.
       return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice, dataFee };
     },
-    assertCovered({ free, gasBalance, gasPrice, dataFee }, { token, bond }) {
+    assertCovered({ free, gasBalance, gasPrice, dataFee }, { token, bond }, isAskerBusy = false) {
       if (isLeaving?.())
         throw refusal("PROVIDER_LEAVING", "The provider is leaving the market, and locks no more bonds.");
 
+      const quotes = isAskerBusy ? 2 : 1;
+      const bonds = BigInt(quotes) * bond;
       const { promised, locked } = questions.sumBonds(token);
-      if (bond > 0n && free < promised + bond)
+      if (bond > 0n && free < promised + bonds)
         throw refusal("BOND_SHORT", "The provider's available balance doesn't cover the bond for another quote.");
       const most = policy.maxLockedBonds[token];
-      if (most !== undefined && promised + locked + bond > most)
+      if (most !== undefined && promised + locked + bonds > most)
         throw refusal("BOND_LIMIT", "One more quote would tie up more than the policy allows in this token.");
       const { maxFeePerGasWei } = policy.gas;
       if (gasPrice > maxFeePerGasWei)
         throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy allows, so the provider can't answer now.");
-      if (gasBalance < getRequiredGasBalance(questions.openCount() + 1, gasPrice, maxFeePerGasWei, dataFee))
+      if (gasBalance < getRequiredGasBalance(questions.openCount() + quotes, gasPrice, maxFeePerGasWei, dataFee))
         throw refusal("GAS_SHORT", "The agent's account cannot pay for the answers to all open queries and one more.");
     },
   };

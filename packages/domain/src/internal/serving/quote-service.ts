@@ -140,7 +140,7 @@ async function judgeQuestion(
   return mutex.run(async () => {
     if (questions.hasQuery(query)) throw refusal("QUERY_KNOWN", "The query was quoted before.");
     checkAsker(ports, asker, now);
-    liabilities.assertCovered(balances, offer);
+    liabilities.assertCovered(balances, offer, questions.countQuotes(asker, now).open > 0);
 
     const keyOwner = subjects.byKey(content.subjectKey);
     const subject = keyOwner ?? ports.hostedKeys.findSubject(content.subjectKey);
