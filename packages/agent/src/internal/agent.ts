@@ -129,6 +129,7 @@ class ProviderAgent implements Agent {
       ledger: this.#ledger,
       phases: this.#phases,
       getState,
+      listWaiting: () => this.#requests.listWaiting(),
       getStallReason: () => this.#stallReason,
       polling: this.#polling,
       record: (entry) => this.#record(entry),

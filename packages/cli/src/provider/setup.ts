@@ -169,7 +169,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const minDeposit = isLeaving(dataFolder(home)) ? max : 1n;
   const deposit = parseTarget(options.deposit, "--deposit", token, [
     minDeposit,
-    // Unknown requesters get half, which has to cover the highest bond.
+    // The half that is kept for known requesters has to cover the highest bond.
     max * BigInt(Math.max(2, policy.maxConcurrentJobs)),
   ]);
   const safeSteps = [...(await fundIn(token, max, deposit, gas, chosenBond !== undefined))];

@@ -1,64 +1,9 @@
-import type { Policy } from "../config/policy.ts";
-import type { RequestFacts, RequestJudgement } from "../offers/judge-request.ts";
 import type { Reason } from "../planning/judge-panel.ts";
-import type { DiskSpace } from "./disk.ts";
 import type { Holding } from "./holdings.ts";
-import { forecastWaits, pickNext } from "./schedule.ts";
+import { countStrangerSlots, forecastWaits, pickNext } from "./schedule.ts";
 
 /** How long a stranger may have a provider's only slot. Requesters' default windows allow for that wait. */
 const MAX_TURN_S = 600;
-
-/** All that a provider has, whether it's tied up or not. */
-export type Capacity = {
-  /** In base units of one token. */
-  readonly deposit: bigint;
-  /** The gas that its balance buys. Undefined if gas is free. */
-  readonly gas: bigint | undefined;
-  readonly disk: DiskSpace | undefined;
-};
-
-/** Adds up a provider's capacity for jobs in a token. */
-export function getCapacity(
-  policy: Policy,
-  { token }: Pick<Holding, "token">,
-  holdings: readonly Holding[],
-  facts: Pick<RequestFacts, "free" | "gasBalance" | "gasPrice" | "dataFeePerGas">,
-  disk: DiskSpace | undefined,
-): Capacity {
-  const locked = holdings.filter((held) => held.token === token && held.stage !== "offered");
-  const price = facts.gasPrice + (facts.dataFeePerGas ?? 0n);
-  const wei = facts.gasBalance > policy.gas.reserveWei ? facts.gasBalance - policy.gas.reserveWei : 0n;
-  return { deposit: facts.free + sum(locked, "bond"), gas: price === 0n ? undefined : wei / price, disk };
-}
-
-/** Lists the resources of which strangers would hold more than half with this job. */
-export function judgeShares(
-  job: Holding,
-  holdings: readonly Holding[],
-  { deposit, gas, disk }: Capacity,
-  format: (amount: bigint) => string = String,
-): readonly Reason[] {
-  if (!job.isStranger) return [];
-
-  const check = (code: string, held: bigint, total: bigint | undefined, show: typeof format): Reason[] => {
-    if (total === undefined || 2n * held <= total) return [];
-    return [{ code, message: `unknown requesters would hold ${show(held)}, and together get half of ${show(total)}` }];
-  };
-
-  const all = [job, ...holdings.filter((held) => held.isStranger)];
-  const inToken = all.filter((held) => held.token === job.token);
-  return [
-    ...check("STRANGER_BONDS", sum(inToken, "bond"), deposit, format),
-    ...check("STRANGER_GAS", sum(all, "gas"), gas, (amount) => `${amount} gas`),
-    ...check("STRANGER_DISK", sum(all, "bytes") + (disk?.strangers ?? 0n), disk?.total, (bytes) => `${bytes} bytes`),
-  ];
-}
-
-/** Adds objections to a decision. */
-export function addObjections(judgement: RequestJudgement, reasons: readonly Reason[]): RequestJudgement {
-  if (reasons.length === 0) return judgement;
-  return { takes: false, reasons: judgement.takes ? reasons : [...judgement.reasons, ...reasons] };
-}
 
 /** Returns a reason if a job would end too late, or make an accepted one late, when all use their whole time limit. */
 export function judgeBacklog(
@@ -100,6 +45,34 @@ export function judgeBacklog(
   return delayed && { code, message: `it could make job ${delayed.jobId} late` };
 }
 
-function sum(holdings: readonly Holding[], resource: "bond" | "gas" | "bytes"): bigint {
-  return holdings.reduce((total, held) => total + held[resource], 0n);
+/**
+ * Returns a reason if one more offer to a stranger would leave no time for another's first job. An opened job isn't
+ * declined for that, because it's paid for.
+ *
+ * @param first A default job of a stranger who holds nothing.
+ */
+export function judgeKeptSlot(
+  job: Holding,
+  first: Holding,
+  holdings: readonly Holding[],
+  slots: number,
+  now: number,
+): Reason | undefined {
+  const isOwn = (held: Holding): boolean => held.requester === job.requester;
+  const queued = holdings.filter(
+    (held) => held.stage === "running" || held.stage === "waiting" || (isOwn(held) && held.stage !== "idle"),
+  );
+  if (!job.isStranger || !queued.some(isOwn)) return undefined;
+
+  // A requester chooses the order in which its jobs open, so the longest may have just started.
+  const strangers = [...queued.filter((held) => held.isStranger), job].sort((a, b) => b.seconds - a.seconds);
+  const worstCase = [
+    ...queued.filter((held) => !held.isStranger),
+    ...strangers.map(
+      (held, rank): Holding => ({ ...held, stage: rank < countStrangerSlots(slots) ? "running" : "waiting" }),
+    ),
+  ];
+  if (judgeBacklog(first, worstCase, slots, now) === undefined) return undefined;
+
+  return { code: "STRANGER_SLOTS", message: "it has other jobs here, and the time that's left is kept for first jobs" };
 }

@@ -17,16 +17,19 @@ import { createAgentStore } from "../journal/store.ts";
 import { createSharedQueue } from "../offers/fair-queue.ts";
 import { GasLedger } from "../offers/gas-losses.ts";
 import { OfferMaker } from "../offers/offer-maker.ts";
+import { isTemporary, type WaitingRequest } from "../offers/request-queue.ts";
 import type { AnswerProgress } from "../performing/answer.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import { getPublicTerms } from "../runtime/presence.ts";
+import { judgeBacklog } from "./backlog.ts";
 import { readDiskSpace } from "./disk.ts";
 import { getHolding, getOfferHolding, type Holding, listHoldings } from "./holdings.ts";
-import { judgeBacklog, judgeShares } from "./judge-capacity.ts";
 import { RunQueue } from "./schedule.ts";
+import { judgeShares } from "./shares.ts";
 
 const SEED = Number(process.env.SEED ?? 1);
-const DEPOSIT = 10_000_000n;
+const UNIT = 1_000_000n;
+const DEPOSIT = 10n * UNIT;
 const GAS = 20_000_000n;
 const [member, stranger, otherStranger] = [testAddress(0x31), testAddress(0x32), testAddress(0x33)];
 const provider = buildPlaces(3)[0]?.provider as Hex;
@@ -52,8 +55,18 @@ function buildJob(changes: WorldOptions, seconds = 60) {
 }
 type Job = ReturnType<typeof buildJob>;
 
+type Changes = { deposit?: bigint; price?: bigint; gas?: bigint; allow?: readonly Hex[] };
+
+/** A launched market's defaults: with test money, and with real money. */
+const LAUNCHED = [
+  { deposit: 10n * UNIT, price: UNIT / 10n },
+  { deposit: 400n * UNIT, price: UNIT },
+] as const;
+
 /** An agent's offers and slots, on a chain that only locks bonds. */
-function createProvider(slots: number, members = [member]) {
+function createProvider(slots: number, members = [member], changes: Changes = {}) {
+  const { deposit = DEPOSIT, price = 1_000n, gas = GAS, allow = [] } = changes;
+  const waiting = new Map<Hex, WaitingRequest>();
   const db = memoryDb();
   const store = createAgentStore(db);
   const queue = new RunQueue();
@@ -64,17 +77,24 @@ function createProvider(slots: number, members = [member]) {
 
   const getState = (): AgentState => ({ ...state, horizons: { head: { number: 9, timestamp: chain.now } } });
   const record = (entry: object): void => {
-    state = applyMessage(state, { type: "journaled", entry: { ...entry, at: chain.now } as JournalEntry });
+    const stamped = { ...entry, at: chain.now } as JournalEntry;
+    if (stamped.kind === "offer-fixed") store.append([stamped]);
+    state = applyMessage(state, { type: "journaled", entry: stamped });
   };
   const ports = {
     provider,
     members,
     db,
     domain: testDomain,
-    policy: buildPolicy({ maxConcurrentJobs: slots, limits: { wallTimeMs: 3_600_000 } }),
+    policy: buildPolicy({
+      maxConcurrentJobs: slots,
+      limits: { wallTimeMs: 3_600_000 },
+      tokens: { [testAddress(0x70ce)]: { prices: { base: price }, bond: { most: deposit } } },
+      requesters: { mode: "any", allow },
+    }),
     signer: { address: provider },
     secret: new Uint8Array(32),
-    reader: fakeReader({ free: async () => DEPOSIT - chain.locked, gasBalance: async () => GAS }),
+    reader: fakeReader({ free: async () => deposit - chain.locked, gasBalance: async () => gas }),
     relays: new FakeRelays().client(),
     sandbox: { supports: () => true },
     logger: silentLogger,
@@ -84,6 +104,7 @@ function createProvider(slots: number, members = [member]) {
     polling: { refresh: async () => {}, getHeadTime: now, estimateChainTime: now, isBehind: () => false },
     ledger: new GasLedger(db, provider, provider),
     getStallReason: () => undefined,
+    listWaiting: () => [...waiting.values()],
     phases,
     getState,
     record,
@@ -97,7 +118,11 @@ function createProvider(slots: number, members = [member]) {
     async ask({ jobId, request, requirements }: Job, isProbe = false): Promise<string> {
       const judgement = await offers.judge(request, requirements, signal, true);
       if (judgement.takes && !isProbe) offers.offer(jobId, request, requirements, judgement);
-      return judgement.reasons.map(({ code }) => code).join();
+
+      waiting.delete(jobId);
+      const { takes, reasons } = judgement;
+      if (!takes && !isProbe && isTemporary(reasons)) waiting.set(jobId, { jobId, request, requirements, reasons });
+      return reasons.map(({ code }) => code).join();
     },
     async open({ world, jobId, request }: Job, phase: AnswerProgress = "queued"): Promise<void> {
       chain.locked += request.bond;
@@ -216,6 +241,95 @@ test("an idle agent offers a stranger no more jobs than it would accept", async 
   assert.deepEqual(answers, ["TAKES", "TAKES", "TAKES", "STRANGER_SLOTS"]);
 });
 
+test("no one bond takes the room of a first job at the README's price", async () => {
+  for (const { deposit, price } of LAUNCHED) {
+    const agent = createProvider(2, [member], { deposit, price });
+    const ask = (requester: Hex, bond: bigint) => agent.ask(buildJob({ requester, bond, priceCeiling: price }));
+    const largest = (2n * deposit) / 5n;
+
+    assert.equal(await ask(stranger, largest + 1n), "STRANGER_BONDS");
+    assert.equal(await ask(stranger, largest), "TAKES");
+    assert.equal(await ask(otherStranger, 10n * price + 1n), "STRANGER_BONDS");
+    assert.equal(await ask(otherStranger, UNIT), "TAKES");
+  }
+});
+
+test("a busy stranger leaves a first job its bond, gas and slot, whether it pays or not", async () => {
+  const cases = [
+    { code: "STRANGER_BONDS", count: 4, bond: UNIT, gas: GAS },
+    { code: "STRANGER_GAS", count: 2, bond: 1n, gas: 6_000_000n },
+    { code: "STRANGER_SLOTS", count: 11, bond: 1n, gas: 10n * GAS },
+  ];
+  for (const { code, count, bond, gas } of cases)
+    for (const paid of code === "STRANGER_SLOTS" ? [4, count] : [0, count]) {
+      const agent = createProvider(2, [member], { ...LAUNCHED[0], gas });
+      const terms = { bond, priceCeiling: UNIT };
+      const jobs = Array.from({ length: count }, () => buildJob({ requester: stranger, ...terms }));
+      for (const [index, job] of jobs.entries()) {
+        assert.equal(await agent.ask(job), "TAKES");
+        if (index < paid) await agent.open(job);
+      }
+      assert.equal(await agent.ask(buildJob({ requester: stranger, ...terms })), code);
+
+      for (const job of jobs.slice(paid)) await agent.open(job);
+      assert.equal(await agent.ask(buildJob({ requester: otherStranger, bond: UNIT, priceCeiling: UNIT })), "TAKES");
+    }
+});
+
+test("a stranger can't take the kept slot by opening a long job first, or canceled ones", async () => {
+  const agent = createProvider(2);
+  const long = buildJob({ requester: stranger, commitWindow: 10_800 }, 600);
+  assert.equal(await agent.ask(long), "TAKES");
+  agent.store.markCanceled(long.jobId);
+
+  assert.equal(await agent.ask(buildJob({ requester: stranger })), "TAKES");
+  assert.equal(await agent.ask(buildJob({ requester: stranger })), "STRANGER_SLOTS");
+});
+
+test("an unpaid offer gives way to a stranger whom it keeps waiting, and they take turns", async () => {
+  const agent = createProvider(2);
+  const first = buildJob({ requester: stranger, bond: 3n * UNIT });
+  const second = buildJob({ requester: otherStranger, bond: 3n * UNIT });
+  const small = buildJob({ requester: testAddress(0x34) });
+  for (const job of [first, small]) await agent.ask(job);
+  assert.equal(await agent.ask(second), "STRANGER_BONDS");
+
+  agent.chain.now += 240;
+  assert.equal(await agent.ask(first), "OTHERS_WAITING");
+  assert.equal(await agent.ask(small), "TAKES");
+
+  agent.chain.now += 60;
+  assert.equal(await agent.ask(first), "OTHERS_WAITING");
+  assert.equal(await agent.ask(second), "TAKES");
+  assert.equal(await agent.ask(first), "STRANGER_BONDS");
+  assert.equal(await agent.ask(second), "OTHERS_WAITING");
+});
+
+test("an unpaid offer is renewed beside requests that its end wouldn't help", async () => {
+  const agent = createProvider(2, [member], LAUNCHED[0]);
+  const build = (requester: Hex, bond: bigint, priceCeiling = UNIT) => buildJob({ requester, bond, priceCeiling });
+  const slow = build(stranger, 4n * UNIT);
+  await agent.ask(slow);
+
+  assert.match(await agent.ask(build(stranger, UNIT)), /STRANGER_BONDS/);
+  assert.equal(await agent.ask(build(otherStranger, 5n * UNIT)), "STRANGER_BONDS");
+  assert.equal(await agent.ask(build(otherStranger, 2n * UNIT, 10n ** 18n)), "REQUESTER_UNFUNDED,STRANGER_BONDS");
+  assert.equal(await agent.ask(build(otherStranger, UNIT)), "TAKES");
+  assert.equal(await agent.ask(slow), "TAKES");
+});
+
+test("an allow-listed requester's unpaid offer gives way to a member, but not to a stranger", async () => {
+  const listed = testAddress(0x35);
+  const agent = createProvider(2, [member], { allow: [listed] });
+  const unpaid = buildJob({ requester: listed, bond: DEPOSIT });
+  await agent.ask(unpaid);
+
+  assert.equal(await agent.ask(buildJob({ requester: stranger })), "BOND_NOT_COVERED");
+  assert.equal(await agent.ask(unpaid), "TAKES");
+  assert.equal(await agent.ask(buildJob({ requester: member })), "BOND_NOT_COVERED");
+  assert.equal(await agent.ask(unpaid), "OTHERS_WAITING");
+});
+
 test("a provider without known requesters keeps nothing back", async () => {
   const agent = createProvider(2, []);
   for (const requester of [stranger, otherStranger]) {
@@ -242,10 +356,12 @@ test("a job that can't run is no backlog", async () => {
 
 test("a declined job's bond counts while the market keeps it locked, and the agent says so", async () => {
   const agent = createProvider(2);
-  const job = buildJob({ requester: stranger, bond: DEPOSIT / 2n, flags: Flag.SetVotes });
-  await agent.ask(job);
-  await agent.open(job, "locked");
-  agent.decline(job);
+  for (const [index, bond] of [4n * UNIT, UNIT / 4n, UNIT / 4n, UNIT / 4n, UNIT / 4n].entries()) {
+    const job = buildJob({ requester: testAddress(0x100 + index), bond, flags: Flag.SetVotes });
+    assert.equal(await agent.ask(job), "TAKES");
+    await agent.open(job, "locked");
+    agent.decline(job);
+  }
 
   assert.equal(await agent.ask(buildJob({ requester: otherStranger })), "STRANGER_BONDS");
   assert.equal(agent.offers.findShortage(), "STRANGER_BONDS");
@@ -274,7 +390,7 @@ test("an order's offers count once, for its consumer, and not against that order
   assert.deepEqual(list({ ...buildJob({}), order }), []);
 });
 
-test("strangers' stored and promised results get half of the disk", (t) => {
+test("strangers' stored and promised results get half of the disk, and one stranger not all of that", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-disk-"));
   const db = new DatabaseSync(join(folder, "agent.db"));
   t.after(() => {
@@ -289,12 +405,19 @@ test("strangers' stored and promised results get half of the disk", (t) => {
     store.append([{ kind: "offer-fixed", at: 0, jobId, request, requirements, offer }]);
     store.saveResult(jobId, new Uint8Array(100));
   }
-  assert.equal(readDiskSpace(db, lists)?.strangers, 200n);
+  const strangers = readDiskSpace(db, lists)?.strangers ?? new Map();
+  assert.deepEqual(Object.fromEntries(strangers), {
+    [stranger.toLowerCase()]: 100n,
+    [otherStranger.toLowerCase()]: 100n,
+  });
 
-  const job = { ...getOfferHolding(lists, buildJob({ requester: stranger }), 0), bytes: 50n };
-  const judge = (total: bigint) =>
-    judgeShares(job, [job], { deposit: DEPOSIT, gas: GAS, disk: { total, strangers: 200n } })[0]?.code;
-  assert.deepEqual([judge(600n), judge(599n)], [undefined, "STRANGER_DISK"]);
+  const fits = (requester: Hex, total: bigint): boolean => {
+    const job = { ...getOfferHolding(lists, buildJob({ requester }), 0), bytes: 40n };
+    const small = { bond: 0n, gas: 0n, bytes: 40n };
+    return judgeShares(job, [], { deposit: DEPOSIT, gas: GAS, disk: { total, strangers }, small }).length === 0;
+  };
+  assert.deepEqual([fits(testAddress(0x34), 480n), fits(testAddress(0x34), 479n)], [true, false]);
+  assert.deepEqual([fits(stranger, 600n), fits(stranger, 590n)], [true, false]);
 });
 
 test("a flood of strangers' requests neither displaces a member's nor delays them by more than a turn", () => {

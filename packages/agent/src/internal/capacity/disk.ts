@@ -6,13 +6,13 @@ import { isStranger, type RequesterLists } from "./requesters.ts";
 export type DiskSpace = {
   /** What is free, and what results take. */
   readonly total: bigint;
-  /** What strangers' results take. They're kept long after their jobs have left the agent's state. */
-  readonly strangers: bigint;
+  /** What each stranger's results take. They're kept long after their jobs have left the agent's state. */
+  readonly strangers: ReadonlyMap<string, bigint>;
 };
 
 const STORED_BYTES = `
 SELECT sum(length(bytes)) AS bytes, (
-  SELECT coalesce(body ->> '$.order.consumer', body ->> '$.request.requester') FROM journal
+  SELECT lower(coalesce(body ->> '$.order.consumer', body ->> '$.request.requester')) FROM journal
   WHERE journal.job_id = result.job_id AND step = 'offer-fixed' LIMIT 1
 ) AS requester FROM result GROUP BY requester`;
 
@@ -22,10 +22,10 @@ export function readDiskSpace(db: DatabaseSync, lists: RequesterLists): DiskSpac
   if (!file) return undefined;
 
   const { bavail, bsize } = statfsSync(file as string, { bigint: true });
-  const space = { total: bavail * bsize, strangers: 0n };
+  const space = { total: bavail * bsize, strangers: new Map<string, bigint>() };
   for (const { bytes, requester } of db.prepare(STORED_BYTES).all()) {
     space.total += BigInt(bytes as number);
-    if (isStranger(lists, String(requester))) space.strangers += BigInt(bytes as number);
+    if (isStranger(lists, String(requester))) space.strangers.set(String(requester), BigInt(bytes as number));
   }
   return space;
 }

@@ -1,11 +1,24 @@
 // What each offer and each open job ties up at a provider.
-import { type Address, Flag, type Hex, JobStatus, type Request, type Requirements, statusAt } from "@quorate/core";
+import {
+  type Address,
+  Flag,
+  type Hex,
+  JobStatus,
+  type Request,
+  type Requirements,
+  statusAt,
+  ZERO_ADDRESS,
+  ZERO_HASH,
+} from "@quorate/core";
 import type { OrderOrigin } from "../journal/journal-entry.ts";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "../journal/state.ts";
 import type { AnswerProgress } from "../performing/answer.ts";
 import { getActiveWindow, reportTime } from "../planning/committing.ts";
 import { isStranger, type RequesterLists } from "./requesters.ts";
 import type { Run } from "./schedule.ts";
+
+/** What the SDK asks for by default. */
+export const DEFAULT_JOB = { commitWindow: 1_440, limits: { wallTimeMs: 60_000, outputBytes: 4_194_304 } } as const;
 
 /** What one job ties up. Addresses are lowercase. */
 export type Holding = Run & {
@@ -55,6 +68,13 @@ export function getOfferHolding(lists: RequesterLists, job: Job, startedAt: numb
     gas: BigInt(lists.policy.gas.perJob + Math.ceil((request.callbackGas * 64) / 63)),
     bytes: BigInt(requirements?.limits.outputBytes ?? 0),
   };
+}
+
+/** What a default job of an unknown account ties up. Its bond is up to about twice the base price. */
+export function getDefaultHolding(lists: RequesterLists, token: Address, now: number): Holding {
+  const bond = 2n * (lists.policy.tokens[token]?.prices.base ?? 0n);
+  const request = { requester: ZERO_ADDRESS, token, bond, callbackGas: 0, commitWindow: DEFAULT_JOB.commitWindow };
+  return getOfferHolding(lists, { jobId: ZERO_HASH, request, requirements: DEFAULT_JOB }, now);
 }
 
 /** What a job ties up at that time, if anything. A canceled offer counts, because it can still be opened. */

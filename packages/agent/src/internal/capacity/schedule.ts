@@ -14,8 +14,13 @@ export type Run = {
 /** The work ahead of a new job. */
 export type Backlog = { readonly slots: number; readonly running: readonly Run[]; readonly waiting: readonly Run[] };
 
+/** Strangers get half of the slots, or take turns with a single one. */
+export function countStrangerSlots(slots: number): number {
+  return Math.max(1, Math.floor(slots / 2));
+}
+
 /**
- * Picks the most urgent run that may start. Strangers get half of the slots, or take turns with a single one.
+ * Picks the most urgent run that may start.
  *
  * @param owedS What's left of the known requesters' turn.
  */
@@ -23,7 +28,7 @@ export function pickNext({ slots, running, waiting }: Backlog, owedS = 0): Run |
   if (running.length >= slots) return undefined;
 
   const known = waiting.filter((run) => !run.isStranger);
-  const hasShareLeft = running.filter((run) => run.isStranger).length < Math.max(1, Math.floor(slots / 2));
+  const hasShareLeft = running.filter((run) => run.isStranger).length < countStrangerSlots(slots);
   const mustYield = owedS > 0 && known.length > 0;
   const eligible = hasShareLeft && !mustYield ? waiting : known;
   if (eligible.length === 0) return undefined;

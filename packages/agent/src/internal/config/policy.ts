@@ -50,7 +50,7 @@ export type Policy = Omit<ProviderTerms, "tokens"> & {
   readonly maxLiveOffers: number;
   /** What the agent's offers say. */
   readonly offer: {
-    /** How long an offer is valid. It's renewed while the request is open. */
+    /** How long an offer is valid. It's renewed while the request is open, unless it keeps others waiting. */
     readonly lifetimeSeconds: number;
     /** The roles that it accepts in a job. */
     readonly roles: readonly ("seat" | "spare" | "shadow")[];

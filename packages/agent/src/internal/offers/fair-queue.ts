@@ -2,6 +2,7 @@
 export type FairQueue<Key, Item> = {
   readonly size: number;
   has(key: Key): boolean;
+  list(): readonly (readonly [Key, Item])[];
   /** Adds an item. A full queue drops the newest item of the owner with the most, which may be this one. */
   add(owner: string, key: Key, item: Item): void;
   /** Takes the oldest item of the owner whose turn it is. */
@@ -26,6 +27,7 @@ export function createFairQueue<Key, Item>(max: number): FairQueue<Key, Item> {
       return keys.size;
     },
     has: (key) => keys.has(key),
+    list: () => [...owners.values()].flatMap((items) => [...items]),
     add(owner, key, item) {
       const own = owners.get(owner) ?? new Map<Key, Item>();
       owners.set(owner, own.set(key, item));
@@ -61,6 +63,7 @@ export function createSharedQueue<Key, Item>(
       return known.size + strangers.size;
     },
     has: (key) => known.has(key) || strangers.has(key),
+    list: () => [...known.list(), ...strangers.list()],
     add: (owner, key, item) => (isStranger(owner) ? strangers : known).add(owner, key, item),
     next() {
       isKnownTurn = !isKnownTurn;

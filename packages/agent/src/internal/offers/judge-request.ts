@@ -227,6 +227,12 @@ export function judgeRequest(
   };
 }
 
+/** Adds objections to a decision. */
+export function addObjections(judgement: RequestJudgement, reasons: readonly Reason[]): RequestJudgement {
+  if (reasons.length === 0) return judgement;
+  return { takes: false, reasons: judgement.takes ? reasons : [...judgement.reasons, ...reasons] };
+}
+
 type AddReason = (code: string, message: string) => void;
 
 function judgeAuthorization(

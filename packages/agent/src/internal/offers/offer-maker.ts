@@ -8,11 +8,12 @@ import {
   type Requirements,
   RetryableError,
   ZERO_ADDRESS,
-  ZERO_HASH,
 } from "@quorate/core";
+import { judgeBacklog, judgeKeptSlot } from "../capacity/backlog.ts";
 import { readDiskSpace } from "../capacity/disk.ts";
-import { getOfferHolding, type Holder, listHoldings } from "../capacity/holdings.ts";
-import { addObjections, type Capacity, getCapacity, judgeBacklog, judgeShares } from "../capacity/judge-capacity.ts";
+import { getDefaultHolding, getOfferHolding, type Holder, type Holding, listHoldings } from "../capacity/holdings.ts";
+import { judgeRenewal } from "../capacity/renewal.ts";
+import { type Capacity, getCapacity, judgeShares } from "../capacity/shares.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";
@@ -24,16 +25,13 @@ import type { AgentPorts } from "../runtime/agent-ports.ts";
 import type { PollingPolicy } from "../runtime/polling-policy.ts";
 import { releaseCanceledOffers } from "./cancellations.ts";
 import { type GasLedger, readGasLosses } from "./gas-losses.ts";
-import { judgeRequest, LEAVING, type RequestJudgement } from "./judge-request.ts";
+import { addObjections, judgeRequest, LEAVING, type RequestJudgement } from "./judge-request.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
-import { isTemporary, type SeenRequest } from "./request-queue.ts";
+import { isTemporary, type SeenRequest, type WaitingRequest } from "./request-queue.ts";
 
 /** More than any balance. */
 const UNBOUNDED: bigint = 2n ** 256n;
-
-/** What the SDK asks for by default. Its bond is up to about twice the base price. */
-const DEFAULT_JOB = { commitWindow: 1_440, limits: { wallTimeMs: 60_000, outputBytes: 4 * 2 ** 20 } } as const;
 
 /** What an {@link OfferMaker} needs from the running agent. */
 export type OfferHost = {
@@ -42,6 +40,7 @@ export type OfferHost = {
   readonly ledger: GasLedger;
   readonly phases?: Holder["phases"];
   getState(): AgentState;
+  listWaiting(): readonly WaitingRequest[];
   /** Why finality has stalled, if it has. */
   getStallReason(): string | undefined;
   record(entry: Unstamped): void;
@@ -140,13 +139,16 @@ export class OfferMaker {
     const slots = this.#ports.workers?.slots(requirements) ?? policy.maxConcurrentJobs;
     const now = this.#host.polling.getHeadTime();
     const holder = { ...this.#ports, phases: this.#host.phases };
-    const asked = { jobId: jobIdOf(request, domain), request, requirements, order: orders?.getOrigin(request) };
-    const job = getOfferHolding(holder, asked, now);
+    const job = this.#getHolding(jobIdOf(request, domain), { request, requirements }, now);
     const busy = judgeBacklog(job, listHoldings(holder, state, job), slots, now);
     if (busy !== undefined) return { takes: false, reasons: [busy] };
 
     // Listed before the balance is read, so that a bond that is locked meanwhile isn't also counted as free.
     const holdings = listHoldings(holder, this.#host.getState(), job);
+    const isHeld = now < (state.jobs.get(job.jobId)?.offer?.expiry ?? 0);
+    const crowded = judgeKeptSlot(job, getDefaultHolding(holder, request.token, now), holdings, slots, now);
+    if (crowded !== undefined && !isHeld) return { takes: false, reasons: [crowded] };
+
     const facts = await collectRequestFacts({
       request,
       requirements,
@@ -172,12 +174,27 @@ export class OfferMaker {
     const { db, members } = this.#ports;
     const gasLosses = readGasLosses(db, facts.now);
     const format = this.#ports.getFormat?.(request.token);
-    const judgement = judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format);
-    if (!job.isStranger) return judgement;
+    const capacity = getCapacity(policy, job, holdings, facts, job.isStranger ? readDiskSpace(db, holder) : undefined);
+    if (job.isStranger) this.#measured = { token: job.token as Address, capacity };
 
-    const capacity = getCapacity(policy, job, holdings, facts, readDiskSpace(db, holder));
-    this.#measured = { token: job.token as Address, capacity };
-    return addObjections(judgement, judgeShares(job, holdings, capacity, format));
+    const judgement = addObjections(
+      judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format),
+      judgeShares(job, holdings, capacity, { isHeld, format }),
+    );
+    // An offer that has lapsed counts too, or it could get its room back before those who wait.
+    const hadOffer = this.#store.has(job.jobId);
+    if (!judgement.takes || !hadOffer) return judgement;
+
+    const waiters = this.#host
+      .listWaiting()
+      .map((waiting) => ({ job: this.#getHolding(waiting.jobId, waiting, now), reasons: waiting.reasons }));
+    const inTheWay = judgeRenewal(holder, job, holdings, capacity, waiters);
+    return inTheWay === undefined ? judgement : { takes: false, reasons: [inTheWay] };
+  }
+
+  #getHolding(jobId: Hex, { request, requirements }: SeenRequest, now: number): Holding {
+    const order = this.#host.orders?.getOrigin(request);
+    return getOfferHolding(this.#ports, { jobId, request, requirements, order }, now);
   }
 
   /** The code with which a default job would be refused for lack of room: anyone's, or else a stranger's. */
@@ -188,9 +205,7 @@ export class OfferMaker {
     const now = state.horizons?.head.timestamp ?? 0;
     const holder = { ...this.#ports, phases: this.#host.phases };
 
-    const bond = 2n * (policy.tokens[token]?.prices.base ?? 0n);
-    const request = { requester: ZERO_ADDRESS, token, bond, callbackGas: 0, commitWindow: DEFAULT_JOB.commitWindow };
-    const job = getOfferHolding(holder, { jobId: ZERO_HASH, request, requirements: DEFAULT_JOB }, now);
+    const job = getDefaultHolding(holder, token, now);
     const holdings = listHoldings(holder, state, job);
     if (holdings.length === 0) return undefined;
 

@@ -75,6 +75,19 @@ const takes: RequestJudgement = { takes: true, price: 1n, roles: 1, expiry: 1500
 const refuses = (code: string): RequestJudgement => ({ takes: false, reasons: [{ code, message: "" }] });
 
 describe("the request queue", () => {
+  it("lists as waiting only live requests that it will reconsider", async () => {
+    const queue = desk(({ nonce }) => refuses(nonce === 0n ? "BOND_TOO_HIGH" : "OTHERS_WAITING"));
+    const requests = [0n, 1n, 2n].map((nonce) => request({ nonce }));
+    const [, canceled, waiting] = requests.map((each) => jobIdOf(each, testDomain));
+    for (const each of requests) queue.add(each, requirements);
+    await until(() => queue.rejections().size === 3);
+    queue.cancel(canceled as Hex);
+    await queue.close();
+
+    const listed = queue.listWaiting().map(({ jobId, reasons }) => [jobId, reasons[0]?.code]);
+    assert.deepEqual(listed, [[waiting, "OTHERS_WAITING"]]);
+  });
+
   it("offers once per request, however often and from wherever it arrives", async () => {
     const { add: see, addAnnounced: seeAnnounced, offered, close } = desk(() => takes);
     for (let count = 0; count < 3; count++) see(request(), requirements);

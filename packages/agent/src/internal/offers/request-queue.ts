@@ -37,6 +37,8 @@ export type RequestQueue = {
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake>;
   /** Reconsiders every temporarily rejected request at the next tick. */
   skipBackoff(): void;
+  /** The requests that will be reconsidered. */
+  listWaiting(): readonly WaitingRequest[];
   /** The reasons for recent rejections. */
   rejections(): ReadonlyMap<Hex, readonly Reason[]>;
   /** Runs until aborted. */
@@ -61,6 +63,7 @@ const temporaryReasons: ReadonlySet<string> = new Set([
   "STRANGER_BONDS",
   "STRANGER_GAS",
   "STRANGER_DISK",
+  "OTHERS_WAITING",
 ]);
 
 const CANCELED: Reason = { code: "JOB_CANCELED", message: "the requester canceled the request" };
@@ -79,6 +82,9 @@ type Rejected = { readonly first: number; readonly last: number };
 
 /** A request with its requirements document. */
 export type SeenRequest = { readonly request: Request; readonly requirements: Requirements };
+
+/** A request that was rejected for now. */
+export type WaitingRequest = SeenRequest & { readonly jobId: Hex; readonly reasons: readonly Reason[] };
 
 /**
  * Creates a {@link RequestQueue}.
@@ -239,6 +245,16 @@ export function createRequestQueue(input: {
     skipBackoff() {
       backoffSkippedAt = ticks;
     },
+    listWaiting: () =>
+      waiting
+        .list()
+        .filter(([jobId, { request }]) => !isCanceled(jobId) && request.expiry > input.now())
+        .map(([jobId, { request, requirements }]) => ({
+          jobId,
+          request,
+          requirements,
+          reasons: refused.get(jobId) ?? [],
+        })),
     rejections: () => refused,
     async run(signal) {
       while (!signal.aborted) {

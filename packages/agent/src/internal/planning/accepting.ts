@@ -1,6 +1,6 @@
 import { type Hex, pause } from "@quorate/core";
+import { judgeBacklog } from "../capacity/backlog.ts";
 import { getHolding, listHoldings } from "../capacity/holdings.ts";
-import { judgeBacklog } from "../capacity/judge-capacity.ts";
 import { getJobFacts, type JobState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";

@@ -11,7 +11,7 @@ import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
 import { readDiskSpace } from "../capacity/disk.ts";
 import { getOfferHolding, listHoldings } from "../capacity/holdings.ts";
-import { addObjections, getCapacity, judgeShares } from "../capacity/judge-capacity.ts";
+import { getCapacity, judgeShares } from "../capacity/shares.ts";
 import { parseConfig } from "../config/read-config.ts";
 import { decodeEntry } from "../journal/journal-entry.ts";
 import { replay } from "../journal/reduce.ts";
@@ -28,7 +28,7 @@ import { type Explanation, explainJob } from "../monitoring/explain.ts";
 import type { RecordSettings } from "../newcomers/known-accounts.ts";
 import { findOwnRecord, type OwnRecord } from "../newcomers/own-record.ts";
 import { readGasLosses } from "../offers/gas-losses.ts";
-import { judgeRequest, LEAVING } from "../offers/judge-request.ts";
+import { addObjections, judgeRequest, LEAVING } from "../offers/judge-request.ts";
 import { collectRequestFacts } from "../offers/request-facts.ts";
 import { findStaticProblem, type WouldTake } from "../offers/request-queue.ts";
 import { listKeptOrders } from "../orders/keeper-store.ts";
@@ -280,11 +280,11 @@ export async function judgeOnce(
   const holdings = listHoldings(holder, state, job);
   const disk = hasJournal ? withJournal(dataDir, (db) => readDiskSpace(db, holder)) : undefined;
 
+  const { price, expiry = 0 } = state.jobs.get(job.jobId)?.offer ?? {};
   const judgement = addObjections(
     judgeRequest(policy, request, requirements, { ...facts, gasLosses, members }, format),
-    judgeShares(job, holdings, getCapacity(policy, job, holdings, facts, disk), format),
+    judgeShares(job, holdings, getCapacity(policy, job, holdings, facts, disk), { isHeld: now < expiry, format }),
   );
-  const { price, expiry = 0 } = state.jobs.get(job.jobId)?.offer ?? {};
   const liveOffer = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
   if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...liveOffer };
 

@@ -18,7 +18,8 @@ const MAX_FAILED_READS = 3;
 const SHORTAGE = /GAS|BOND|AUTHORI|AGENT/;
 
 /** Refusals that a requester can't work out from the published terms. */
-const NO_ROOM = /^(STRANGER_.*|WORKERS_BUSY|GAS_LOSS_LIMIT|GAS_RESERVE|UNOPENED_OFFERS|TOO_MANY_OFFERS)$/;
+const NO_ROOM =
+  /^(STRANGER_.*|WORKERS_BUSY|GAS_LOSS_LIMIT|GAS_RESERVE|UNOPENED_OFFERS|TOO_MANY_OFFERS|OTHERS_WAITING)$/;
 /** Requests are free, so they must not make the agent publish all the time. */
 const LOAD_INTERVAL_MS = 15_000;
 

@@ -14,6 +14,7 @@ const CAUSES: ReadonlyMap<string | undefined, string> = new Map([
   ["GAS_LOSS_LIMIT", "has reached its daily limit of unpaid gas"],
   ["UNOPENED_OFFERS", "waits for you to open or cancel earlier requests"],
   ["TOO_MANY_OFFERS", "has too many offers out"],
+  ["OTHERS_WAITING", "lets others go first, because its earlier offer wasn't paid"],
 ]);
 
 const MAX_NAMED = 5;
@@ -35,7 +36,9 @@ export function describeRefusals(providers: readonly KnownProvider[], jobId: Hex
   const has = (pattern: RegExp): boolean => refusals.some(({ code }) => pattern.test(code));
   const remedies = ["Wait"];
   if (has(/BUSY|SLOTS/)) remedies.push("ask for a longer commit window or a shorter time limit");
-  if (has(/BONDS/)) remedies.push("ask for a lower bond");
+  if (has(/BONDS/)) remedies.push("ask for a lower bond (by default, it's your maximum price)");
+  if (has(/STRANGER_GAS/)) remedies.push("ask for less callback gas");
+  if (has(/DISK/)) remedies.push("ask for a lower output limit");
   if (has(/STRANGER/)) remedies.push("have the founders or these providers admit you");
   return `${causes.join(", ")}. ${remedies.join(", or ")}.`;
 }
