@@ -121,8 +121,19 @@ the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`
     },
     putBlock: {
       summary: "Upload a block",
-      description:
-        "The bytes must hash to the CID, and be at most 1 MiB. Uploading a block again postpones its expiry.",
+      description: `The bytes must hash to the CID, and be at most 1 MiB. Uploading a block again postpones its expiry.
+With the query below, a trusted sender's upload counts toward \`trustedLimits\`. An invalid one is ignored.`,
+      query: {
+        sender: { description: "The uploader's account, in lowercase.", schema: { type: "string" } },
+        purpose: { description: "What the block is part of.", schema: { type: "string", enum: ["package", "result"] } },
+        createdAt: { description: "Unix seconds, within an hour of now.", schema: { type: "integer" } },
+        signature: {
+          description:
+            "Of an `Envelope` with the kind `PURPOSE-upload`, a zero topic, the CID's Keccak-256 as its body hash, " +
+            "and an expiry 3,600 s after `createdAt`.",
+          schema: { type: "string" },
+        },
+      },
       body: RAW_BLOCK,
       response: "StoredBlock",
       statuses,

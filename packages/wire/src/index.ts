@@ -21,3 +21,4 @@ export * from "./provider-terms.ts";
 export * from "./redelivery-notice.ts";
 export * from "./routes.ts";
 export * from "./sealed-offer.ts";
+export { verifyUpload } from "./upload-claim.ts";

@@ -1,9 +1,10 @@
 // Stores and fetches content-addressed blocks.
-import { MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
+import { type Clock, MAX_BLOCK_BYTES, type MarketDomain, unixSeconds, verifyBlockAsync } from "@quorate/core";
 import { relayError } from "../errors.ts";
 import { MAX_MESSAGE_BYTES } from "../limits.ts";
 import { blockStateSchema } from "../pages.ts";
 import { routes, routeUrl } from "../routes.ts";
+import { signUpload } from "../upload-claim.ts";
 import type { FanOut } from "./fan-out.ts";
 import { MIN_RATES } from "./progress.ts";
 import { badResponse, type Exchange, exchangeBytes, parseJson } from "./transport.ts";
@@ -13,7 +14,7 @@ import type { CallOptions, PutBlockOptions, RelayClient } from "./types.ts";
 export function createBlockCalls(
   { askAny, writeAll }: FanOut,
   fetch_: typeof fetch,
-  timeoutMs: number,
+  { timeoutMs, domain, clock }: { readonly timeoutMs: number; readonly domain: MarketDomain; readonly clock: Clock },
 ): Pick<RelayClient, "putBlock" | "getBlock" | "checkBlock"> {
   /** The size of all uploads that share the link right now. */
   let uploadingBytes = 0;
@@ -73,10 +74,12 @@ export function createBlockCalls(
   }
 
   return {
-    putBlock: async (cid, bytes, { signal, until }: PutBlockOptions = {}) => {
+    putBlock: async (cid, bytes, { signal, until, uploader }: PutBlockOptions = {}) => {
       if (!(await verifyBlockAsync(cid, bytes))) {
         throw relayError("BLOCK_MISMATCH", `The bytes don't match ${cid.slice(0, 80)}, or are larger than 1 MiB.`);
       }
+
+      const claim = uploader && (await signUpload(cid, uploader, domain, unixSeconds(clock)));
 
       // It's read when sent, so a page's main thread copies it once for all relays.
       const body = new Blob([new Uint8Array(bytes)]);
@@ -86,7 +89,7 @@ export function createBlockCalls(
 
       return writeAll(`The block ${cid}`, signal, async (url, inner) => {
         const isKept = until !== undefined && (await getBlockExpiry(url, cid, inner)) >= until;
-        if (!isKept) await upload(routeUrl(url, routes.putBlock, { cid }), body, inner, isAwaited);
+        if (!isKept) await upload(routeUrl(url, routes.putBlock, { cid }, claim), body, inner, isAwaited);
         storedAt = performance.now();
       });
     },

@@ -84,7 +84,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     },
     domain,
     clockBehindS: clocks.behindS,
-    ...createBlockCalls(fanOut, fetch_, timeoutMs),
+    ...createBlockCalls(fanOut, fetch_, { timeoutMs, domain, clock }),
 
     publish: async (envelope, { signal }: CallOptions = {}) => {
       const json = JSON.stringify(encodeEnvelope(envelope));

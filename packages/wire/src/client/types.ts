@@ -1,5 +1,5 @@
 import type { Address, Clock, Hex, Logger, MarketDomain, QuorateError } from "@quorate/core";
-import type { Envelope } from "../envelope.ts";
+import type { Envelope, EnvelopeSigner } from "../envelope.ts";
 import type { Cursor, RelayInfo } from "../pages.ts";
 import type { Presence, Profile, ProfileRecord } from "../profile.ts";
 import type { TermsStatement } from "../provider-terms.ts";
@@ -78,6 +78,8 @@ export type RelayState = {
 export type PutBlockOptions = CallOptions & {
   /** For public files: skips relays that report keeping the block until this time, in Unix seconds. */
   readonly until?: number | undefined;
+  /** Signs the upload. A relay that trusts the signer has more room for it, and for a result most of all. */
+  readonly uploader?: { readonly signer: EnvelopeSigner; readonly purpose: "package" | "result" } | undefined;
 };
 
 /** A client for several untrusted relays. */

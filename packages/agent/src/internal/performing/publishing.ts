@@ -147,7 +147,7 @@ export async function deliver(
   const blocks = blocksOf(sealed);
   for (const { cid, bytes } of blocks) {
     signal.throwIfAborted();
-    await relays.putBlock(cid, bytes, { signal });
+    await relays.putBlock(cid, bytes, { signal, uploader: { signer: ports.signer, purpose: "result" } });
   }
 
   const body = { provider, place: effect.place, cids: blocks.map(({ cid }) => cid), size: sealed.length };

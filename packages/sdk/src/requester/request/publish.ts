@@ -1,6 +1,19 @@
 import { getChainTimeouts } from "@quorate/chain";
-import { type Block, FatalError, type QuorateError, RetryableError, unixSeconds } from "@quorate/core";
-import { type EnvelopeDraft, type EnvelopeSigner, REQUESTS_TOPIC, signEnvelope } from "@quorate/wire";
+import {
+  type Block,
+  FatalError,
+  hasPrivateSignatures,
+  type QuorateError,
+  RetryableError,
+  unixSeconds,
+} from "@quorate/core";
+import {
+  type EnvelopeDraft,
+  type EnvelopeSigner,
+  type PutBlockOptions,
+  REQUESTS_TOPIC,
+  signEnvelope,
+} from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { announceJob } from "../../actions/announce-job.ts";
 import type { RequesterContext } from "../context.ts";
@@ -29,12 +42,13 @@ export async function uploadPackage(
   until?: number,
 ): Promise<UploadReport> {
   const options = signal === undefined ? {} : { signal };
+  const uploader = getUploader(context);
   let complete = new Set(context.relays.urls);
   const incomplete = new Map<string, QuorateError>();
 
   // Upload the leaves first, so that a readable root implies readable leaves.
   for (const { cid, bytes } of [...blocks].reverse()) {
-    const report = await context.relays.putBlock(cid, bytes, { ...options, until });
+    const report = await context.relays.putBlock(cid, bytes, { ...options, until, uploader });
     complete = new Set(report.accepted.filter((url) => complete.has(url)));
     for (const { url, error } of report.failed) if (!incomplete.has(url)) incomplete.set(url, error);
   }
@@ -52,6 +66,14 @@ export async function uploadPackage(
   // Read it back through the client, which verifies the bytes, rather than trusting the relay's "accepted".
   if (root !== undefined) await context.relays.getBlock(root.cid, options);
   return { complete: [...complete], incomplete: [...incomplete].map(([url, error]) => ({ url, error })) };
+}
+
+/** Only a key in this process signs uploads, since any other wallet may prompt for each block. */
+function getUploader({ client: { wallet }, signer }: RequesterContext): PutBlockOptions["uploader"] {
+  const isSilent = wallet?.account?.type === "local" && hasPrivateSignatures(wallet);
+  return isSilent && signer !== undefined && signer.address === wallet.account?.address
+    ? { signer, purpose: "package" }
+    : undefined;
 }
 
 function describeFailures(failures: ReadonlyMap<string, QuorateError>): string {
