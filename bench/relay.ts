@@ -24,8 +24,6 @@ const CONCURRENCY = 32;
 const unbounded = {
   othersPerTopic: 1_000_000,
   perSenderAndTopic: 1_000_000,
-  messagesPerSender: 1_000_000,
-  bytesPerSender: 2 ** 40,
   writesPerMinute: 1_000_000,
   uploadsPerMinute: 1_000_000,
   sourceShare: 100,

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { mkdir, open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
@@ -65,15 +66,25 @@ async function writeDurably(temporary: string, file: string, bytes: Uint8Array):
 export async function sweep(db: DatabaseSync, dir: string): Promise<void> {
   await rm(join(dir, "tmp"), { recursive: true, force: true });
   await mkdir(join(dir, "tmp"), { recursive: true });
-  const recorded = new Set(listRecordedBlocks(db));
-  const found = new Set<string>();
+
+  // A busy relay has millions of blocks, so only one folder's names are in memory at a time.
+  const selectUnrecorded = db.prepare(
+    "SELECT value FROM json_each(?) WHERE substr(value, -3, 2) <> ? OR value NOT IN (SELECT cid FROM blocks)",
+  );
+  let files = 0;
   for (const folder of await readdir(dir, { withFileTypes: true })) {
     if (!folder.isDirectory() || !/^[a-z2-7]{2}$/.test(folder.name)) continue;
-    for (const name of await readdir(join(dir, folder.name))) {
-      if (recorded.has(name) && getBlockPath(dir, name) === join(dir, folder.name, name)) found.add(name);
-      else await rm(join(dir, folder.name, name), { force: true });
-    }
+    const names = await readdir(join(dir, folder.name));
+    const unrecorded = selectUnrecorded.all(JSON.stringify(names), folder.name);
+    for (const { value } of unrecorded) await rm(join(dir, folder.name, value as string), { force: true });
+    files += names.length - unrecorded.length;
   }
+  if (files === db.prepare("SELECT count(*) AS records FROM blocks").get()?.records) return;
+
+  const lost: string[] = [];
+  for (const { cid } of db.prepare("SELECT cid FROM blocks").iterate())
+    if (!existsSync(getBlockPath(dir, cid as string))) lost.push(cid as string);
+
   const remove = db.prepare("DELETE FROM blocks WHERE cid = ?");
-  for (const cid of recorded) if (!found.has(cid)) remove.run(cid);
+  for (const cid of lost) remove.run(cid);
 }

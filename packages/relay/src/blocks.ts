@@ -2,10 +2,34 @@ import type { Readable } from "node:stream";
 import { MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
 import { type BlockState, relayError } from "@quorate/wire";
 import { isIntact } from "./block-files.ts";
-import type { RelayLimits } from "./config.ts";
+import {
+  createFullError,
+  getBlockCapacity,
+  getCeiling,
+  getSettingName,
+  type Priority,
+  type Quotas,
+} from "./capacity.ts";
 import type { Storage } from "./storage.ts";
 import { retryConflicts } from "./store/database.ts";
-import { findShareSlack, getLaneLock, Ledger, selectUsage, type Usage } from "./store/quotas.ts";
+import {
+  findShareSlack,
+  getLaneLock,
+  Ledger,
+  type Slack,
+  selectUsage,
+  shareSlack,
+  type Usage,
+} from "./store/quotas.ts";
+
+/** Who uploads a block. */
+export type Uploader = {
+  /** Pseudonym of the address that it came from. */
+  readonly source: string;
+  readonly isTrusted: boolean;
+  /** Whether the uploader says that it's part of a result. */
+  readonly isResult: boolean;
+};
 
 /** A relay's block store. */
 export type BlockStore = {
@@ -15,7 +39,7 @@ export type BlockStore = {
    * @returns True if it's new.
    * @throws QuorateError `BLOCK_MISMATCH`, `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
    */
-  put(cid: string, bytes: Uint8Array, source: string, nowS: number): Promise<boolean>;
+  put(cid: string, bytes: Uint8Array, uploader: Uploader, nowS: number): Promise<boolean>;
   /** Finds an unexpired block. */
   find(cid: string, nowS: number): Promise<BlockState | undefined>;
   /** Reads a block that `find` returned. Undefined if it's lost or corrupt. */
@@ -32,39 +56,72 @@ const FILE_OVERHEAD_BYTES = 4_096;
 /** The expiry of a record whose bytes aren't durable yet. If the upload fails, it's collected like any expired one. */
 const UNFINISHED = 0;
 
-const TOTAL = "blocks";
+/** The counters of all blocks. Trusted uploaders have their own. */
+const SCOPES = { trusted: "trusted-blocks", others: "blocks" } as const;
+const TOTALS = Object.values(SCOPES);
+
+const getSourceKey = (source: string): string => `${SCOPES.others}/source/${source}`;
+
+/**
+ * Checks the quotas, and adds a block's bytes to the ledger.
+ *
+ * @throws RetryableError `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
+ */
+function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger: Ledger, quotas: Quotas): void {
+  const scope = isTrusted ? SCOPES.trusted : SCOPES.others;
+  const most = (isTrusted ? quotas.trustedLimits : quotas.limits).blockBytes;
+  const ofResult: Priority = isTrusted ? "paid-work" : "other";
+  const ceiling = getCeiling(getBlockCapacity(quotas), isResult ? ofResult : "new-work");
+
+  const ofScope = shareSlack(ledger, [scope], "bytes", most - bytes);
+  const ofAll = shareSlack(ledger, TOTALS, "bytes", ceiling - bytes);
+  if (ofScope === undefined) throw createFullError(getSettingName(quotas, "blockBytes", isTrusted));
+  if (ofAll === undefined) throw createFullError(getSettingName(quotas, "blockBytes"));
+
+  const conditions = [...ofScope, ...ofAll];
+  if (isTrusted) {
+    ledger.add([scope], bytes, conditions);
+    return;
+  }
+
+  const keys = [scope, getSourceKey(source)] as const;
+  const quota = { most, mostOfSource: (most * quotas.limits.sourceShare) / 100 };
+  const amount = findShareSlack(quota, ledger.get(keys[0]).bytes, ledger.get(keys[1]).bytes, bytes);
+  if (amount === undefined) {
+    throw relayError(
+      "SOURCE_QUOTA_EXCEEDED",
+      "Your address has used up its share of the relay's blocks (limits.sourceShare). " +
+        "Wait for blocks to expire, or use other relays.",
+    );
+  }
+  ledger.add(keys, bytes, [...conditions, ...keys.map((key): Slack => ({ key, unit: "bytes", amount }))]);
+}
 
 /** Opens a relay's block store. Uploads and the collector lock a CID across all processes while they work on it. */
-export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: RelayLimits): BlockStore {
+export function openBlocks({ db, bytes: kept, exclusively }: Storage, quotas: Quotas): BlockStore {
   const { query } = db;
-  const select = (cid: string) => query.selectFrom("blocks").select(["size", "expiry", "lane"]).where("cid", "=", cid);
+  const select = (cid: string) =>
+    query.selectFrom("blocks").select(["size", "expiry", "lane", "is_trusted"]).where("cid", "=", cid);
 
   /** Returns the block's record. A new block first gets one, which reserves its room. */
-  async function reserve(cid: string, size: number, source: string): Promise<{ readonly expiry: number }> {
-    const own = `${TOTAL}/source/${source}`;
-    const [[known], usage] = await db.read(select(cid), selectUsage(db, [TOTAL, own]));
-    if (known !== undefined) return known;
+  async function reserve(cid: string, size: number, uploader: Uploader): Promise<{ readonly expiry: number }> {
+    const { source, isTrusted } = uploader;
+    const [[known], usage] = await db.read(select(cid), selectUsage(db, [...TOTALS, getSourceKey(source)]));
+    // Whoever else extends a trusted block takes it over. They could otherwise keep the trusted room full for free.
+    if (known !== undefined && (isTrusted || !known.is_trusted)) return known;
+
     const ledger = new Ledger(usage);
-    const { blockBytes: max, sourceShare } = limits;
-    const [taken, needed] = [ledger.get(TOTAL).bytes, size + FILE_OVERHEAD_BYTES];
-    if (taken + needed > max)
-      throw relayError("RELAY_FULL", "The relay has no room for more blocks. Use other relays.");
-    const quota = { most: max, mostOfSource: (max * sourceShare) / 100 };
-    const amount = findShareSlack(quota, taken, ledger.get(own).bytes, needed);
-    if (amount === undefined) {
-      throw relayError(
-        "SOURCE_QUOTA_EXCEEDED",
-        "Your address has used up its share of the relay's blocks. Wait for blocks to expire, or use other relays.",
-      );
-    }
-    ledger.add([TOTAL, own], needed, [
-      { key: TOTAL, unit: "bytes", amount },
-      { key: own, unit: "bytes", amount },
-    ]);
+    admit(uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
+
     const largest = { items: 1, bytes: MAX_BLOCK_BYTES + FILE_OVERHEAD_BYTES };
     const { lane, locks, check } = ledger.guard(db, () => false, largest);
-    const record = { cid, size, source, expiry: UNFINISHED, lane };
-    await db.write({ locks, unless: [check], statements: [query.insertInto("blocks").values(record)] });
+    const record = { cid, size, source, is_trusted: isTrusted, expiry: known?.expiry ?? UNFINISHED, lane };
+    const insert = query.insertInto("blocks").values(record);
+    await db.write({
+      locks: known === undefined ? locks : [...locks, getLaneLock(known.lane)],
+      unless: [check],
+      statements: known === undefined ? [insert] : [query.deleteFrom("blocks").where("cid", "=", cid), insert],
+    });
     return record;
   }
 
@@ -81,16 +138,16 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
   }
 
   return {
-    async put(cid, bytes, source, nowS) {
+    async put(cid, bytes, uploader, nowS) {
       if (!(await verifyBlockAsync(cid, bytes))) {
         throw relayError("BLOCK_MISMATCH", `The bytes do not hash to ${cid}. Upload the block that the CID names.`);
       }
       return await exclusively(cid, async () => {
-        const record = await retryConflicts(() => reserve(cid, bytes.byteLength, source));
+        const record = await retryConflicts(() => reserve(cid, bytes.byteLength, uploader));
         const isNew = record.expiry === UNFINISHED;
         // Stored bytes may have been corrupted since, and an upload repairs them.
         if (isNew || !(await isIntact(cid, await kept.get(cid).catch(() => undefined)))) await kept.put(cid, bytes);
-        const expiry = Math.max(record.expiry, nowS + limits.blockLifetimeS);
+        const expiry = Math.max(record.expiry, nowS + quotas.limits.blockLifetimeS);
         const [updated] = await db.write({
           statements: [query.updateTable("blocks").set({ expiry }).where("cid", "=", cid).returning("cid")],
         });
@@ -113,7 +170,7 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
       return removed;
     },
     async totals() {
-      const { items, bytes } = new Ledger((await db.read(selectUsage(db, [TOTAL])))[0]).get(TOTAL);
+      const { items, bytes } = new Ledger((await db.read(selectUsage(db, TOTALS)))[0]).sum(TOTALS);
       return { items, bytes: bytes - items * FILE_OVERHEAD_BYTES };
     },
   };

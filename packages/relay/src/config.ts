@@ -89,6 +89,32 @@ export const defaultLimits: RelayLimits = {
   readBytesPerMinute: 1024 ** 3,
 };
 
+/** The limits that are higher for trusted senders. */
+type TrustedLimits = {
+  /** Messages stored in all topics, everybody's included. */
+  readonly messages: number;
+  /** Total size of those messages, as JSON. */
+  readonly messageBytes: number;
+  /** Messages per trusted sender. */
+  readonly messagesPerSender: number;
+  /** Total size of one trusted sender's messages. */
+  readonly bytesPerSender: number;
+  /** Job requests per trusted sender. */
+  readonly requestsPerSender: number;
+  /** Total size of all blocks, everybody's included. */
+  readonly blockBytes: number;
+};
+
+/** 10,000 small jobs a day with five seats each stay below the 80% at which a relay warns, even beside strangers. */
+const defaultTrustedLimits: TrustedLimits = {
+  messages: 1_000_000,
+  messageBytes: 2 * 1024 ** 3,
+  messagesPerSender: 250_000,
+  bytesPerSender: 256 * 1024 ** 2,
+  requestsPerSender: 10_000,
+  blockBytes: 40 * 1024 ** 3,
+};
+
 /** Settings of a relay. */
 export type RelayConfig = {
   /** Address to listen on. */
@@ -103,44 +129,67 @@ export type RelayConfig = {
   readonly markets: readonly MarketDomain[];
   /** Number of reverse proxies in front, and so of trusted entries in `X-Forwarded-For`. */
   readonly trustProxy: number;
-  /** Senders and providers that the operator knows. The relay reserves capacity for them. */
+  /** Accounts to trust besides those that the market has admitted. A provider's agents are trusted with it. */
   readonly trustedSenders: readonly Address[];
   /** Quotas and rate limits. Whatever has expired no longer counts. A source is a client's IP address. */
   readonly limits: RelayLimits;
+  /** Higher quotas for trusted senders. If you set one of these only in `limits`, that value applies to them too. */
+  readonly trustedLimits: TrustedLimits;
 };
 
 /** Settings as an operator writes them; everything but `dataDir` and `markets` has a default. */
-export type RelayConfigInput = Partial<Omit<RelayConfig, "limits">> &
-  Pick<RelayConfig, "dataDir" | "markets"> & { readonly limits?: Partial<RelayLimits> | undefined };
+export type RelayConfigInput = Partial<Omit<RelayConfig, "limits" | "trustedLimits">> &
+  Pick<RelayConfig, "dataDir" | "markets"> & {
+    readonly limits?: Partial<RelayLimits> | undefined;
+    readonly trustedLimits?: Partial<TrustedLimits> | undefined;
+  };
 
 const address = addressSetting.transform((text) => getAddress(text));
 
 const count = z.int().min(1).max(Number.MAX_SAFE_INTEGER);
 const percent = z.int().min(1).max(100);
 
-const limitsSchema = z
-  .strictObject({
-    ...Object.fromEntries(Object.keys(defaultLimits).map((name) => [name, count.optional()])),
-    sourceShare: percent.optional(),
-    strangerShare: percent.optional(),
-    messageLifetimeS: count.max(MAX_MESSAGE_LIFETIME_S).optional(),
-  })
-  .transform((given): RelayLimits => ({ ...defaultLimits, ...(given as Partial<RelayLimits>) }));
+const toOptionalCounts = (defaults: object): Record<string, z.ZodOptional<typeof count>> =>
+  Object.fromEntries(Object.keys(defaults).map((name) => [name, count.optional()]));
+
+const limitsSchema = z.strictObject({
+  ...toOptionalCounts(defaultLimits),
+  sourceShare: percent.optional(),
+  strangerShare: percent.optional(),
+  messageLifetimeS: count.max(MAX_MESSAGE_LIFETIME_S).optional(),
+});
+
+/** Fills in the limits that the operator left out. One that they stated holds for trusted senders too. */
+function resolveLimits(
+  stated: Partial<RelayLimits> = {},
+  statedForTrusted: Partial<TrustedLimits> = {},
+): Pick<RelayConfig, "limits" | "trustedLimits"> {
+  const trustedLimits = { ...defaultTrustedLimits };
+  for (const name of Object.keys(trustedLimits) as (keyof TrustedLimits)[])
+    trustedLimits[name] = statedForTrusted[name] ?? stated[name] ?? trustedLimits[name];
+  return { limits: { ...defaultLimits, ...stated }, trustedLimits };
+}
 
 /** Schema of a relay's settings: checks what an operator wrote and fills in defaults. */
-export const relayConfigSchema: z.ZodType<RelayConfig, unknown> = z.strictObject({
-  host: z.string().min(1).max(255).default("127.0.0.1"),
-  port: z.int().min(0).max(65_535).default(7_400),
-  dataDir: z.string().min(1),
-  name: line(80).default("quorate-relay"),
-  markets: z
-    .array(z.strictObject({ chainId: count, market: address }))
-    .min(1)
-    .max(16),
-  trustProxy: z.int().min(0).max(8).default(0),
-  trustedSenders: z.array(address).max(10_000).default([]),
-  limits: limitsSchema.default(defaultLimits),
-});
+export const relayConfigSchema: z.ZodType<RelayConfig, unknown> = z
+  .strictObject({
+    host: z.string().min(1).max(255).default("127.0.0.1"),
+    port: z.int().min(0).max(65_535).default(7_400),
+    dataDir: z.string().min(1),
+    name: line(80).default("quorate-relay"),
+    markets: z
+      .array(z.strictObject({ chainId: count, market: address }))
+      .min(1)
+      .max(16),
+    trustProxy: z.int().min(0).max(8).default(0),
+    trustedSenders: z.array(address).max(10_000).default([]),
+    limits: limitsSchema.optional().meta({ default: defaultLimits }),
+    trustedLimits: z
+      .strictObject(toOptionalCounts(defaultTrustedLimits))
+      .optional()
+      .meta({ default: defaultTrustedLimits }),
+  })
+  .transform((given) => ({ ...given, ...resolveLimits(given.limits as Partial<RelayLimits>, given.trustedLimits) }));
 
 /**
  * Validates a relay's settings and applies defaults.

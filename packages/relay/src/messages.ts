@@ -10,10 +10,11 @@ import {
   type PostedMessage,
 } from "@quorate/wire";
 import { sql } from "kysely";
-import { admit, type Candidate, isOfTopicOrSender, listUsageKeys } from "./admission.ts";
-import type { RelayLimits } from "./config.ts";
+import { admit, type Candidate, isOfTopicOrSender, listUsageKeys, SCOPES } from "./admission.ts";
+import type { Quotas } from "./capacity.ts";
 import { type Database, retryConflicts, selectLastSeq } from "./store/database.ts";
 import { getLaneLock, Ledger, selectUsage, type Usage } from "./store/quotas.ts";
+import type { Trust } from "./trust.ts";
 
 /** A verified message that is about to be stored. */
 export type Delivery = {
@@ -22,8 +23,6 @@ export type Delivery = {
   readonly digest: Hex;
   /** Pseudonym of the address that it came from. */
   readonly source: string;
-  /** Whether the operator knows the sender. */
-  readonly trusted: boolean;
 };
 
 /** A page of a topic's messages, already serialized. */
@@ -75,9 +74,12 @@ type Waiting = Candidate & {
   readonly answer: PromiseWithResolvers<PostedMessage>;
 };
 
+type Accepted = Waiting & { readonly isExpected: boolean; readonly isTrusted: boolean };
+
 /** What {@link openMessages} needs besides the database. */
 export type MessageOptions = {
-  readonly limits: RelayLimits;
+  readonly quotas: Quotas;
+  readonly trust: Trust;
   /** This database's ID in cursors, so that clients start over if the relay has lost its data. */
   getEpoch(): string;
   /** Called with the affected topics once a batch is durable. */
@@ -89,7 +91,7 @@ export type MessageOptions = {
  * Opens a relay's message store. Messages that arrive together share one read and one transaction, and are acknowledged
  * after its commit.
  */
-export function openMessages(db: Database, { limits, getEpoch, onStored, nowS }: MessageOptions): MessageStore {
+export function openMessages(db: Database, { quotas, trust, getEpoch, onStored, nowS }: MessageOptions): MessageStore {
   const { query } = db;
   const queue: Waiting[] = [];
   let writers = 0;
@@ -103,25 +105,28 @@ export function openMessages(db: Database, { limits, getEpoch, onStored, nowS }:
   /** Reads what the batch depends on, and decides on each message in order. */
   async function decide(batch: readonly Waiting[]) {
     const list = <Key extends keyof Waiting>(key: Key) => [...new Set(batch.map((message) => message[key]))];
-    const [known, usage, accounts, requesters] = await db.read(
+    const [known, usage, accounts, agents, requesters] = await db.read(
       selectKnown(list("digest")),
       selectUsage(db, batch.flatMap(listUsageKeys)),
       query.selectFrom("profile_accounts").select("account").distinct().where("account", "in", list("sender")),
+      trust.selectAgents(list("sender")),
       query.selectFrom("requesters").select(["job", "account"]).where("job", "in", list("topic")),
     );
     const ledger = new Ledger(usage);
     const seqs = new Map(known.map(({ digest, seq }) => [digest, seq]));
-    const accepted = new Map<Hex, Waiting & { readonly isExpected: boolean }>();
+    const accepted = new Map<Hex, Accepted>();
     const refused = new Map<Waiting, unknown>();
     for (const message of batch) {
       const { digest, sender, topic, job } = message;
       if (seqs.has(digest) || accepted.has(digest)) continue;
+      const isTrusted = trust.has(sender) || agents.some(({ account }) => account === sender);
       const standing = {
+        isTrusted,
         isInProfile: accounts.some(({ account }) => account === sender),
         isRequester: requesters.some((row) => row.job === topic && row.account === sender),
       };
       try {
-        accepted.set(digest, { ...message, isExpected: admit(message, standing, ledger, limits) });
+        accepted.set(digest, { ...message, isTrusted, isExpected: admit(message, standing, ledger, quotas) });
         if (job !== undefined) requesters.push({ job, account: sender });
       } catch (error) {
         refused.set(message, error);
@@ -130,12 +135,15 @@ export function openMessages(db: Database, { limits, getEpoch, onStored, nowS }:
     return { ledger, seqs, accepted, refused };
   }
 
-  async function insert(messages: readonly (Waiting & { readonly isExpected: boolean })[], ledger: Ledger) {
+  async function insert(messages: readonly Accepted[], ledger: Ledger) {
     const { lane, locks, check } = ledger.guard(db, isOfTopicOrSender, BATCH);
-    const rows = messages.map(({ digest, topic, kind, sender, source, isExpected, expiry, bytes, json }) => ({
-      ...{ digest, topic, kind, sender, source, expiry, bytes, json, lane },
-      is_expected: isExpected,
-    }));
+    const rows = messages.map(
+      ({ digest, topic, kind, sender, source, isExpected, isTrusted, expiry, bytes, json }) => ({
+        ...{ digest, topic, kind, sender, source, expiry, bytes, json, lane },
+        is_expected: isExpected,
+        is_trusted: isTrusted,
+      }),
+    );
     // The requester keeps posting in the job's topic long after the request has expired.
     const requesters = messages.flatMap(({ job, sender, expiry }) => (job ? [{ job, account: sender, expiry }] : []));
     const topics = [...new Set(messages.map(({ topic }) => topic))];
@@ -235,13 +243,13 @@ export function openMessages(db: Database, { limits, getEpoch, onStored, nowS }:
   }
 
   return {
-    async post({ envelope, digest, source, trusted }) {
+    async post({ envelope, digest, source }) {
       const { topic, kind, expiry } = envelope;
       const json = JSON.stringify(encodeEnvelope(envelope));
       const job = envelope.kind === "request" ? jobIdOf(envelope.body.request, envelope.body) : undefined;
       const answer = Promise.withResolvers<PostedMessage>();
       const [sender, bytes] = [envelope.sender.toLowerCase(), Buffer.byteLength(json)];
-      queue.push({ digest, topic, kind, sender, source, trusted, expiry, bytes, json, job, answer });
+      queue.push({ digest, topic, kind, sender, source, expiry, bytes, json, job, answer });
       schedule();
       return await answer.promise;
     },
@@ -281,16 +289,20 @@ export function openMessages(db: Database, { limits, getEpoch, onStored, nowS }:
     async removeExpired(max) {
       const count = await deleteExpired(max);
       if (count === max) return count;
-      const forget = query
-        .deleteFrom("requesters")
-        .where("expiry", "<=", nowS())
-        .where(({ not, exists, selectFrom }) =>
-          not(exists(selectFrom("messages").select("seq").whereRef("topic", "=", "requesters.job"))),
-        );
-      await db.write({ locks: ["requesters"], statements: [forget] });
+
+      // A requester stays as long as its job's messages, and isn't looked at again until the last one expires.
+      const now = nowS();
+      const lastExpiry = sql<number>`coalesce((SELECT max(expiry) FROM messages WHERE topic = requesters.job), 0)`;
+      const extend = query.updateTable("requesters").set({ expiry: lastExpiry }).where("expiry", "<=", now);
+      const forget = query.deleteFrom("requesters").where("expiry", "<=", now);
+      await db.write({ locks: ["requesters"], statements: [extend, forget] });
       return count;
     },
-    totals: async () => new Ledger((await db.read(selectUsage(db, ["messages"])))[0]).get("messages"),
+    async totals() {
+      const keys = Object.values(SCOPES);
+      const [usage] = await db.read(selectUsage(db, keys));
+      return new Ledger(usage).sum(keys);
+    },
   };
 }
 

@@ -1,6 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import type { RequestListener } from "node:http";
 import {
+  type Address,
   type Clock,
   type Hex,
   type Logger,
@@ -21,6 +22,7 @@ import { createRelayMetrics } from "./metrics.ts";
 import { openProfiles } from "./profiles.ts";
 import { openStorage, type Storage } from "./storage.ts";
 import { createStreams, type Streams } from "./streams.ts";
+import { createTrust } from "./trust.ts";
 
 /** The version reported to clients. */
 const VERSION = "0.5.0";
@@ -48,6 +50,8 @@ export type RunningRelay = {
 export type StartRelayOptions = RelayConfigInput & {
   readonly clock?: Clock | undefined;
   readonly logger?: Logger | undefined;
+  /** Returns the accounts that the market has admitted so far, which the relay trusts. It's called for each write. */
+  readonly getMembers?: (() => readonly Address[]) | undefined;
   /** Wraps the relay's handler, to serve further paths on its port. */
   readonly middleware?: ((next: RequestListener) => RequestListener) | undefined;
 };
@@ -59,28 +63,38 @@ export type StartRelayOptions = RelayConfigInput & {
  *   the folder.
  */
 export async function startRelay(options: StartRelayOptions): Promise<RunningRelay> {
-  const { clock = systemClock, logger = silentLogger, middleware = (next) => next, ...input } = options;
+  const {
+    clock = systemClock,
+    logger = silentLogger,
+    middleware = (next) => next,
+    getMembers = () => [],
+    ...input
+  } = options;
   const config = parseRelayConfig(input);
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const storage = await openStorage(config.dataDir, logger);
   try {
-    return await listen(storage, config, clock, logger, middleware);
+    return await listen(storage, config, { clock, logger, middleware, getMembers });
   } catch (error) {
     await storage.close();
     throw error;
   }
 }
 
+type Dependencies = {
+  readonly [Name in "clock" | "logger" | "middleware" | "getMembers"]-?: NonNullable<StartRelayOptions[Name]>;
+};
+
 async function listen(
   storage: Storage,
   config: RelayContext["config"],
-  clock: Clock,
-  logger: Logger,
-  middleware: (next: RequestListener) => RequestListener,
+  { clock, logger, middleware, getMembers }: Dependencies,
 ): Promise<RunningRelay> {
   const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
   const limits = { ...config.limits, strangerShare };
+  const quotas = { limits, trustedLimits: config.trustedLimits };
+  const trust = createTrust(db, config.trustedSenders, getMembers);
   const streams = createStreams(limits);
   const [meta] = await db.read(db.query.selectFrom("meta").selectAll());
   const { epoch, secret } = Object.fromEntries(meta.map(({ name, value }) => [name, value])) as Record<
@@ -88,10 +102,16 @@ async function listen(
     string
   >;
   const getEpoch = storage.shared?.getEpoch ?? (() => epoch);
-  const messages = openMessages(db, { limits, getEpoch, onStored: streams.notify, nowS: () => unixSeconds(clock) });
+  const messages = openMessages(db, {
+    quotas,
+    trust,
+    getEpoch,
+    onStored: streams.notify,
+    nowS: () => unixSeconds(clock),
+  });
   storage.shared?.onTopic((topic) => streams.notify([topic]));
   const profiles = openProfiles(db, limits);
-  const blocks = openBlocks(storage, limits);
+  const blocks = openBlocks(storage, quotas);
   const metrics = createRelayMetrics(async () => {
     const held = await Promise.all([messages.totals(), blocks.totals(), profiles.total()]).then(
       ([ofMessages, ofBlocks, profileCount]) => ({
@@ -118,7 +138,6 @@ async function listen(
     },
     logger,
   );
-  const trusted = new Set(config.trustedSenders.map((account) => account.toLowerCase()));
   const context: RelayContext = {
     config,
     version: VERSION,
@@ -132,7 +151,7 @@ async function listen(
     markets: config.markets,
     getSource: createSourceResolver(secret),
     readBytes: createRateLimiter(limits.readBytesPerMinute),
-    isTrusted: (account) => trusted.has(account.toLowerCase()),
+    trust,
   };
 
   const app = createApp(context, () => {

@@ -8,6 +8,7 @@ import { openMessages } from "../../../packages/relay/src/messages.ts";
 import { openPostgresDatabase } from "../../../packages/relay/src/store/postgres.ts";
 import { testStorage } from "../../../packages/relay/src/testing/suite.ts";
 import { message, nowS } from "../../../packages/relay/src/testing/world.ts";
+import { createTrust } from "../../../packages/relay/src/trust.ts";
 import { lazy } from "../../support/fixtures.ts";
 import { newDatabase, newFolder, sql } from "./servers.ts";
 
@@ -30,11 +31,18 @@ describe("three message stores on one database", () => {
     const link = { ...(readLink(folder) ?? assert.fail()), failoverSeconds: 120 };
     // Trusted senders get 50% more. That's enough room to start with a lane each, and to end with all lanes locked.
     const limits = { ...defaultLimits, messages: 2_000, othersPerTopic: 10_000, perSenderAndTopic: 10_000 };
+    const senders = Array.from({ length: 96 }, (_, writer) => testAddress(writer + 1));
     const stores = await Promise.all(
       [0, 1, 2].map(async () => {
         const db = await openPostgresDatabase(link, { copyVersion: 0, logger: silentLogger });
         t.after(db.close);
-        return openMessages(db, { limits, getEpoch: () => "e", onStored() {}, nowS: () => nowS });
+        return openMessages(db, {
+          quotas: { limits, trustedLimits: limits },
+          trust: createTrust(db, senders, () => []),
+          getEpoch: () => "e",
+          onStored() {},
+          nowS: () => nowS,
+        });
       }),
     );
     const getStore = (index: number) => stores[index % stores.length] ?? assert.fail();
@@ -42,12 +50,12 @@ describe("three message stores on one database", () => {
     const acknowledged = new Map<Hex, number[]>();
     let next = 0;
     // Four writers share each topic. Whoever is refused stops.
-    const writers = Array.from({ length: 96 }, async (_, writer) => {
-      const [topic, sender] = [testHash(writer >> 2), testAddress(writer + 1)];
+    const writers = senders.map(async (sender, writer) => {
+      const topic = testHash(writer >> 2);
       for (;;) {
         const delivery = { envelope: { ...envelope, topic, sender }, digest: testHash(next++), source: "a" };
         const posted = await getStore(writer)
-          .post({ ...delivery, trusted: true })
+          .post(delivery)
           .catch((error: { code: string }) => assert.equal(error.code, "RELAY_FULL"));
         if (posted === undefined) return;
         acknowledged.set(topic, [...(acknowledged.get(topic) ?? []), posted.seq]);

@@ -65,11 +65,12 @@ export async function runRelay(
   const logger = createLogger({ level: "info", stream: process.stderr });
   const config = parseRelayConfig(settings);
   const site = hasSite ? await (await import("../launch/site.ts")).createSite(context, config.trustProxy) : undefined;
+  const market = hasJoined(home) ? (await import("../directory/members.ts")).watchMembers(context) : undefined;
 
-  const relay = await startRelay({ ...config, logger, middleware: site?.middleware });
+  const relay = await startRelay({ ...config, logger, middleware: site?.middleware, getMembers: market?.getMembers });
   try {
     await onReady(relay.url);
-    await site?.follow();
+    await market?.follow(site?.refresh);
     if (!signal.aborted) await untilAborted(signal);
   } finally {
     await relay.close();

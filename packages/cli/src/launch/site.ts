@@ -3,16 +3,9 @@ import { randomBytes } from "node:crypto";
 import type { RequestListener } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { getBackoffMs } from "@quorate/core";
-import {
-  DIRECTORY_PATH,
-  getNetworkFile,
-  getRoster,
-  SERVER_POLL_MS,
-  updateSchema,
-} from "@quorate/sdk/internal/directory";
+import { DIRECTORY_PATH, getNetworkFile, getRoster, updateSchema } from "@quorate/sdk/internal/directory";
 import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service";
 import express, { type ErrorRequestHandler, type RequestHandler } from "express";
-import { followDirectory } from "../directory/follow.ts";
 import { readDirectory, readMembership } from "../directory/store.ts";
 import { addStatements } from "../directory/sync.ts";
 import { type Context, createContext, reloadContext } from "../framework/context.ts";
@@ -21,8 +14,8 @@ import { fetchKeyFiles, fetchPhase1, findKeyFolder, listKeyFiles } from "../netw
 
 export type Site = {
   middleware(relay: RequestListener): RequestListener;
-  /** Keeps up with the market until the command is stopped. */
-  follow(): Promise<void>;
+  /** Applies changes to the market's directory. */
+  refresh(): Promise<void>;
 };
 
 const RELAY_PATHS = /^\/(v1\/|ipfs\/|(health|ready|metrics)\b)/;
@@ -94,7 +87,7 @@ export async function createSite(typed: Context, trustProxy: number): Promise<Si
   app.use(hideError);
 
   return {
-    follow: () => followDirectory(context, () => reload().then(updateKeys), SERVER_POLL_MS),
+    refresh: () => reload().then(updateKeys),
     middleware: (relay) => (request, response) =>
       (RELAY_PATHS.test(request.url ?? "") ? relay : app)(request, response),
   };

@@ -2,8 +2,9 @@ import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { isCid, MAX_BLOCK_BYTES, unixSeconds } from "@quorate/core";
 import { createConcurrencyLimiter, readBody } from "@quorate/service";
-import { relayError, routes } from "@quorate/wire";
+import { relayError, routes, verifyUpload } from "@quorate/wire";
 import type { Request, RequestHandler, Response, Router } from "express";
+import type { Uploader } from "../blocks.ts";
 import { type RelayContext, spendRead } from "./context.ts";
 import { methodNotAllowed } from "./errors.ts";
 
@@ -27,7 +28,8 @@ export function mountBlocks(router: Router, context: RelayContext): void {
     .put(uploadSlots(context), async (req, res) => {
       const cid = parseCidParam(req);
       const bytes = await readBody(req, res, { most: MAX_BLOCK_BYTES, types: UPLOAD_TYPES });
-      const isNew = await context.blocks.put(cid, bytes, context.getSource(req), unixSeconds(context.clock));
+      const uploader = await identify(req, cid, context);
+      const isNew = await context.blocks.put(cid, bytes, uploader, unixSeconds(context.clock));
       context.metrics.blocks(isNew ? "stored" : "duplicate");
       res.status(isNew ? 201 : 200).json({ cid, size: bytes.byteLength, duplicate: !isNew });
     })
@@ -43,6 +45,17 @@ export function mountBlocks(router: Router, context: RelayContext): void {
       res.set("Cache-Control", "no-store").json(found);
     })
     .all(methodNotAllowed("GET"));
+}
+
+/** An upload without a valid signature isn't refused: it counts like any stranger's. */
+async function identify(req: Request, cid: string, context: RelayContext): Promise<Uploader> {
+  const source = context.getSource(req);
+  for (const market of context.markets) {
+    const claim = await verifyUpload(cid, req.query, market, unixSeconds(context.clock));
+    if (claim === undefined) continue;
+    return { source, isTrusted: await context.trust.isTrusted(claim.sender), isResult: claim.purpose === "result" };
+  }
+  return { source, isTrusted: false, isResult: false };
 }
 
 function notFound(cid: string): Error {

@@ -1,4 +1,4 @@
-import type { Address, Clock, Logger, MarketDomain } from "@quorate/core";
+import type { Clock, Logger, MarketDomain } from "@quorate/core";
 import type { Call, RateLimiter } from "@quorate/service";
 import { relayError } from "@quorate/wire";
 import type { BlockStore } from "../blocks.ts";
@@ -7,6 +7,7 @@ import type { MessageStore } from "../messages.ts";
 import type { RelayMetrics } from "../metrics.ts";
 import type { ProfileStore } from "../profiles.ts";
 import type { Streams } from "../streams.ts";
+import type { Trust } from "../trust.ts";
 
 /** State shared by a relay's routes. */
 export type RelayContext = {
@@ -23,8 +24,7 @@ export type RelayContext = {
   getSource(req: Call): string;
   /** Bytes that each source may still read. */
   readonly readBytes: RateLimiter;
-  /** Whether the operator trusts an account. */
-  isTrusted(account: Address): boolean;
+  readonly trust: Trust;
   /** In configuration order. */
   readonly markets: readonly MarketDomain[];
 };

@@ -61,7 +61,7 @@ async function post(json: unknown, source: string, context: RelayContext): Promi
         "Only ECDSA signatures of EOAs count. The markets are listed at /v1/info.",
     );
   }
-  return context.messages.post({ envelope, digest, source, trusted: context.isTrusted(envelope.sender) });
+  return context.messages.post({ envelope, digest, source });
 }
 
 async function verifyAndDigest(envelope: Envelope, markets: readonly MarketDomain[]): Promise<Hex | undefined> {

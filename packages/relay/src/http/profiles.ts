@@ -52,7 +52,7 @@ export function mountProfiles(router: Router, context: RelayContext): void {
           profile,
           digest,
           context.getSource(req),
-          context.isTrusted(profile.provider),
+          context.trust.has(profile.provider),
         );
         res.status(isNew ? 201 : 200).json({ stored: isNew });
         return;

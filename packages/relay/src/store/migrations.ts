@@ -7,7 +7,8 @@ import type { Connection, Dialect } from "./database.ts";
 /** Append only. Names must sort in the order in which they run. */
 const MIGRATIONS: Readonly<Record<string, (db: Kysely<unknown>, dialect: Dialect) => Promise<void>>> = {
   "0001-tables": createTables,
-  "0002-counters": createCounters,
+  "0002-counters": (db, dialect) => createTriggers(db, dialect, COUNTED),
+  "0003-trusted-counters": countTrustedApart,
 };
 
 /** The number of rows in the table `kysely_migration` of an up-to-date database. */
@@ -132,8 +133,10 @@ async function createTables(db: Kysely<unknown>, dialect: Dialect): Promise<void
     BEGIN IF is_outdated THEN RAISE serialization_failure; END IF; END $$`.execute(db);
 }
 
-/** How a table's row, named `r`, is counted. A null key is skipped. `quotas.ts` reads the same keys. */
-const COUNTED = {
+/** How a table's row, named `r`, is counted. A null key is skipped. */
+type Counted = Record<"messages" | "blocks", { readonly bytes: string; readonly keys: readonly string[] }>;
+
+const COUNTED: Counted = {
   messages: {
     bytes: "r.bytes",
     keys: [
@@ -150,10 +153,44 @@ const COUNTED = {
   blocks: { bytes: "r.size + 4096", keys: ["'blocks'", "'blocks/source/' || r.source"] },
 };
 
+/** The current counters, which `admission.ts` and `blocks.ts` read. They're the same for a row that isn't trusted. */
+const COUNTED_BY_TRUST: Counted = {
+  messages: {
+    bytes: COUNTED.messages.bytes,
+    keys: [
+      "CASE WHEN r.is_trusted THEN 'trusted-messages' ELSE 'messages' END",
+      "CASE WHEN NOT r.is_expected THEN 'messages/strangers' END",
+      "CASE WHEN NOT r.is_trusted THEN 'messages/source/' || r.source END",
+      "CASE WHEN r.is_trusted THEN 'trusted-messages' ELSE 'messages' END || '/sender/' || r.sender",
+      "r.topic || '/' || r.kind",
+      "CASE WHEN NOT r.is_expected THEN r.topic || '/' || r.kind || '/strangers' END",
+      "CASE WHEN NOT r.is_trusted THEN r.topic || '/' || r.kind || '/source/' || r.source END",
+      "r.topic || '/' || r.kind || '/sender/' || r.sender",
+    ],
+  },
+  blocks: {
+    bytes: COUNTED.blocks.bytes,
+    keys: [
+      "CASE WHEN r.is_trusted THEN 'trusted-blocks' ELSE 'blocks' END",
+      "CASE WHEN NOT r.is_trusted THEN 'blocks/source/' || r.source END",
+    ],
+  },
+};
+
+/** Existing rows aren't trusted, so their counters stay right. */
+async function countTrustedApart(db: Kysely<unknown>, dialect: Dialect): Promise<void> {
+  for (const table of Object.keys(COUNTED)) {
+    await sql`ALTER TABLE ${sql.id(table)} ADD COLUMN is_trusted boolean NOT NULL DEFAULT FALSE`.execute(db);
+    for (const name of [`${table}_added`, `${table}_removed`])
+      await sql.raw(dialect === "sqlite" ? `DROP TRIGGER ${name}` : `DROP FUNCTION ${name} CASCADE`).execute(db);
+  }
+  await createTriggers(db, dialect, COUNTED_BY_TRUST);
+}
+
 /** Triggers keep the counters right, even if an operator deletes rows by hand. */
-async function createCounters(db: Kysely<unknown>, dialect: Dialect): Promise<void> {
+async function createTriggers(db: Kysely<unknown>, dialect: Dialect, counted: Counted): Promise<void> {
   const write = dialect === "sqlite" ? writeSqliteTriggers : writePostgresTriggers;
-  for (const [table, { keys, bytes }] of Object.entries(COUNTED))
+  for (const [table, { keys, bytes }] of Object.entries(counted))
     for (const statement of write(table, keys, bytes)) await sql.raw(statement).execute(db);
 }
 

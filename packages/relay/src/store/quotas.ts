@@ -45,6 +45,16 @@ export function findShareSlack(...[quota, taken, own, size]: Parameters<typeof h
   }
 }
 
+/**
+ * Divides among counters what their sum has left until a maximum.
+ *
+ * @returns Undefined if it's above that.
+ */
+export function shareSlack(ledger: Ledger, keys: readonly string[], unit: Unit, max: number): Slack[] | undefined {
+  const left = max - ledger.sum(keys)[unit];
+  return left < 0 ? undefined : keys.map((key) => ({ key, unit, amount: Math.floor(left / keys.length) }));
+}
+
 const NOTHING: Usage = { items: 0, bytes: 0 };
 
 /** The counters as they were read, plus what one transaction is about to add. */
@@ -60,6 +70,11 @@ export class Ledger {
   get(key: string): Usage {
     const { items, bytes } = this.#added.get(key) ?? this.#read.get(key) ?? NOTHING;
     return { items, bytes };
+  }
+
+  sum(keys: readonly string[]): Usage {
+    const total = (unit: Unit): number => keys.reduce((sum, key) => sum + this.get(key)[unit], 0);
+    return { items: total("items"), bytes: total("bytes") };
   }
 
   /** Counts an accepted item, and remembers what its acceptance depends on. */

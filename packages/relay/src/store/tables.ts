@@ -4,6 +4,8 @@ import type { ColumnType, Generated } from "kysely";
 
 /** SQLite returns booleans as numbers. */
 type Flag = ColumnType<boolean | 0 | 1, boolean, boolean>;
+/** False unless it's given. */
+type OptionalFlag = ColumnType<boolean | 0 | 1, boolean | undefined, boolean>;
 
 /** The typed schema. `migrations.ts` creates it. */
 export type Tables = {
@@ -23,6 +25,8 @@ export type Tables = {
     source: string;
     /** Whether it could use the room reserved for expected senders. */
     is_expected: Flag;
+    /** Whether it counts toward the quotas of trusted senders. */
+    is_trusted: OptionalFlag;
     expiry: number;
     bytes: number;
     json: string;
@@ -51,7 +55,14 @@ export type Tables = {
     json: string;
   };
   /** Records of blocks, whose bytes are stored elsewhere. `expiry` is 0 until the bytes are durable. */
-  blocks: { cid: string; size: number; source: string; expiry: number; lane: Generated<number> };
+  blocks: {
+    cid: string;
+    size: number;
+    source: string;
+    is_trusted: OptionalFlag;
+    expiry: number;
+    lane: Generated<number>;
+  };
   /** Quota counters, maintained by triggers. A counter is the sum of its lanes: see `quotas.ts`. */
   usage: { key: string; lane: number; items: number; bytes: number };
 };

@@ -29,7 +29,7 @@ import {
   signTerms,
 } from "@quorate/wire";
 import type { PrivateKeyAccount } from "viem/accounts";
-
+import { testTrust } from "./trust-suite.ts";
 import {
   type Answer,
   call,
@@ -428,6 +428,8 @@ export function testStorage(storage: TestStorage): void {
       );
     });
   });
+
+  testTrust(world);
 
   describe("blocks", () => {
     const bytes = new Uint8Array(5_000).map((_, index) => index % 251);
