@@ -50,6 +50,7 @@ export {
 export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
 export { readOpStackFee, readRollupFee } from "./rollup-fees.ts";
 export {
+  getFailoverClient,
   isEndpointLate,
   lightRpcTransport,
   type RpcTransportOptions,
@@ -60,6 +61,7 @@ export {
   type BroadcastVerdict,
   classifyBroadcastError,
   errorText,
+  findEndpointAnswers,
   judgeBroadcast,
   leastTipIn,
   parseMinPriorityFee,

@@ -46,7 +46,18 @@ export function errorText(error: unknown): string {
       if (typeof value === "string") parts.push(value);
     }
   }
-  return parts.join("\n");
+  // What the other endpoints answered says nothing about this error.
+  return parts.join("\n").replace(ENDPOINT_ANSWERS, "");
+}
+
+/** Starts the line of an error's message that says what each endpoint answered. */
+export const ENDPOINT_ANSWERS_LABEL = "RPC endpoints: ";
+const ENDPOINT_ANSWERS = new RegExp(`^${ENDPOINT_ANSWERS_LABEL}.*$`, "gm");
+
+/** What each endpoint answered, as a sentence. Undefined unless the call failed at several. */
+export function findEndpointAnswers(error: unknown): string | undefined {
+  const { endpointAnswers } = [...listCauses(error)].find((cause) => "endpointAnswers" in cause) ?? {};
+  return endpointAnswers as string | undefined;
 }
 
 /**

@@ -46,7 +46,7 @@ export type BlockSource = {
   /** Shown in logs and metrics; never a URL with credentials. */
   readonly name: string;
   /** Lets a poll go on without an endpoint that hangs. */
-  readonly health?: Pick<ServerHealth, "isLate" | "isSilent"> | undefined;
+  readonly health?: (Pick<ServerHealth, "isLate" | "isSilent"> & { readonly failures?: number }) | undefined;
   /** EIP-155 chain ID. */
   chainId(signal?: AbortSignal): Promise<number>;
   /** The endpoint's latest block. */

@@ -246,7 +246,7 @@ export class SourcePool {
     return right;
   }
 
-  /** Reads heads until the rest can be spared: silent sources once enough have answered, and late ones once most have. */
+  /** Reads heads until the rest can be spared: silent or failing sources once enough have answered, and late ones once most have. */
   async #readHeads(asked: readonly PoolEntry[], signal: AbortSignal): Promise<PromiseSettledResult<PoolEntry>[]> {
     const outcomes = new Map<PoolEntry, PromiseSettledResult<PoolEntry>>();
     const settled = new Pulse();
@@ -263,7 +263,7 @@ export class SourcePool {
     const canSpare = ({ source: { health } }: PoolEntry): boolean => {
       const answers = [...outcomes.values()].filter(({ status }) => status === "fulfilled").length;
       if (health === undefined || answers < this.#options.agreement) return false;
-      return health.isSilent || (health.isLate && 2 * answers > this.entries.length);
+      return health.isSilent || Boolean(health.failures) || (health.isLate && 2 * answers > this.entries.length);
     };
     while (!signal.aborted && !asked.every((entry) => outcomes.has(entry) || canSpare(entry)))
       await settled.wait(signal, healthCheckMs);

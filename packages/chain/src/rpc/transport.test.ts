@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { pause } from "@quorate/core";
 import { recordingLogger } from "@quorate/testkit";
-import { createPublicClient, type PublicClient } from "viem";
+import { createPublicClient, type PublicClient, zeroAddress } from "viem";
 import { createFollower } from "../follower/follower.ts";
 import { memoryStore } from "../memory-store.ts";
 import { quorumRead } from "../quorum-read.ts";
+import { classifyBroadcastError } from "../rpc-errors.ts";
 import { viemBlockSource } from "../sources/viem-source.ts";
 import { filter } from "../testing/fake-chain.ts";
 import { RpcChain } from "../testing/rpc-chain.ts";
@@ -14,9 +15,14 @@ import { type RpcTransportOptions, rpcTransport } from "./transport.ts";
 const ERRORS = {
   reverts: { code: -32_603, message: "VM Exception", data: "0xdeadbeef" },
   rejects: { code: -32_000, message: "no" },
+  hasIt: { code: -32_000, message: "already known" },
+  poor: { code: -32_000, message: "insufficient funds" },
+  spent: { code: -32_003, message: "daily request limit reached" },
+  limits: { code: -32_016, message: "over rate limit" },
 };
+const HEADS = { behind: "0x1", ahead: "0xffff" };
 const DELAYS_MS = { slow: 5_000, hangs: 1e9 };
-type Kind = "good" | "down" | keyof typeof ERRORS | keyof typeof DELAYS_MS;
+type Kind = "good" | "down" | keyof typeof ERRORS | keyof typeof HEADS | keyof typeof DELAYS_MS;
 
 const chain = new RpcChain(31_337);
 chain.mine(3, 1);
@@ -25,16 +31,28 @@ chain.mine(3, 1);
 function setUp(t: TestContext, kinds: Kind[], options?: RpcTransportOptions) {
   const urls = kinds.map((_, index) => `http://127.0.0.1:${index + 1}/${crypto.randomUUID()}`);
   const asked: Kind[] = [];
+  const broadcasts: Kind[] = [];
 
   t.mock.timers.enable({ apis: ["setTimeout", "Date"], now: 0 });
   t.mock.method(performance, "now", () => Date.now());
   t.mock.method(globalThis, "fetch", async (url: string, { body, signal }: { body: string; signal: AbortSignal }) => {
     const kind = kinds[urls.indexOf(url)] as Kind;
-    asked.push(kind);
+    const { method, params = [] } = JSON.parse(body);
+    if (method !== "eth_blockNumber") asked.push(kind);
+    if (method === "eth_sendRawTransaction") broadcasts.push(kind);
+
     if (kind === "down") throw new TypeError("fetch failed");
-    if (kind === "reverts" || kind === "rejects") return Response.json({ error: ERRORS[kind] });
-    if (kind !== "good") await pause(DELAYS_MS[kind], signal);
-    return Response.json({ result: await chain.request({ params: [], ...JSON.parse(body) }) });
+    if (kind === "limits")
+      return Response.json({ error: ERRORS[kind] }, { status: 429, headers: { "retry-after": "60" } });
+    if (kind in ERRORS)
+      return Response.json({ error: ERRORS[kind as "rejects"] }, { status: kind === "spent" ? 429 : 200 });
+    if (kind in DELAYS_MS) await pause(DELAYS_MS[kind as "slow"], signal);
+
+    // A balance shows the head that it was read at.
+    const isHead = ["eth_blockNumber", "eth_getBalance", "eth_sendRawTransaction"].includes(method);
+    return Response.json({
+      result: isHead ? (HEADS[kind as "behind"] ?? "0x3") : await chain.request({ method, params }),
+    });
   });
 
   /** Returns a call's result or error, and its whole simulated seconds. */
@@ -50,23 +68,119 @@ function setUp(t: TestContext, kinds: Kind[], options?: RpcTransportOptions) {
   return {
     urls,
     asked,
+    broadcasts,
     run,
     connect,
+    readState: () => run(connect().getBalance({ address: zeroAddress })),
+    send: () => connect().sendRawTransaction({ serializedTransaction: "0x02" }),
     read: () => run(connect().getChainId()),
     confirm: () => run(quorumRead(connect(), (client) => client.getChainId()).then(({ sure }) => sure)),
   };
 }
 
-test("moves on from a hung endpoint, which other clients then ask last for a minute", async (t) => {
-  const kinds: Kind[] = ["hangs", "good"];
-  const { read, run, asked } = setUp(t, kinds);
-  assert.deepEqual(await read(), [31_337, 2]);
-  assert.deepEqual(await read(), [31_337, 0]);
+for (const [kind, firstS] of [
+  ["hangs", 2],
+  ["slow", 2],
+  ["spent", 0],
+  ["limits", 0],
+  ["rejects", 0],
+  ["reverts", 0],
+] as const) {
+  test(`an endpoint that is "${kind}" costs all clients one try, and goes first again once it's useful`, async (t) => {
+    const kinds: Kind[] = [kind, "good"];
+    const { read, run, asked } = setUp(t, kinds);
+    assert.deepEqual(await read(), [31_337, firstS]);
+    await run(pause(10_000));
+    assert.deepEqual(await read(), [31_337, 0]);
+    assert.deepEqual(asked.splice(0), [kind, "good", "good"]);
 
-  kinds.splice(0, 2, "good", "down");
-  await run(pause(70_000));
-  await read();
-  assert.deepEqual(asked, ["hangs", "good", "good", "good"]);
+    kinds[0] = "ahead";
+    await run(pause(70_000));
+    await read();
+    await run(pause(1_000));
+    await read();
+    assert.equal(asked.at(-1), "ahead");
+  });
+}
+
+test("an endpoint that is behind two others goes last, from the first read until it has caught up", async (t) => {
+  const kinds: Kind[] = ["behind", "good", "good"];
+  const { readState, run } = setUp(t, kinds);
+  assert.deepEqual(
+    [await readState(), await readState()],
+    [
+      [3n, 0],
+      [3n, 0],
+    ],
+  );
+
+  kinds[0] = "ahead";
+  await run(pause(5_000));
+  await readState();
+  await run(pause(1_000));
+  assert.deepEqual(await readState(), [0xffffn, 0]);
+});
+
+test("an endpoint that is behind is still the last resort", async (t) => {
+  const kinds: Kind[] = ["behind", "good", "good"];
+  const { readState } = setUp(t, kinds);
+  await readState();
+
+  kinds.splice(1, 2, "down", "spent");
+  assert.deepEqual(await readState(), [1n, 0]);
+});
+
+for (const kinds of [
+  ["good", "ahead"],
+  ["good", "ahead", "good"],
+  ["good", "ahead", "down"],
+] as const) {
+  test(`one endpoint's higher head demotes nobody: ${kinds}`, async (t) => {
+    const { readState, run } = setUp(t, [...kinds]);
+    for (let read = 0; read < 3; read++) {
+      assert.deepEqual(await readState(), [3n, 0]);
+      await run(pause(6_000));
+    }
+  });
+}
+
+test("waits out a rate limit only when no other endpoint is left, and takes one that comes back", async (t) => {
+  const kinds: Kind[] = ["limits", "down"];
+  const { read } = setUp(t, kinds);
+  setTimeout(() => kinds.splice(1, 1, "good"), 10_000);
+  assert.deepEqual(await read(), [31_337, 10]);
+
+  kinds.splice(0, 2, "good", "spent");
+  assert.deepEqual(await read(), [31_337, 49]);
+});
+
+test("a quorum read doesn't wait a minute for a rate limit", async (t) => {
+  assert.deepEqual(await setUp(t, ["limits", "good"]).confirm(), [false, 0]);
+});
+
+test("throws the error about the call, and says what each endpoint answered", async (t) => {
+  const { connect, run } = setUp(t, ["spent", "rejects", "down"]);
+  const [error] = await run(
+    connect()
+      .getChainId()
+      .catch((error: unknown) => error),
+  );
+
+  assert.equal(Object(error).details, "no");
+  const answers = "127.0.0.1:1 (HTTP 429: daily request limit reached), 127.0.0.1:2 (no), 127.0.0.1:3 (fetch failed).";
+  assert.ok(String(error).includes(`RPC endpoints: ${answers}`), String(error));
+});
+
+test("remembers a hung endpoint after a short timeout too", async (t) => {
+  const { confirm } = setUp(t, ["good", "hangs"], { timeoutMs: 5_000 });
+  assert.deepEqual(
+    [await confirm(), await confirm(), await confirm()],
+    [
+      [false, 5],
+      [false, 2],
+      [false, 0],
+    ],
+  );
 });
 
 test("quorum reads wait once for a hung endpoint, and stay unconfirmed until it answers again", async (t) => {
@@ -103,8 +217,9 @@ test("waits for a slow endpoint's result after a fast one's error", async (t) =>
 });
 
 test("takes a revert as the answer", async (t) => {
-  const { read, asked } = setUp(t, ["reverts", "hangs"]);
-  assert.deepEqual([await read(), asked], [["InternalRpcError", 0], ["reverts"]]);
+  const { connect, run, asked } = setUp(t, ["reverts", "hangs"]);
+  const outcome = await run(connect().request({ method: "eth_call", params: [{}] }));
+  assert.deepEqual([outcome, asked], [["InternalRpcError", 0], ["reverts"]]);
 });
 
 test("reports an endpoint's error, and waits only once for a hung one's second opinion", async (t) => {
@@ -113,11 +228,34 @@ test("reports an endpoint's error, and waits only once for a hung one's second o
   assert.deepEqual(await read(), ["InvalidInputRpcError", 0]);
 });
 
-test("doesn't call a transaction rejected if the next endpoint may have taken it", async (t) => {
-  const { connect, run, asked } = setUp(t, ["rejects", "down"]);
-  const [error] = await run(connect().sendRawTransaction({ serializedTransaction: "0x02" }));
-  assert.deepEqual([error, asked], ["HttpRequestError", ["rejects", "down"]]);
-});
+for (const first of ["hangs", "limits", "spent", "poor", "behind"] as const) {
+  test(`a broadcast reaches every endpoint without waiting for one that is "${first}"`, async (t) => {
+    const { send, run, broadcasts } = setUp(t, [first, "good", "good"]);
+    const [hash, seconds] = await run(send());
+    assert.deepEqual([`${hash}`.slice(0, 2), seconds, broadcasts], ["0x", 0, [first, "good", "good"]]);
+  });
+}
+
+for (const [kinds, expected] of [
+  [
+    ["down", "poor", "poor"],
+    ["HttpRequestError", "unknown"],
+  ],
+  [
+    ["poor", "hasIt", "poor"],
+    ["InvalidInputRpcError", "known"],
+  ],
+  [
+    ["poor", "spent", "limits"],
+    ["InvalidInputRpcError", "insufficient-funds"],
+  ],
+] as const) {
+  test(`a transaction is rejected only if no endpoint may have taken it: ${kinds}`, async (t) => {
+    const { send, run } = setUp(t, [...kinds]);
+    const [outcome, seconds] = await run(send().catch((error: Error) => [error.name, classifyBroadcastError(error)]));
+    assert.deepEqual([outcome, seconds < 5], [expected, true]);
+  });
+}
 
 test("keeps asking the only endpoint, for two timeouts a call", async (t) => {
   const kinds: Kind[] = ["hangs"];

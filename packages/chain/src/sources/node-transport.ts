@@ -1,7 +1,7 @@
 import type { NodeLimits } from "@quorate/core";
 import { createTransport, type HttpTransport, type HttpTransportConfig, http } from "viem";
 import { getCallWeights, getPresetLimits } from "./limits.ts";
-import { getRateLimiter } from "./rate-limiter.ts";
+import { getRateLimiter, type TakeOptions } from "./rate-limiter.ts";
 
 /**
  * viem's `http` transport with adaptive rate limiting. All requests from a process to one endpoint share the limits,
@@ -9,23 +9,11 @@ import { getRateLimiter } from "./rate-limiter.ts";
  *
  * @param config The options of `http`, plus known limits and a signal that aborts all calls.
  */
-export function nodeTransport(url: string, config: NodeTransportConfig = {}): HttpTransport {
-  return limitedTransport(url, config, (send) => send());
-}
-
-type NodeTransportConfig = HttpTransportConfig & {
-  readonly limits?: NodeLimits | undefined;
-  readonly signal?: AbortSignal;
-};
-
-/** A {@link nodeTransport} whose requests pass through `watch` once the rate limit admits them. */
-export function limitedTransport(
+export function nodeTransport(
   url: string,
-  { limits, signal: ofAll, retryCount = 3, ...config }: NodeTransportConfig,
-  watch: (send: () => Promise<unknown>, method: string) => Promise<unknown>,
+  { limits, signal: ofAll, retryCount = 3, ...config }: NodeTransportConfig = {},
 ): HttpTransport {
-  const limiter = getRateLimiter(url, limits);
-  const weightOf = getCallWeights(url);
+  const limit = createCallLimiter(url, limits);
   const plain = http(url, { ...config, retryCount: 0 });
   return (parameters) => {
     const inner = plain({ ...parameters, retryCount: 0 });
@@ -43,18 +31,37 @@ export function limitedTransport(
           const own = options?.signal ?? undefined;
           const signal = own && ofAll ? AbortSignal.any([own, ofAll]) : (own ?? ofAll);
           const send = (): Promise<unknown> => inner.request({ method, params } as never, { ...options, signal });
-          return limiter.take(() => watch(send, method), {
-            signal,
-            weight: weightOf(method),
-            isUnbatched: !config.batch,
-            isSearch: method === "eth_getLogs",
-            isUrgent: !method.startsWith("eth_getBlock") && method !== "eth_getLogs",
-          }) as never;
+          return limit(method, send, { signal, isUnbatched: !config.batch }) as never;
         },
       },
-      { ...inner.value, logRange: { limit: limits?.logRange, usual: getPresetLimits(url).logRange } },
+      { ...inner.value, logRange: getKnownLogRange(url, limits) },
     ) as ReturnType<HttpTransport>;
   };
+}
+
+type NodeTransportConfig = HttpTransportConfig & {
+  readonly limits?: NodeLimits | undefined;
+  readonly signal?: AbortSignal;
+};
+
+/** Sends a call once the endpoint's rate limit admits it. */
+export type CallLimiter = (method: string, send: () => Promise<unknown>, options: TakeOptions) => Promise<unknown>;
+
+/** Creates a {@link CallLimiter} that knows what each method costs, and which can wait. */
+export function createCallLimiter(url: string, limits: NodeLimits | undefined): CallLimiter {
+  const limiter = getRateLimiter(url, limits);
+  const getWeight = getCallWeights(url);
+
+  return (method, send, options) => {
+    const isSearch = method === "eth_getLogs";
+    const isUrgent = !isSearch && !method.startsWith("eth_getBlock");
+    return limiter.take(send, { ...options, weight: getWeight(method), isSearch, isUrgent });
+  };
+}
+
+/** Returns what the settings and the presets say about an endpoint's log range. */
+export function getKnownLogRange(url: string, limits: NodeLimits | undefined): KnownLogRange {
+  return { limit: limits?.logRange, usual: getPresetLimits(url).logRange };
 }
 
 /** The maximum block range of `eth_getLogs` at an RPC endpoint. */

@@ -59,9 +59,8 @@ for (const perSecond of [5, 15, 100]) {
 
 test("honors Retry-After", async () => {
   const waits: number[] = [];
-  const limiter = createRateLimiter({}, {}, async (ms) => {
-    waits.push(ms);
-  });
+  const now = (): number => waits.reduce((sum, ms) => sum + ms, 0);
+  const limiter = createRateLimiter({}, {}, async (ms) => void waits.push(ms), now);
   let isOver = false;
   const refusal = { name: "HttpRequestError", status: 429, headers: new Headers({ "retry-after": "7" }) };
   await limiter.take(async () => {

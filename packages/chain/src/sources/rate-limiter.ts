@@ -24,6 +24,19 @@ export type TakeOptions = {
   readonly isUrgent?: boolean;
   /** The caller never batches it, so its refusal says nothing about batches. */
   readonly isUnbatched?: boolean;
+  /**
+   * Whether to wait out a rate limit. Otherwise the endpoint's refusal is thrown, even one of another call.
+   *
+   * @param lockoutMs How long the endpoint will have refused every call when the pause ends.
+   */
+  readonly mayWait?: ((lockoutMs: number) => boolean) | undefined;
+};
+
+/** A queued call. */
+type Waiter = Pick<TakeOptions, "mayWait"> & {
+  readonly weight: () => number;
+  readonly start: () => void;
+  readonly reject: (error: unknown) => void;
 };
 
 /** Concurrent calls when no limit is known. */
@@ -95,7 +108,8 @@ export function createRateLimiter(
   let running = 0;
   let succeeded = 0;
   let refusals = 0;
-  let rest: Promise<void> | undefined;
+  /** The pause after a rate limit error. It has no timer of its own, which would keep an idle process alive. */
+  let rest: { readonly until: number; readonly lockoutMs: number; readonly refusal: unknown } | undefined;
   /** The token bucket: weight that may be sent now. */
   let credit = 0;
   let creditAt = now();
@@ -106,27 +120,33 @@ export function createRateLimiter(
   let taken = 0;
   let searchCost = 1;
   let recoverAt = Number.POSITIVE_INFINITY;
-  let isResting = false;
-  let isWaking = false;
+  let waking: AbortController | undefined;
   const history: Slot[] = [];
   /** Since when every call has been refused, and the cost of a log query after the first refusal. */
   let lockout: { readonly since: number; readonly searchCost: number } | undefined;
-  const waiting: { readonly weight: () => number; readonly signal: AbortSignal; readonly start: () => void }[] = [];
+  const waiting: Waiter[] = [];
 
   const release = (): void => {
+    if (rest !== undefined) {
+      // Otherwise, calls admitted during the pause would all be sent when it ends.
+      if (now() < rest.until || waking !== undefined) {
+        wakeIn(rest.until - now());
+        return;
+      }
+      [creditAt, credit, sent, taken, sentAt, rest] = [rest.until, 0, 0, 0, now(), undefined];
+    }
+
     const atOnce = Math.max(1, rate * BURST);
     credit = Number.isFinite(rate) ? Math.min(atOnce, credit + ((now() - creditAt) / 1_000) * rate) : rate;
     creditAt = now();
     for (let next = waiting[0]; next !== undefined && running < size; next = waiting[0]) {
       // A call that costs more than a burst is sent once the bucket is full, and later calls wait longer.
       const needed = Math.min(next.weight(), atOnce);
-      // Otherwise, calls admitted during the pause would all be sent when it ends.
-      if (isResting && !next.signal.aborted) return;
-      if (credit < needed && !next.signal.aborted) {
+      if (credit < needed) {
         wakeIn(((needed - credit) / rate) * 1_000);
         return;
       }
-      credit -= next.signal.aborted ? 0 : next.weight();
+      credit -= next.weight();
       running += 1;
       waiting.shift();
       next.start();
@@ -134,26 +154,48 @@ export function createRateLimiter(
   };
 
   const wakeIn = (ms: number): void => {
-    if (isWaking) return;
-    isWaking = true;
-    void wait(Math.ceil(ms), new AbortController().signal).then(() => {
-      isWaking = false;
+    if (waking !== undefined || waiting.length === 0) return;
+    waking = new AbortController();
+    void wait(Math.ceil(ms), waking.signal).then(() => {
+      waking = undefined;
       release();
     });
   };
 
-  const enter = async (weight: () => number, signal: AbortSignal, isUrgent: boolean): Promise<void> => {
-    const turn = new Promise<void>((start) => waiting[isUrgent ? "unshift" : "push"]({ weight, signal, start }));
-    release();
-    await turn;
+  const dismiss = (waiter: Waiter, error: unknown): void => {
+    if (waiting.includes(waiter)) waiting.splice(waiting.indexOf(waiter), 1);
+    if (waiting.length === 0) waking?.abort();
+    waiter.reject(error);
   };
 
-  const slowDown = (waitMs: number | undefined, isSearch: boolean, signal: AbortSignal): void => {
+  const dismissIfImpatient = (waiter: Waiter): void => {
+    if (rest === undefined || now() >= rest.until) return;
+    if (waiter.mayWait?.(rest.lockoutMs) === false) dismiss(waiter, rest.refusal);
+  };
+
+  const enter = (weight: () => number, { signal, isUrgent, mayWait }: TakeOptions): Promise<void> => {
+    // A signal of its own, because Node 20 warns of a leak when many calls listen to one.
+    const own = signal && AbortSignal.any([signal]);
+    let onAbort = (): void => {};
+
+    return new Promise<void>((start, reject) => {
+      own?.throwIfAborted();
+      const waiter = { weight, mayWait, start, reject };
+      onAbort = () => dismiss(waiter, own?.reason);
+      own?.addEventListener("abort", onAbort);
+
+      waiting[isUrgent ? "unshift" : "push"](waiter);
+      dismissIfImpatient(waiter);
+      release();
+    }).finally(() => own?.removeEventListener("abort", onAbort));
+  };
+
+  const slowDown = (refusal: unknown, waitMs: number | undefined, isSearch: boolean): void => {
     const seen = Math.min(rate, sent / Math.max(1, (now() - sentAt) / 1_000));
     const gently =
       seen > RATE_DECREASE.lowAt ? RATE_DECREASE.high * seen : RATE_DECREASE.low * Math.min(rate, RATE_DECREASE.lowAt);
     // After a second refusal within a second, what succeeded in between is the endpoint's limit.
-    const isFarOff = rest !== undefined && now() - sentAt < 1_000;
+    const isFarOff = Number.isFinite(recoverAt) && now() - sentAt < 1_000;
     const next = Math.min(
       rate,
       Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * RATE_DECREASE.most)) : gently),
@@ -167,12 +209,11 @@ export function createRateLimiter(
     rate = isSearch ? (next * searchCost) / before : next;
 
     lockout ??= { since: now(), searchCost };
-    isResting = true;
     recoverAt = now() + (waitMs ?? 0) + RECOVERY_MS.after;
-    rest = wait(waitMs ?? RATE_LIMIT_COOLDOWN_MS, signal).then(() => {
-      [isResting, credit, creditAt, sent, taken, sentAt] = [false, 0, now(), 0, 0, now()];
-      release();
-    });
+
+    const until = now() + (waitMs ?? RATE_LIMIT_COOLDOWN_MS);
+    rest = { until, lockoutMs: until - lockout.since, refusal };
+    for (const waiter of [...waiting]) dismissIfImpatient(waiter);
   };
 
   /** Each refusal of a lockout has lowered the rate, although they all had one cause. */
@@ -197,23 +238,17 @@ export function createRateLimiter(
 
   return {
     answered: () => succeeded,
-    async take(
-      call,
-      {
-        signal = new AbortController().signal,
-        weight = 1,
-        isSearch = false,
-        isUrgent = false,
-        isUnbatched = false,
-      } = {},
-    ) {
+    async take(call, { signal, weight = 1, isSearch = false, isUrgent = false, isUnbatched = false, mayWait } = {}) {
       const cost = (): number => (isSearch ? Math.max(weight, Math.min(2 * rate, weight * searchCost)) : weight);
-      for (let tries = 1; ; tries += 1) {
-        await enter(cost, signal, isUrgent || tries > 1);
+      for (let tries = 0; ; ) {
+        await enter(cost, { signal, isUrgent: isUrgent || tries > 0, mayWait });
         const [wasUnbatched, refusalsThen] = [isUnbatched || isBatchingOff, refusals];
         try {
-          await rest;
-          signal.throwIfAborted();
+          // A pause has begun since it was admitted.
+          if (rest !== undefined) continue;
+
+          signal?.throwIfAborted();
+          tries += 1;
           sent += cost();
           const result = await call(wasUnbatched);
 
@@ -233,13 +268,13 @@ export function createRateLimiter(
           }
           return result;
         } catch (error) {
-          const refusal = signal.aborted ? undefined : parseRpcLimitError(error);
+          const refusal = signal?.aborted ? undefined : parseRpcLimitError(error);
           const isRetryable = refusal?.kind === "rate" || (refusal?.kind === "batch" && !wasUnbatched);
           if (!isRetryable || tries >= MAX_REFUSALS) throw error;
           // One refusal hits all calls that were sent together.
           if (refusals === refusalsThen) {
             refusals += 1;
-            if (refusal.kind === "rate") slowDown(refusal.waitMs, isSearch, signal);
+            if (refusal.kind === "rate") slowDown(error, refusal.waitMs, isSearch);
             else if (size === 1) [isBatchingOff, size] = [true, Math.min(maxSize, UNBATCHED_CONCURRENCY)];
             else size = Math.max(1, Math.min(refusal.most ?? size, Math.floor(size / 2)));
           }

@@ -152,7 +152,8 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     const attempt = (isUnbatched: boolean): Promise<unknown> => {
       const client = isUnbatched ? unbatched : batched;
       const send = (): Promise<unknown> => client.request({ method, params }, signal === undefined ? {} : { signal });
-      return health?.ask(send, { isAnswer: isEndpointAnswer, silentMs: isSearch ? TIMEOUT_MS : undefined }) ?? send();
+      const silentMs = isSearch ? TIMEOUT_MS : undefined;
+      return health?.ask(send, { isAnswer: isEndpointAnswer, signal, silentMs }) ?? send();
     };
     return limiter.take(attempt, { signal, weight: weightOf(method), isSearch });
   };

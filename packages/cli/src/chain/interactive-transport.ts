@@ -1,4 +1,4 @@
-import { parseRpcLimitError, type RpcTransportOptions, rpcTransport } from "@quorate/chain";
+import { type RpcTransportOptions, rpcTransport } from "@quorate/chain";
 import { getServerHealth } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import type { Transport } from "viem";
@@ -8,11 +8,8 @@ import { getRpcSignal } from "./rpc-signal.ts";
 
 /** How long an RPC call may take before the user is told which endpoint is slow. */
 const SLOW_NOTICE_MS = 3_000;
-/** The longest wait for a rate-limited endpoint. It's shorter if there is a fallback. */
-const TIMEOUT_MS = { last: 60_000, other: 10_000 } as const;
-
-/** An RPC endpoint asks for a longer backoff than a command will wait. */
-export class RpcBackoffError extends Error {}
+/** The longest wait for a rate limit. It's shorter if the command can do without the answer. */
+const MAX_LOCKOUT_MS = { needed: 60_000, optional: 10_000 } as const;
 
 /** The command that is waiting for an RPC call. */
 export type Caller = { readonly output: Pick<Output, "progress">; readonly signal: AbortSignal };
@@ -30,40 +27,34 @@ export function interactiveTransport(
   return rpcTransport(urls, {
     ...options,
     getSignal: () => rpcSignal,
-    createFetch: (url) => createFetch(url, output, isOptional || url !== urls.at(-1)),
+    createFetch: (url) => createFetch(url, output),
+    mayWait: createMayWait(output, MAX_LOCKOUT_MS[isOptional ? "optional" : "needed"]),
   });
 }
 
-function createFetch(url: string, output: Caller["output"], hasNext: boolean): typeof fetch {
-  const name = endpointName(url);
-  let refusedSince: number | undefined;
-  let backoffUntil = 0;
-  const announceWait = (): void => {
-    // Nobody waits for the requests that only test whether a silent endpoint is back.
-    if (!getServerHealth(url).isSilent) output.progress(`waiting for ${name} to answer`);
+function createFetch(url: string, output: Caller["output"]): typeof fetch {
+  const announceWait = (body: unknown): void => {
+    // Nobody waits for the requests that only test whether an endpoint is back, or up to date.
+    const isProbe = getServerHealth(url).isSilent || String(body).includes('"eth_blockNumber"');
+    if (!isProbe) output.progress(`waiting for ${endpointName(url)} to answer`);
   };
-  const backoff = (): Error => new RpcBackoffError(`${name} says it gets too many calls.`);
-  return async (...request) => {
-    if (performance.now() < backoffUntil) throw backoff();
-    const timer = setTimeout(announceWait, SLOW_NOTICE_MS);
-    const response = await fetch(...request).finally(() => clearTimeout(timer));
-    if (response.status !== 429) {
-      refusedSince = undefined;
-      return response;
-    }
-    const now = performance.now();
-    const { waitMs = 0 } = parseRpcLimitError({ status: response.status, headers: response.headers }) ?? {};
-    refusedSince ??= now;
-    const totalMs = now - refusedSince + waitMs;
-    if (totalMs > TIMEOUT_MS[hasNext ? "other" : "last"]) {
-      backoffUntil = now + Math.max(waitMs, SLOW_NOTICE_MS);
-      await response.body?.cancel();
-      throw backoff();
-    }
-    if (totalMs > SLOW_NOTICE_MS) {
-      const time = waitMs === 0 ? "" : ` ${formatDuration(Math.ceil(waitMs / 1_000))}`;
-      output.progress(`waiting${time}: ${name} says it gets too many calls`);
-    }
-    return response;
+
+  return (target, init) => {
+    const timer = setTimeout(announceWait, SLOW_NOTICE_MS, init?.body);
+    return fetch(target, init).finally(() => clearTimeout(timer));
+  };
+}
+
+function createMayWait(output: Caller["output"], maxLockoutMs: number): RpcTransportOptions["mayWait"] {
+  let announcedMs = 0;
+
+  return (host, lockoutMs) => {
+    if (lockoutMs > maxLockoutMs) return false;
+
+    // Every queued call asks about the same pause.
+    if (lockoutMs > SLOW_NOTICE_MS && lockoutMs !== announcedMs)
+      output.progress(`waiting ${formatDuration(Math.round(lockoutMs / 1_000))}: ${host} says it gets too many calls`);
+    announcedMs = lockoutMs;
+    return true;
   };
 }

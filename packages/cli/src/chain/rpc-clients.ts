@@ -1,10 +1,11 @@
+import { findEndpointAnswers, parseRpcLimitError } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { createChainClient, toViemChain } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
 import type { LocalAccount, Transport, WalletClient } from "viem";
 import { createWalletClient, type PublicClient } from "viem";
 import type { Network } from "../state/config.ts";
-import { type Caller, interactiveTransport, RpcBackoffError } from "./interactive-transport.ts";
+import { type Caller, interactiveTransport } from "./interactive-transport.ts";
 
 /** The settings that an RPC client needs. */
 type RpcSettings = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
@@ -23,18 +24,32 @@ export function createWallet(account: LocalAccount, network: RpcSettings, caller
  *
  * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
  */
-export async function openPublicClient(network: RpcSettings, caller: Caller): Promise<PublicClient> {
-  const client = createChainClient(network, createTransport(network, caller));
+export function openPublicClient(network: RpcSettings, caller: Caller): Promise<PublicClient> {
+  return openClient(network, createTransport(network, caller));
+}
+
+/** Like {@link openPublicClient}, with a client for each endpoint, by URL. A bad one isn't waited for while another works. */
+export function openEndpointClients(network: RpcSettings, caller: Caller): ReadonlyMap<string, Promise<PublicClient>> {
+  const { transports } = createTransport(network, caller)({}).value as { transports: ReturnType<Transport>[] };
+
+  return new Map(
+    transports.map((transport) => {
+      const url = transport.value?.url as string;
+      return [url, openClient({ ...network, rpc: [url] }, () => transport)];
+    }),
+  );
+}
+
+async function openClient(network: RpcSettings, transport: Transport): Promise<PublicClient> {
+  const client = createChainClient(network, transport);
   let chainId: number;
   try {
     chainId = await client.getChainId();
   } catch (error) {
-    throw new RetryableError(
-      "NODE_UNREACHABLE",
-      `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ` +
-        `${describeAccessDenied(error) ?? "Check the URLs and whether the RPC endpoint is running."}`,
-      { cause: error },
-    );
+    const advice = describeAccessDenied(error) ?? "Check the URLs and whether the RPC endpoint is running.";
+    const names = network.rpc.map(endpointName).join(", ");
+    const message = `Can't reach the chain through ${names}. ${advice} ${findEndpointAnswers(error) ?? ""}`;
+    throw new RetryableError("NODE_UNREACHABLE", message.trimEnd(), { cause: error });
   }
   if (chainId !== network.chainId) {
     throw new FatalError(
@@ -49,7 +64,7 @@ export async function openPublicClient(network: RpcSettings, caller: Caller): Pr
 /** Advice for an RPC endpoint that denies access, or undefined for any other error. */
 export function describeAccessDenied(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  if (error instanceof RpcBackoffError)
+  if (parseRpcLimitError(error)?.kind === "rate")
     return "The RPC endpoint says it gets too many calls. Try again later, or use another one.";
   const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
   if (status === 407 || /\bproxy\b.*\(407\)/i.test(error.message))

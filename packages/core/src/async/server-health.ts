@@ -10,9 +10,13 @@ const MEMORY_MS = 60_000;
 type AskOptions = {
   /** Whether an error is the server's own response. */
   readonly isAnswer: (error: unknown) => boolean;
+  /** Whether an error is as useful as a result, such as a contract's revert. By default, none is. */
+  readonly isResult?: ((error: unknown) => boolean) | undefined;
+  /** Once it has aborted, a failure isn't the server's. */
+  readonly signal?: AbortSignal | undefined;
   /** The servers that could answer instead. A silent server is only skipped while one of them is up. */
   readonly others?: readonly ServerHealth[] | undefined;
-  /** For a request that may take a healthy server longer than 9 s. */
+  /** For a request that may take a healthy server longer than 9 s, or that times out sooner. */
   readonly silentMs?: number | undefined;
 };
 
@@ -20,8 +24,12 @@ type AskOptions = {
 export class ServerHealth {
   /** When to ask another server as well. */
   static readonly LATE_MS: number = LATE_MS;
+  /** When to stop waiting for it, if another server is up. */
+  static readonly SILENT_MS: number = SILENT_MS;
 
   #answers = 0;
+  #failures = 0;
+  #slowAt: number | undefined;
   #answeredAt: number | undefined;
   /** What has gone wrong since its last answer. `stillSilentAt` is when it last missed a chance to recover. */
   #trouble: { hasFailed?: true; lateAt?: number; isSilent?: true; stillSilentAt?: number; probedAt?: number } = {};
@@ -32,9 +40,19 @@ export class ServerHealth {
     return isWithin(MEMORY_MS, this.#trouble.lateAt);
   }
 
+  /** Its last answer is recent, and was late. */
+  get isSlow(): boolean {
+    return isWithin(MEMORY_MS, this.#slowAt);
+  }
+
   /** It has timed out, and hasn't answered since. */
   get isSilent(): boolean {
     return this.#trouble.isSilent === true;
+  }
+
+  /** Requests that have failed since its last result, for whatever reason. */
+  get failures(): number {
+    return this.#failures;
   }
 
   get #isUp(): boolean {
@@ -70,8 +88,11 @@ export class ServerHealth {
     });
   }
 
-  async #watch<T>(send: () => Promise<T>, { isAnswer, silentMs = SILENT_MS }: AskOptions): Promise<T> {
-    const answers = this.#answers;
+  async #watch<T>(send: () => Promise<T>, options: AskOptions): Promise<T> {
+    const { isAnswer, isResult, signal, silentMs = SILENT_MS } = options;
+    const [answers, sentAt] = [this.#answers, performance.now()];
+    // A request that may take long says nothing about the server's speed.
+    const recordAnswer = (): void => this.#recordAnswer(silentMs <= SILENT_MS && !isWithin(LATE_MS, sentAt));
     const recordWait = (isTimeout: boolean): void => {
       // A server that answers other requests is only busy with this one.
       if (this.#answers > answers) return;
@@ -85,18 +106,23 @@ export class ServerHealth {
 
     try {
       const answer = await send();
-      this.#recordAnswer();
+      recordAnswer();
+      this.#failures = 0;
       return answer;
     } catch (error) {
-      if (isAnswer(error)) this.#recordAnswer();
+      if (isAnswer(error)) recordAnswer();
       else this.#trouble.hasFailed = true;
+
+      if (isResult?.(error)) this.#failures = 0;
+      else if (!signal?.aborted) this.#failures += 1;
       throw error;
     } finally {
       for (const timer of timers) clearTimeout(timer);
     }
   }
 
-  #recordAnswer(): void {
+  #recordAnswer(isSlow: boolean): void {
+    this.#slowAt = isSlow ? performance.now() : undefined;
     this.#answers += 1;
     this.#answeredAt = performance.now();
     this.#trouble = {};

@@ -14,6 +14,7 @@ import type { Network } from "../client/network.ts";
 import { createChainClient } from "../client/public-client.ts";
 import type { AnyWalletClient } from "../client/viem-clients.ts";
 import { createDirectoryReader } from "../directory/reader.ts";
+import { listAnswers } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
 import { getRpcSignal } from "./rpc-signal.ts";
 
@@ -105,7 +106,7 @@ async function getChainId(client: { getChainId(): Promise<number> }, what: strin
   } catch (cause) {
     throw new RetryableError(
       "NODE_UNREACHABLE",
-      `Can't reach the chain through the ${what}. Check its URL, and that it's running.`,
+      `Can't reach the chain through the ${what}. Check its URL, and that it's running.${listAnswers(cause)}`,
       { cause },
     );
   }

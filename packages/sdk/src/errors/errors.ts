@@ -1,5 +1,5 @@
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { findQuorateError, revertDataIn } from "@quorate/chain";
+import { findEndpointAnswers, findQuorateError, revertDataIn } from "@quorate/chain";
 import { FatalError, OfferFault, QuorateError, RetryableError, visibleText } from "@quorate/core";
 import { type Abi, type AbiParameter, BaseError, decodeErrorResult, type Hex, parseAbi } from "viem";
 import { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
@@ -193,18 +193,22 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   if (names.has("RpcRequestError")) {
     return new RetryableError(
       "NODE_REFUSED",
-      `The RPC endpoint refused the request: ${message}. Try another endpoint.`,
-      {
-        cause: error,
-      },
+      `The RPC endpoint refused the request: ${message}. Try another endpoint.${listAnswers(error)}`,
+      { cause: error },
     );
   }
   return new RetryableError(
     "NODE_UNREACHABLE",
     `Can't reach the chain: ${message}. Check your connection and try again. ` +
-      "Anything you already sent will be found, so you won't pay twice.",
+      `Anything you already sent will be found, so you won't pay twice.${listAnswers(error)}`,
     { cause: error },
   );
+}
+
+/** What each RPC endpoint answered, to end a message with. Empty unless several failed. */
+export function listAnswers(error: unknown): string {
+  const answers = findEndpointAnswers(error);
+  return answers === undefined ? "" : ` ${answers}`;
 }
 
 const MAX_QUOTED_LENGTH = 300;

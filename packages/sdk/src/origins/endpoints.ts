@@ -63,6 +63,8 @@ export async function askEndpoints<T>(
   const { signal } = endpoints;
   const queue = listEndpoints(endpoints, chainId);
   const failures: NoAnswer[] = [];
+  const throttled: string[] = [];
+  const hasPeers = queue.length > 1;
   const findAnswer = async (): Promise<T[]> => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const send = limitRequests(next.request as Request, AbortSignal.any(signal === undefined ? [] : [signal]));
@@ -70,12 +72,18 @@ export async function askEndpoints<T>(
         if (quantity.parse(await send("eth_chainId")) === chainId) return [await ask(send, logRangeOf(next.value))];
       } catch (error) {
         signal?.throwIfAborted();
+        if (hasPeers && next.value?.url && parseRpcLimitError(error)?.kind === "rate") throttled.push(next.value.url);
         failures.push(error instanceof NoAnswer ? error : new NoAnswer(isPruned(error) ? "archive" : "silent", error));
       }
     }
     return [];
   };
   const answers = (await Promise.all([findAnswer(), findAnswer()])).flat();
+  if (answers.length === 0) {
+    // Alone, an endpoint waits out its rate limit.
+    queue.push(...throttled.splice(0).flatMap((url) => listEndpoints({ rpc: [url] }, chainId)));
+    answers.push(...(await findAnswer()));
+  }
   if (answers.length > 0) return answers as [T, ...T[]];
   failures.sort((a, b) => OBSTACLES.indexOf(a.obstacle) - OBSTACLES.indexOf(b.obstacle));
   throw failures[0] ?? new NoAnswer("noEndpoint");

@@ -2,7 +2,7 @@ import { classifyBroadcastError, errorText } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { BaseError, type Hex, type RpcRequestError } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
-import { insufficientGas } from "../../errors/errors.ts";
+import { insufficientGas, listAnswers } from "../../errors/errors.ts";
 
 /**
  * Broadcasts a signed transaction. Safe to repeat. A missing response isn't an error, because the receipt decides.
@@ -31,7 +31,7 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
     throw new RetryableError(
       "TRANSACTION_REJECTED",
       `The RPC endpoint refused transaction ${hash}: ${getShortMessage(cause)}. Nothing was sent. ` +
-        `${REMEDIES[verdict] ?? "Try again, or use another RPC endpoint."}`,
+        `${REMEDIES[verdict] ?? "Try again, or use another RPC endpoint."}${listAnswers(cause)}`,
       { cause, details: { hash } },
     );
   }
