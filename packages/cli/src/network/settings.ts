@@ -2,6 +2,7 @@ import { addresses, jobMarketAbi } from "@quorate/abi";
 import {
   chainOf,
   findBlockTimeWarning,
+  findEndpointAnswers,
   findWaitWarning,
   getAdvisedRate,
   isLocalChain,
@@ -149,21 +150,21 @@ export async function describeNetwork(
     options.file === undefined
       ? saved
       : mergeNetworkFile(name, saved, options.content ?? readNetworkFile(options.file));
-  const [first] = options.rpc ?? known?.rpc ?? [];
-  if (first === undefined)
+  const urls = options.rpc ?? known?.rpc ?? [];
+  if (urls.length === 0)
     throw new FatalError("USAGE_NETWORK", "The network needs an RPC endpoint of its chain. Name one with --rpc URL.");
 
   const named = chainOf(name);
   const rpcLimits = parseRpcLimits(options, known?.rpcLimits);
   const chainId =
     options.chainId === undefined
-      ? (known?.chainId ?? (await fetchChainId(first, rpcLimits, { output, signal })))
+      ? (known?.chainId ?? (await fetchChainId(urls, rpcLimits, { output, signal })))
       : (parseOptionalInteger(options.chainId, "--chain-id") as number);
   if (named !== undefined && chainId !== named.chainId && saved === undefined) {
     throw new FatalError(
       "USAGE_NETWORK",
       options.file === undefined
-        ? `${endpointName(first)} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. ` +
+        ? `${urls.map(endpointName).join(" or ")} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. ` +
             "Name another endpoint, or call the network something else."
         : `${options.file} is for chain ${chainId}, not ${named.title}. Use an RPC endpoint of that chain and the name ` +
             `${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
@@ -172,7 +173,7 @@ export async function describeNetwork(
 
   // With an explicit ID for an unknown chain, this also works offline.
   const isMeasured = saved === undefined && options.chainId === undefined && !isLocalChain(chainId);
-  const sources = isMeasured ? [viemBlockSource(first, { limits: rpcLimits })] : [];
+  const sources = isMeasured ? urls.map((url) => viemBlockSource(url, { limits: rpcLimits })) : [];
   // A known chain's saved settings never depend on an endpoint's word.
   const profile = chainOf(chainId) ?? (await resolvePollingProfile(chainId, sources, 0, signal)).chain;
 
@@ -200,7 +201,7 @@ export async function describeNetwork(
       deployed?.deployedAtBlock ??
       (profile === undefined || market === undefined
         ? undefined
-        : await findDeployment(first, rpcLimits, market, { output, signal })),
+        : await findDeployment(urls, rpcLimits, market, { output, signal })),
     confirmations:
       parseOptionalInteger(options.confirmations, "--confirmations") ?? known?.confirmations ?? profile?.confirmations,
     agreement: parseOptionalInteger(options.agreement, "--agreement"),
@@ -277,12 +278,12 @@ function parseRpcLimits(options: NetworkOptions, known: NodeLimits | undefined):
  * which is enough to take part.
  */
 async function findDeployment(
-  url: string,
+  urls: readonly string[],
   limits: NodeLimits | undefined,
   market: Address,
   caller: Caller,
 ): Promise<number | undefined> {
-  const client = createPublicClient({ transport: interactiveTransport([url], caller, { limits }) });
+  const client = createPublicClient({ transport: interactiveTransport(urls, caller, { limits }) });
   const isThere = async (block: number): Promise<boolean> => {
     const code = await client.getCode({ address: market, blockNumber: BigInt(block) }).catch(() => undefined);
     return code !== undefined && code !== "0x";
@@ -337,23 +338,26 @@ function parseOptionalNumber(text: string | undefined, what: string, unit: strin
   throw new FatalError("USAGE_NETWORK", `${what} can't be taken as a number: "${text}" ${problem}`);
 }
 
-async function fetchChainId(url: string, limits: NodeLimits | undefined, caller: Caller): Promise<number> {
-  if (!/^https?:/i.test(url))
+async function fetchChainId(urls: readonly string[], limits: NodeLimits | undefined, caller: Caller): Promise<number> {
+  const url = urls.find((each) => !/^https?:/i.test(each));
+  if (url !== undefined)
     throw new FatalError(
       "USAGE_NETWORK",
       `--rpc "${url}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
     );
   try {
     return await createPublicClient({
-      transport: interactiveTransport([url], caller, { limits, retries: 0 }),
+      transport: interactiveTransport(urls, caller, { limits, retries: 0 }),
     }).getChainId();
   } catch (error) {
     caller.signal.throwIfAborted();
-    throw new RetryableError(
-      "NODE_UNREACHABLE",
-      `${endpointName(url)} does not say which chain it serves. ` +
-        `${describeAccessDenied(error) ?? "Check the URL and whether the RPC endpoint is running, or add --chain-id."}`,
-      { cause: error },
-    );
+    const answers = findEndpointAnswers(error);
+    const problem =
+      answers === undefined
+        ? `${endpointName(urls[0] as string)} does not say which chain it serves.`
+        : `No RPC endpoint says which chain it serves. ${answers}`;
+    const advice =
+      describeAccessDenied(error) ?? "Check the URL and whether the RPC endpoint is running, or add --chain-id.";
+    throw new RetryableError("NODE_UNREACHABLE", `${problem} ${advice}`, { cause: error });
   }
 }

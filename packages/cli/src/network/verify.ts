@@ -3,7 +3,7 @@ import { type Address, type Hex, isQuorateError } from "@quorate/core";
 import { type Finding, MARKET_WINDOWS, verifyContracts } from "@quorate/sdk/internal/directory";
 import { endpointName } from "@quorate/service";
 import { encodeDeployData, type PublicClient } from "viem";
-import { openPublicClient } from "../chain/rpc-clients.ts";
+import { openEndpointClients } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
 
@@ -38,12 +38,15 @@ async function connectEndpoints(
   network: Network,
   context: Pick<Context, "output" | "signal">,
 ): Promise<ReadonlyMap<string, PublicClient>> {
+  const opening = [...openEndpointClients(network, context)];
+  await Promise.allSettled(opening.map(([, client]) => client));
+
   const nodes = new Map<string, PublicClient>();
-  for (const [index, url] of network.rpc.entries()) {
+  for (const [index, [url, client]] of opening.entries()) {
     try {
-      nodes.set(url, await openPublicClient({ ...network, rpc: [url] }, context));
+      nodes.set(url, await client);
     } catch (error) {
-      const isLastEndpoint = nodes.size === 0 && index === network.rpc.length - 1;
+      const isLastEndpoint = nodes.size === 0 && index === opening.length - 1;
       if (isLastEndpoint || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;
       context.output.warn(`${endpointName(url)} doesn't answer.`);
     }

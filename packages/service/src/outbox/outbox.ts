@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { getFailoverClient } from "@quorate/chain";
 import { afterCommit } from "@quorate/chain/sqlite";
 import { FatalError, getBackoffMs, Mutex, pauseUnlessAborted, QuorateError, RetryableError } from "@quorate/core";
 import type { Hex, TransactionReceipt } from "viem";
@@ -153,7 +154,8 @@ async function fullReceipt(
   hash: Hex,
   signal: AbortSignal,
 ): Promise<TransactionReceipt | undefined> {
-  for (const client of clients) {
+  const failover = getFailoverClient(clients);
+  for (const client of failover === undefined ? clients : [failover, ...clients]) {
     try {
       return await client.getTransactionReceipt({ hash });
     } catch {

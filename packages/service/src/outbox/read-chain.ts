@@ -5,6 +5,7 @@ import type { OutboxItem } from "./types.ts";
 
 /** The chain as one pass of the outbox sees it. */
 export type Pass = {
+  /** In order of preference, but those that are behind two others come last. */
   readonly views: readonly EndpointView[];
   /** Newest head among the endpoints. */
   readonly head: ChainHead;
@@ -41,8 +42,9 @@ export async function readChain(context: OutboxContext, signal: AbortSignal): Pr
   // Use the count that `agreement` endpoints have reached, so that one that is ahead or lying can't move it.
   const nonces = views.map((view) => view.nonce).sort((a, b) => b - a);
   const heads = views.map((view) => view.head).sort((a, b) => b.number - a.number);
+  const isBehind = (view: EndpointView): boolean => view.head.number < (heads[1]?.number ?? 0);
   return {
-    views,
+    views: views.toSorted((a, b) => Number(isBehind(a)) - Number(isBehind(b))),
     head: heads[policy.agreement - 1] as ChainHead,
     nonce: nonces[policy.agreement - 1] as number,
     signal,

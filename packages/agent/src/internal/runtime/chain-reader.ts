@@ -2,7 +2,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import {
   agreeing,
   decodeMarketLog,
-  isEndpointLate,
+  getFailoverClient,
   jobEventOf,
   type MarketEvent,
   type RawLog,
@@ -66,10 +66,10 @@ export function createChainReader(
   agreement: number = 1,
 ): Required<ChainReader> {
   const market = { address: domain.market, abi: jobMarketAbi } as const;
+  const failover = getFailoverClient(clients);
   const first = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
     let failure: unknown;
-    const ordered = clients.toSorted((a, b) => Number(isEndpointLate(a)) - Number(isEndpointLate(b)));
-    for (const client of ordered) {
+    for (const client of failover === undefined ? clients : [failover]) {
       try {
         return await question(client);
       } catch (error) {
