@@ -447,11 +447,28 @@ describe("an asker with a single RPC endpoint", () => {
       const isRead = method === "eth_call" && call?.data?.startsWith(toFunctionSelector("questionOf(address,uint256)"));
       return isRead === true ? `${`${result}`.slice(0, -64)}${toHex(cipher, { size: 32 }).slice(2)}` : result;
     };
-  const forgetful: Answering = (method, _, result) => (method === "eth_getLogs" ? [] : result);
+  /** Has pruned the events, a day later. */
+  const forgetful: Answering = (method, _, result) => {
+    if (method === "eth_getLogs") return [];
+    const isBlock = method === "eth_getBlockByNumber";
+    return isBlock ? { ...Object(result), timestamp: toHex(Number(Object(result).timestamp) + 86_400) } : result;
+  };
 
   test("gets the answer once its proof is verified locally", async () => {
     const { answer, isProven } = await answerBy(honest);
     assert.deepEqual([answer, isProven], [true, true]);
+  });
+
+  test("waits when state says that it's answered, but a lagging node lacks the event and then the transaction", async () => {
+    const missing = new Map<string, unknown>([
+      ["eth_getLogs", []],
+      ["eth_getTransactionByHash", null],
+    ]);
+    const { answer, isProven } = await answerBy((method, _, result) => {
+      const stale = missing.get(method);
+      return missing.delete(method) ? stale : result;
+    });
+    assert.deepEqual([answer, isProven, missing.size], [true, true, 0]);
   });
 
   test("never gets an answer other than the proven one, however the endpoint alters the cipher", async () => {

@@ -11,6 +11,7 @@ import {
   toEventSelector,
 } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
+import { awaitEvent } from "../internal/reading/await-event.ts";
 import { type FoundLog, findLog, findLogs } from "../internal/reading/find-log.ts";
 import { getBlockHead } from "../internal/reading/head.ts";
 import { getJob } from "./get-job.ts";
@@ -48,11 +49,16 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
  *
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
-export async function findOpening(
+export async function findOpening(context: LogSource, jobId: Hex): Promise<JobLog<"JobOpened"> | undefined> {
+  if ((await getJob(context.client, { jobId })).phase === "none") return undefined;
+  return await awaitEvent(context.client, () => searchOpening(context, jobId));
+}
+
+/** Like {@link findOpening}, but it doesn't wait for a node that lags. */
+export async function searchOpening(
   { client, fromBlock }: LogSource,
   jobId: Hex,
 ): Promise<JobLog<"JobOpened"> | undefined> {
-  if ((await getJob(client, { jobId })).phase === "none") return undefined;
   const topics = [getSelector("JobOpened"), jobId];
   let log: FoundLog | undefined;
   try {
@@ -78,15 +84,20 @@ export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
   name: Name,
   { hint, fromBlock, signal }: { readonly hint: number; readonly fromBlock: number; readonly signal: AbortSignal },
 ): Promise<JobLog<Name> | undefined> {
-  const hinted = await findJobLogInBlock(client, jobId, name, hint).catch(() => undefined);
-  if (hinted !== undefined) return hinted;
   const search = { maxRequests: QUICK_SEARCH_REQUESTS, isOldestFirst: name === "JobSettled", signal };
-  try {
-    const log = await findLog(client, [getSelector(name), jobId], fromBlock, search);
-    return log === undefined ? undefined : decode(client, log, name);
-  } catch {
-    return await bisectPhase(client, jobId, name, fromBlock, signal);
-  }
+
+  const find = async (): Promise<JobLog<Name> | undefined> => {
+    const hinted = await findJobLogInBlock(client, jobId, name, hint).catch(() => undefined);
+    if (hinted !== undefined) return hinted;
+
+    try {
+      const log = await findLog(client, [getSelector(name), jobId], fromBlock, search);
+      return log === undefined ? undefined : decode(client, log, name);
+    } catch {
+      return await bisectPhase(client, jobId, name, fromBlock, signal);
+    }
+  };
+  return await awaitEvent(client, find, { byBlock: hint, signal });
 }
 
 /** The phase of an open job. It's lower before that, and higher after settlement. */

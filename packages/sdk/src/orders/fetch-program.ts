@@ -3,7 +3,7 @@ import { isQuorateError, RetryableError } from "@quorate/core";
 import { type Address, decodeEventLog, encodeEventTopics, type Hex, hexToBytes } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import { findLogsFromTime } from "./find-logs-from-time.ts";
+import { findLogFromTime } from "./find-log-from-time.ts";
 import { getProgramId, type OrderProgram, type ProgramFile, parseProgramFiles } from "./program.ts";
 
 const EVENT = { abi: jobOrdersAbi, eventName: "ProgramPublished" } as const;
@@ -40,11 +40,14 @@ export async function fetchOrderProgram(
 
   const missing = `The RPC endpoint doesn't have the event that published program ${programId}.`;
   const topics = encodeEventTopics({ ...EVENT, args: { programId } }) as [Hex, Hex];
+  const parse = ({ data }: { readonly data: Hex }): OrderProgram | undefined => {
+    const files = decodeFiles(topics, data);
+    return getProgramId(files) === programId.toLowerCase() ? parseProgramFiles(files) : undefined;
+  };
+
   try {
-    for await (const { data } of findLogsFromTime(client, jobOrders, topics, publishedAt, signal)) {
-      const files = decodeFiles(topics, data);
-      if (getProgramId(files) === programId.toLowerCase()) return parseProgramFiles(files);
-    }
+    const program = await findLogFromTime(client, { contract: jobOrders, topics, time: publishedAt, parse, signal });
+    if (program !== undefined) return program;
   } catch (error) {
     throw isQuorateError(error, "SEARCH_INCOMPLETE") ? unavailable(missing, error) : error;
   }

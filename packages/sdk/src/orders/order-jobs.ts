@@ -3,6 +3,7 @@ import { deriveResultKey, Outcome, RetryableError, resultHashOf, Verdict } from 
 import { type Address, decodeEventLog, encodeEventTopics, type Hex } from "viem";
 import { findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
 import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
+import { awaitEvent } from "../internal/reading/await-event.ts";
 import { findLog, findLogs } from "../internal/reading/find-log.ts";
 import { read } from "../internal/reading/read.ts";
 import { deriveJobKeys, publicSecret } from "../requester/storage/derive-job-keys.ts";
@@ -16,8 +17,12 @@ type LocalResult = PreparedOrder["result"];
 export async function findLatestJob(context: KeeperContext): Promise<JobLog<"JobOpened">> {
   const { client, jobOrders, orderId, blockNumber, signal } = context;
   const topics = encodeEventTopics({ abi: jobOrdersAbi, eventName: "OrderOpened", args: { orderId } }).slice(0, 2);
-  const opened = await findLog({ ...client, market: jobOrders }, topics as Hex[], blockNumber, { signal });
-  const job = opened && (await findInBlock(context, opened.topics[2] as Hex, opened));
+  const find = async (): Promise<JobLog<"JobOpened"> | undefined> => {
+    const opened = await findLog({ ...client, market: jobOrders }, topics as Hex[], blockNumber, { signal });
+    return opened && (await findInBlock(context, opened.topics[2] as Hex, opened));
+  };
+
+  const job = await awaitEvent(client, find, { signal });
   if (job !== undefined) return job;
   throw new RetryableError(
     "NODE_REFUSED",

@@ -4,7 +4,7 @@ import { type Address, encodeEventTopics, type Hex, sha256, zeroAddress } from "
 import type { MarketClient } from "../client/market-client.ts";
 import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
 import { read } from "../internal/reading/read.ts";
-import { findLogsFromTime } from "./find-logs-from-time.ts";
+import { findLogFromTime } from "./find-log-from-time.ts";
 import {
   decodeOrderLog,
   getOrderId,
@@ -70,10 +70,15 @@ export async function getOrder(client: MarketClient, parameters: OrderParameters
   const { jobOrders, orderId, signal } = parameters;
   const { status, orderedAt } = await getOrderState(client, parameters);
   if (status === "none") throw unknownOrder(orderId);
-  for await (const log of findLogsFromTime(client, jobOrders, getPlacementTopics({ orderId }), orderedAt, signal)) {
+
+  const parse = (log: FoundLog): PlacedOrder | undefined => {
     const placed = toPlacedOrder(log);
-    if (placed?.orderId === orderId.toLowerCase()) return placed;
-  }
+    return placed?.orderId === orderId.toLowerCase() ? placed : undefined;
+  };
+  const topics = getPlacementTopics({ orderId });
+  const order = await findLogFromTime(client, { contract: jobOrders, topics, time: orderedAt, parse, signal });
+  if (order !== undefined) return order;
+
   throw new RetryableError(
     "NODE_REFUSED",
     `The RPC endpoint doesn't have the event that placed order ${orderId}. Try another endpoint.`,

@@ -8,9 +8,11 @@ import {
   verificationKeyFor,
   verifyProof,
 } from "@quorate/proofs";
-import { decodeEventLog, getAbiItem, type Hex, numberToHex, toEventSelector } from "viem";
+import { decodeEventLog, getAbiItem, type Hex, numberToHex, TransactionNotFoundError, toEventSelector } from "viem";
 import type { ProofWords } from "../../actions/answer.ts";
-import { findLog } from "../../internal/reading/find-log.ts";
+import type { MarketClient } from "../../client/market-client.ts";
+import { awaitEvent } from "../../internal/reading/await-event.ts";
+import { type FoundLog, findLog } from "../../internal/reading/find-log.ts";
 import { read } from "../../internal/reading/read.ts";
 import { type AskerContext, addToQuery } from "../context.ts";
 import type { FoundAnswer, QueryRecord } from "../storage/record.ts";
@@ -56,10 +58,12 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   if (found?.cipher === cipher && (!isProven || (await holds(found)))) return { ...found, isProven };
 
   const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAnswered" }));
-  const log = await findLog(client, [selector, quoteDigest(quote, context.domain)], record.createdAtBlock, {
-    isOldestFirst: true,
-  });
+  const topics = [selector, quoteDigest(quote, context.domain)];
+  const search = () => findLog(client, topics, record.createdAtBlock, { isOldestFirst: true });
+  const log = await awaitEvent(client, search, { byTime: quote.expiry + quote.window });
   if (log === undefined) {
+    // A reorg may have taken the answer back meanwhile.
+    await requireAnswered(context, record);
     throw notFound(record, "the RPC endpoint has no event of it since the query was prepared");
   }
 
@@ -71,7 +75,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   });
   const { nullifier } = args;
 
-  const { input } = await read(client.public.getTransaction({ hash: log.transactionHash }));
+  const input = await read(readCalldata(client, log));
   const candidates = findProofs(input, cipher, nullifier);
   for (const proof of candidates) {
     // Anyone can submit the answer, and put decoys before the real proof.
@@ -83,6 +87,15 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
     }
   }
   throw notFound(record, `transaction ${log.transactionHash} doesn't show its proof`);
+}
+
+/** The node that is asked for the transaction may lag behind the one that had its event. */
+async function readCalldata(client: MarketClient, { transactionHash: hash, blockNumber }: FoundLog): Promise<Hex> {
+  const find = () => client.public.request({ method: "eth_getTransactionByHash", params: [hash] });
+
+  const transaction = await awaitEvent(client, async () => (await find()) ?? undefined, { byBlock: blockNumber });
+  if (transaction === undefined) throw new TransactionNotFoundError({ hash });
+  return transaction.input;
 }
 
 /**

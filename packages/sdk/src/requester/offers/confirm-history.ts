@@ -1,6 +1,7 @@
 import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
-import { findJobLog, findOpening } from "../../actions/job-logs.ts";
+import { getJob } from "../../actions/get-job.ts";
+import { findJobLog, searchOpening } from "../../actions/job-logs.ts";
 import type { MarketClient } from "../../client/market-client.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { buildHistory, getProviderHistory } from "../../trust/history.ts";
@@ -47,7 +48,10 @@ export async function confirmHistory(context: RequesterContext, request: Request
 /** Reads only a job's panel and verdicts. The events in between don't matter here. */
 async function readSettled(context: RequesterContext, client: MarketClient, jobId: Hex): Promise<JobFacts | undefined> {
   const at = { ...context, client };
-  const opened = await findOpening(at, jobId);
+  if ((await getJob(client, { jobId })).phase === "none") return undefined;
+
+  // An offer can't wait for every job whose events may be pruned, and a missing one only means less trust.
+  const opened = await searchOpening(at, jobId);
   if (opened === undefined) return undefined;
 
   const settled = await findJobLog(at, jobId, "JobSettled", opened.blockNumber);

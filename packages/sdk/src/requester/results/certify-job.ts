@@ -7,6 +7,7 @@ import {
   parseCertificateTitle,
   type ShownPackage,
 } from "../../certificates/certificate.ts";
+import { awaitEvent } from "../../internal/reading/await-event.ts";
 import type { RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
@@ -41,12 +42,16 @@ export async function certifyJob(
   const record = await requireRecord(context, jobId);
   const { bytes } = await fetchResult(context, jobId, { ...(signal && { signal }), needsFinality: true });
 
-  const [opened, settled] = await Promise.all(
-    (["JobOpened", "JobSettled"] as const).map((name) => findJobLog(context, jobId, name, record.createdAtBlock)),
-  );
-  if (opened === undefined || settled === undefined) {
+  const findBlock = async (name: "JobOpened" | "JobSettled", byTime?: number): Promise<number> => {
+    const find = () => findJobLog(context, jobId, name, record.createdAtBlock);
+    const log = await awaitEvent(context.client, find, { byTime, signal });
+    if (log !== undefined) return log.blockNumber;
     throw new RetryableError("NODE_REFUSED", `The RPC endpoint has no events of job ${jobId}. Ask another one.`);
-  }
+  };
+  const blocks = {
+    opened: await findBlock("JobOpened", record.request.expiry),
+    settled: await findBlock("JobSettled"),
+  };
 
   const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {
@@ -58,7 +63,7 @@ export async function certifyJob(
     resultKey: hex(deriveResultKey(hexToBytes(record.packageKey), jobId)),
     result: bytes,
     ...shown,
-    blocks: { opened: opened.blockNumber, settled: settled.blockNumber },
+    blocks,
   };
 }
 

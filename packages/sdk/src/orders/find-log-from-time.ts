@@ -1,0 +1,41 @@
+import type { Address, Hex } from "viem";
+import type { MarketClient } from "../client/market-client.ts";
+import { awaitEvent } from "../internal/reading/await-event.ts";
+import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";
+import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
+import { getBlockHead } from "../internal/reading/head.ts";
+
+/** The event is in one of the few blocks with its timestamp, so a long search means that the endpoint lacks it. */
+const MAX_REQUESTS = 30;
+
+type Search<T> = {
+  readonly contract: Address;
+  readonly topics: readonly (Hex | null)[];
+  /** In Unix seconds. */
+  readonly time: number;
+  /** Returns undefined for a log that isn't the one. */
+  readonly parse: (log: FoundLog) => T | undefined;
+  readonly signal: AbortSignal | undefined;
+};
+
+/**
+ * Finds an event whose time the contract has recorded.
+ *
+ * @throws FatalError `SEARCH_INCOMPLETE`; RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ */
+export function findLogFromTime<T>(client: MarketClient, search: Search<T>): Promise<T | undefined> {
+  const { contract, topics, time, parse, signal } = search;
+
+  const find = async (): Promise<T | undefined> => {
+    const block = await findBlockByTime(client.public, time, BigInt((await getBlockHead(client)).number));
+    if (block === undefined) return undefined;
+
+    const options = { isOldestFirst: true, maxRequests: MAX_REQUESTS, signal };
+    for await (const log of findLogs({ ...client, market: contract }, topics, Number(block), options)) {
+      const found = parse(log);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  };
+  return awaitEvent(client, find, { byTime: time, signal });
+}
