@@ -27,6 +27,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration sdk/changed-jobs": { tier: "core" },
   "integration sdk/draws": { tier: "core" },
   "integration sdk/draw-registry": { tier: "core" },
+  "integration chain/bad-endpoint": { tier: "core" },
   "integration circuits/receipts": { tier: "core", after: ["compile"] },
   "integration cli/verify-receipt": { tier: "core" },
   "integration replicas": { tier: "core" },
