@@ -1,5 +1,6 @@
 import { pauseUnlessAborted } from "@quorate/core";
-import { type ChainProfile, chainOf, getTiming, isLocalChain, withBlockTime } from "./chains.ts";
+import { type ChainProfile, chainOf, getTiming, withBlockTime } from "./chains.ts";
+import { isLocalChain } from "./local-chains.ts";
 import type { BlockSource, ChainWarning } from "./types.ts";
 
 type Sample = { readonly number: number; readonly timestamp: number };

@@ -1,4 +1,5 @@
 import { formatEther } from "viem";
+import { isLocalChain, LOCAL_CHAINS } from "./local-chains.ts";
 
 /** The chain parameters that a client needs. */
 export type ChainProfile = {
@@ -190,19 +191,11 @@ export function formatGasMoney(chainId: number, wei: bigint): string {
   return `${formatEther(wei)} ${(chainOf(chainId) ?? defaults).coin}`;
 }
 
-/** Development chains, which hold no real money. */
-const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
-
 /** The IDs of the chains where money isn't real: local chains and the built-in testnets. */
 export const TEST_CHAINS: readonly number[] = [
   ...LOCAL_CHAINS,
   ...rows.filter((row) => row.isTestnet).map((row) => row.chainId),
 ];
-
-/** Checks whether a chain ID belongs to a local development chain. */
-export function isLocalChain(chainId: number): boolean {
-  return LOCAL_CHAINS.includes(chainId);
-}
 
 /** Checks whether a chain ID belongs to a known public testnet. */
 export function isTestnet(chainId: number): boolean {

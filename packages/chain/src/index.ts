@@ -17,7 +17,6 @@ export {
   formatGasMoney,
   getChainFacts,
   getTiming,
-  isLocalChain,
   isTestnet,
   TEST_CHAINS,
 } from "./chains.ts";
@@ -35,6 +34,7 @@ export type { FollowerOptions, FollowerPace } from "./follower/options.ts";
 export * from "./follower/step.ts";
 export { addGasMargin, estimateGasLimit, type GasRules, getEstimateCeiling, getGasRules } from "./gas-limit.ts";
 export { readDataFeePerGas, readGasPrice } from "./gas-price.ts";
+export { isLocalChain } from "./local-chains.ts";
 export { applyUpdate, memoryStore } from "./memory-store.ts";
 export {
   askNodes,

@@ -1,4 +1,5 @@
-import { isLocalChain, withBlockTime } from "./chains.ts";
+import { withBlockTime } from "./chains.ts";
+import { isLocalChain } from "./local-chains.ts";
 import { getWait, type Wait } from "./waits.ts";
 
 /** How long things usually take on a chain, and how long a client waits for them. */

@@ -1,5 +1,6 @@
 import { isFaster } from "./block-time.ts";
-import { getTiming, isLocalChain } from "./chains.ts";
+import { getTiming } from "./chains.ts";
+import { isLocalChain } from "./local-chains.ts";
 import type { ChainWarning } from "./types.ts";
 
 /**

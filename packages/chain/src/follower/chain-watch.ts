@@ -1,5 +1,6 @@
 import { BlockTimer, findBlockTimeWarning, isFaster } from "../block-time.ts";
-import { chainOf, getTiming, isLocalChain } from "../chains.ts";
+import { chainOf, getTiming } from "../chains.ts";
+import { isLocalChain } from "../local-chains.ts";
 import type { ChainWarning } from "../types.ts";
 import { findWaitWarning } from "../waits.ts";
 import type { FollowerPace, ResolvedFollowerOptions } from "./options.ts";
