@@ -52,7 +52,12 @@ const createEndpoint = (answer: (call: Call) => unknown): PublicClient =>
       { retryCount: 0 },
     ),
   }) as PublicClient;
-const pruned = createEndpoint(({ method }) => (method === "eth_getLogs" ? [] : undefined));
+/** Much later, it has no events anymore. */
+const pruned = createEndpoint(({ method, params }) => {
+  if (method === "eth_getBlockByNumber" && Object(params)[0] === "latest")
+    return { number: "0xffffff", timestamp: "0x1" };
+  return method === "eth_getLogs" ? [] : undefined;
+});
 
 describe("the first sentence", () => {
   test("has no caveat for a ready program with its data and known providers", async () => {

@@ -15,6 +15,7 @@ import {
 } from "viem";
 import { mockJobMarket } from "../mock/index.ts";
 import { hangUp } from "../testing/fake-chain.ts";
+import { skipWaits } from "../testing/skip-waits.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import { parseCertificate } from "./certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "./check-certificate.ts";
@@ -104,7 +105,8 @@ test("a settlement is confirmed only if a second endpoint shows both its state a
   }
 });
 
-test("required providers count only if they had a vote, and gave this result", async () => {
+test("required providers count only if they had a vote, and gave this result", async (t) => {
+  skipWaits(t);
   const places = buildPlaces(5);
   const results = places.map((_, place) => ({ verdict: place === 1 ? Verdict.None : Verdict.Aligned, paid: 0n }));
   const panel = withEvents({
@@ -123,7 +125,8 @@ test("required providers count only if they had a vote, and gave this result", a
   assert.equal((await requireFirstAnd(3, withEvents({ JobSettled: null }))).verdict, "unknown");
 });
 
-test("that an event is missing isn't confirmed by one endpoint of two", async () => {
+test("that an event is missing isn't confirmed by one endpoint of two", async (t) => {
+  skipWaits(t);
   const request = (call: Call) => (call.method === "eth_getLogs" ? hangUp() : market.client.request(call as never));
   for (const name of ["JobOpened", "JobSettled"]) {
     const endpoints = [withEvents({ [name]: null }), { request }].map((each) =>

@@ -97,11 +97,15 @@ async function readPanel(
   const client: MarketClient = { public: reader, chainId, market };
   const signal = AbortSignal.timeout(SEARCH_TIMEOUT_MS);
 
-  const opened = await findJobLogNear(client, jobId, "JobOpened", { hint: blocks.opened, fromBlock: 0, signal });
+  const find = <Name extends "JobOpened" | "JobSettled">(name: Name, hint: number, fromBlock: number) =>
+    findJobLogNear(client, jobId, name, { hint, fromBlock, signal }).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
+
+  const opened = await find("JobOpened", blocks.opened, 0);
   if (opened === undefined) return {};
 
-  const search = { hint: blocks.settled, fromBlock: opened.blockNumber, signal };
-  const settled = await findJobLogNear(client, jobId, "JobSettled", search);
+  const settled = await find("JobSettled", blocks.settled, opened.blockNumber);
   if (settled === undefined) return {};
 
   const { timestamp } = await reader.getBlock({ blockNumber: BigInt(settled.blockNumber) });

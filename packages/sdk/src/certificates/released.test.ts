@@ -41,7 +41,10 @@ function createEndpoint({ resultKey, result, request }: Certificate): PublicClie
       hash: "0x634037d9beebbf1803685de9af01582c3ff25565856df1e6e646408e2c367342",
     },
   };
-  return createPublicClient({ transport: custom({ request: async ({ method }) => answers[method] }) }) as PublicClient;
+  const later = { number: "0xffff", timestamp: "0xffff" };
+  const respond = async ({ method, params }: { method: string; params?: readonly unknown[] }) =>
+    params?.[0] === "latest" ? later : answers[method];
+  return createPublicClient({ transport: custom({ request: respond }) }) as PublicClient;
 }
 
 function check(text: string, again: boolean) {
