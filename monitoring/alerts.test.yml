@@ -35,11 +35,13 @@ tests:
       - { series: 'quorate_domain_records_expired{dataset="payroll",instance="ill"}', values: 2x30 }
       - { series: 'quorate_relay_requests_total{status="404",instance="well"}', values: 0+9x30 }
       - { series: 'quorate_relay_requests_total{status="507",instance="ill"}', values: 0+1x30 }
+      - { series: 'quorate_relay_quota_used_ratio{quota="disk",instance="well"}', values: 0.79x30 }
+      - { series: 'quorate_relay_quota_used_ratio{quota="disk",instance="ill"}', values: 0.8x30 }
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
-          - { labels: '{instance="ill"}', value: 12 }
+          - { labels: '{instance="ill"}', value: 13 }
 
   - name: a leader and its standby raise no alert, even when they swap
     interval: 1m

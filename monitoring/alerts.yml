@@ -123,3 +123,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps turning requests away"
           description: "It's full, busy or broken. Look at its log, its disk and its limits."
+
+      # A relay reports the quotas that all share, and an agent its own at each relay.
+      - alert: QuorateRelayQuotaLow
+        expr: quorate_relay_quota_used_ratio >= 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} finds {{ $labels.quota }} {{ $value | humanizePercentage }} used at the relay {{ $labels.relay }}"
+          description: "At 100%, it takes no new jobs. Its operator can raise that quota in relay/settings.json, or make room on the disk."

@@ -146,7 +146,13 @@ With the query below, a trusted sender's upload counts toward \`trustedLimits\`.
       response: RAW_BLOCK,
     },
     getBlockState: { summary: "Get a block's size and expiry", response: "BlockState" },
-    getInfo: { summary: "Get the relay's markets and limits", response: "RelayInfo" },
+    getInfo: {
+      summary: "Get the relay's markets and limits",
+      query: {
+        sender: { description: "Adds this account's `usage`. Zero stands for a one-time key.", schema: ADDRESS },
+      },
+      response: "RelayInfo",
+    },
     getHealth: { summary: "Check liveness", description: "Succeeds while the process runs.", response: "Health" },
     getReady: {
       summary: "Check readiness",

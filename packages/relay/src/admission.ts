@@ -77,6 +77,8 @@ export function admit(candidate: Candidate, standing: Standing, ledger: Ledger, 
   const ongoing: Priority = isTrusted ? "paid-work" : "other";
   const priority = isNewWork ? "new-work" : ongoing;
 
+  if (isNewWork && quotas.getDiskRoom() <= 0) throw createFullError("disk");
+
   const size = { items: 1, bytes };
   const conditions: Slack[] = [];
   const fits = (key: string, unit: Unit, max: number): boolean => {

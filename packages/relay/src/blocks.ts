@@ -57,10 +57,10 @@ const FILE_OVERHEAD_BYTES = 4_096;
 const UNFINISHED = 0;
 
 /** The counters of all blocks. Trusted uploaders have their own. */
-const SCOPES = { trusted: "trusted-blocks", others: "blocks" } as const;
+export const SCOPES = { trusted: "trusted-blocks", others: "blocks" } as const;
 const TOTALS = Object.values(SCOPES);
 
-const getSourceKey = (source: string): string => `${SCOPES.others}/source/${source}`;
+export const getSourceKey = (source: string): string => `${SCOPES.others}/source/${source}`;
 
 /**
  * Checks the quotas, and adds a block's bytes to the ledger.
@@ -68,6 +68,8 @@ const getSourceKey = (source: string): string => `${SCOPES.others}/source/${sour
  * @throws RetryableError `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
  */
 function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger: Ledger, quotas: Quotas): void {
+  if (!isResult && quotas.getDiskRoom() <= 0) throw createFullError("disk");
+
   const scope = isTrusted ? SCOPES.trusted : SCOPES.others;
   const most = (isTrusted ? quotas.trustedLimits : quotas.limits).blockBytes;
   const ofResult: Priority = isTrusted ? "paid-work" : "other";

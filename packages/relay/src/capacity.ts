@@ -4,7 +4,10 @@ import type { RelayConfig } from "./config.ts";
 import type { Usage } from "./store/quotas.ts";
 
 /** The limits that decide whether something is stored. */
-export type Quotas = Pick<RelayConfig, "limits" | "trustedLimits">;
+export type Quotas = Pick<RelayConfig, "limits" | "trustedLimits"> & {
+  /** The bytes that the disk has left for new work. */
+  getDiskRoom(): number;
+};
 
 /**
  * What a write is for.

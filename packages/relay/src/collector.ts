@@ -11,6 +11,9 @@ const RESERVE_BYTES = 8 * 1024 ** 2;
 /** The maximum fraction of a small disk to reserve. */
 const RESERVE_SHARE = 1 / 16;
 
+/** Below this, or that fraction of a small disk, the relay takes no new work, so that open jobs can finish. */
+const LOW_FREE_BYTES = 256 * 1024 ** 2;
+
 /** Below this, the relay accepts nothing. */
 const MIN_FREE_BYTES = 64 * 1024;
 
@@ -24,6 +27,18 @@ export type Collector = {
   /** Whether the disk is full. */
   isFull(): boolean;
 };
+
+/**
+ * The bytes that a relay's disk has left for new work.
+ *
+ * @param reserve Path of the placeholder file. Undefined if the data isn't on this disk.
+ */
+export function readDiskRoom(reserve: string | undefined): number {
+  if (reserve === undefined) return Number.POSITIVE_INFINITY;
+
+  const { bavail, blocks, bsize } = statfsSync(dirname(reserve));
+  return bavail * bsize - Math.min(LOW_FREE_BYTES, blocks * bsize * RESERVE_SHARE);
+}
 
 /**
  * Opens something that needs disk space, releasing the reserve if the disk is full.

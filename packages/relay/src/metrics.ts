@@ -1,4 +1,5 @@
 import { createMetrics } from "@quorate/service";
+import type { QuotaUsage } from "./usage.ts";
 
 /** A relay's Prometheus metrics. */
 export type RelayMetrics = {
@@ -18,7 +19,7 @@ export type RelayGauges = () => Promise<
 >;
 
 /** Creates a relay's metrics. The gauges are read at each scrape. A missing one keeps its last value. */
-export function createRelayMetrics(gauges: RelayGauges): RelayMetrics {
+export function createRelayMetrics(gauges: RelayGauges, readUsage: () => Promise<QuotaUsage>): RelayMetrics {
   const metrics = createMetrics({ prefix: "quorate_relay_" });
   const requests = metrics.counter("requests_total", "Requests answered", ["route", "status"]);
   const durations = metrics.histogram("request_seconds", "Time to answer", ["route"]);
@@ -26,6 +27,7 @@ export function createRelayMetrics(gauges: RelayGauges): RelayMetrics {
   const blocks = metrics.counter("blocks_total", "Blocks accepted", ["what"]);
   const damaged = metrics.counter("damaged_reads_total", "Reads that found a block lost or damaged");
   const held = metrics.gauge("held", "What the relay holds: counts and bytes", ["what"]);
+  const used = metrics.gauge("quota_used_ratio", "How full a quota is. At 1, new work is refused", ["quota"]);
   return {
     request: (route, status, seconds) => {
       requests.inc({ route, status: String(status) });
@@ -36,7 +38,9 @@ export function createRelayMetrics(gauges: RelayGauges): RelayMetrics {
     damaged: () => damaged.inc(),
     contentType: metrics.contentType,
     text: async () => {
-      for (const [what, value] of Object.entries(await gauges())) held.set({ what }, value);
+      const [totals, usage] = await Promise.all([gauges(), readUsage().catch((): QuotaUsage => ({}))]);
+      for (const [what, value] of Object.entries(totals)) held.set({ what }, value);
+      for (const [quota, ratio] of Object.entries(usage)) used.set({ quota }, ratio);
       return metrics.text();
     },
   };

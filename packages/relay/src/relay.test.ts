@@ -96,6 +96,17 @@ describe("the server", () => {
     assert.equal(preflight.headers.get("access-control-allow-credentials"), null);
   });
 
+  it("isn't ready while it takes no new work, and is again once messages have expired", async () => {
+    const { relay, clock } = await world({ messages: 1 });
+    await post(relay.url, await message());
+    const { code, json } = await call(relay.url, "GET", "/ready");
+    assert.deepEqual([code, /limits\.messages\b/.test(JSON.stringify(json))], ["RELAY_FULL", true]);
+
+    clock.advance(600_000);
+    await relay.collect();
+    assert.equal((await call(relay.url, "GET", "/ready")).status, 200);
+  });
+
   it("ends a HEAD request for a stream at once, and adds no metric label for unsupported methods", async () => {
     const { relay } = await world();
     const topic = `0x${"ab".repeat(32)}`;

@@ -13,7 +13,7 @@ import {
 } from "@quorate/core";
 import { createRateLimiter, createSourceResolver, listenHttp } from "@quorate/service";
 import { openBlocks } from "./blocks.ts";
-import { type Collected, openCollector } from "./collector.ts";
+import { type Collected, openCollector, readDiskRoom } from "./collector.ts";
 import { parseRelayConfig, type RelayConfigInput } from "./config.ts";
 import { createApp } from "./http/app.ts";
 import type { RelayContext } from "./http/context.ts";
@@ -23,6 +23,7 @@ import { openProfiles } from "./profiles.ts";
 import { openStorage, type Storage } from "./storage.ts";
 import { createStreams, type Streams } from "./streams.ts";
 import { createTrust } from "./trust.ts";
+import { readUsage } from "./usage.ts";
 
 /** The version reported to clients. */
 const VERSION = "0.5.0";
@@ -93,7 +94,7 @@ async function listen(
   const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
   const limits = { ...config.limits, strangerShare };
-  const quotas = { limits, trustedLimits: config.trustedLimits };
+  const quotas = { limits, trustedLimits: config.trustedLimits, getDiskRoom: () => readDiskRoom(storage.reserve) };
   const trust = createTrust(db, config.trustedSenders, getMembers);
   const streams = createStreams(limits);
   const [meta] = await db.read(db.query.selectFrom("meta").selectAll());
@@ -112,20 +113,23 @@ async function listen(
   storage.shared?.onTopic((topic) => streams.notify([topic]));
   const profiles = openProfiles(db, limits);
   const blocks = openBlocks(storage, quotas);
-  const metrics = createRelayMetrics(async () => {
-    const held = await Promise.all([messages.totals(), blocks.totals(), profiles.total()]).then(
-      ([ofMessages, ofBlocks, profileCount]) => ({
-        messages: ofMessages.items,
-        messageBytes: ofMessages.bytes,
-        blocks: ofBlocks.items,
-        blockBytes: ofBlocks.bytes,
-        profiles: profileCount,
-      }),
-      // The other metrics matter most during an outage.
-      () => ({}),
-    );
-    return { ...held, streams: streams.size };
-  });
+  const metrics = createRelayMetrics(
+    async () => {
+      const held = await Promise.all([messages.totals(), blocks.totals(), profiles.total()]).then(
+        ([ofMessages, ofBlocks, profileCount]) => ({
+          messages: ofMessages.items,
+          messageBytes: ofMessages.bytes,
+          blocks: ofBlocks.items,
+          blockBytes: ofBlocks.bytes,
+          profiles: profileCount,
+        }),
+        // The other metrics matter most during an outage.
+        () => ({}),
+      );
+      return { ...held, streams: streams.size };
+    },
+    () => readUsage(db, quotas, { isTrusted: false }),
+  );
   const { collect, isFull } = await openCollector(
     storage.reserve,
     async (max) => {
@@ -152,6 +156,8 @@ async function listen(
     getSource: createSourceResolver(secret),
     readBytes: createRateLimiter(limits.readBytesPerMinute),
     trust,
+    readUsage: (writer) => readUsage(db, quotas, writer),
+    isShared: storage.shared !== undefined,
   };
 
   const app = createApp(context, () => {

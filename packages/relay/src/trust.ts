@@ -5,6 +5,8 @@ import type { Database } from "./store/database.ts";
 
 /** A relay's trusted accounts. They can change while it runs. */
 export type Trust = {
+  /** Whether it trusts anybody. */
+  hasAny(): boolean;
   /** Whether an account is listed or admitted. */
   has(account: string): boolean;
   /** Selects those of the lowercase accounts that a trusted provider's profile names. */
@@ -29,6 +31,7 @@ export function createTrust(db: Database, listed: readonly Address[], getMembers
       .where("provider", "in", ["", ...fixed, ...toLowerCase(getMembers())]);
 
   return {
+    hasAny: () => fixed.size + getMembers().length > 0,
     has,
     selectAgents,
     async isTrusted(account) {

@@ -37,6 +37,7 @@ export {
   type ConcurrencyLimiter,
   createConcurrencyLimiter,
   createRateLimiter,
+  getSourceShare,
   hasShare,
   type RateLimiter,
   type SharedQuota,

@@ -92,6 +92,11 @@ export type RelayInfo = {
   readonly markets: readonly { readonly chainId: number; readonly market: Address }[];
   /** Its limits, by the name of their setting. */
   readonly limits: Readonly<Record<string, number>>;
+  /**
+   * How full the quotas of the `sender` in the query are, from 0 to 1, by the name of their setting or `disk`. At 1, new
+   * requests, offers or packages are refused. Relays up to 0.5.0 don't say.
+   */
+  readonly usage?: Readonly<Record<string, number>> | undefined;
 };
 
 /** Schema of {@link RelayInfo}. */
@@ -100,6 +105,7 @@ export const relayInfoSchema: z.ZodType<RelayInfo, unknown> = z.object({
   version: line(32),
   markets: z.array(z.object({ chainId: uint(53), market: address })).max(64),
   limits: z.record(z.string().max(64), z.number()),
+  usage: z.record(z.string().regex(/^[\w.]{1,64}$/), z.number().min(0).max(1)).optional(),
 });
 
 /** How a relay keeps a block. */

@@ -16,8 +16,8 @@ export type ProviderStatus = {
   /** The jobs that it claims as its track record. Readers verify them on chain. */
   readonly references?: readonly JobReference[] | undefined;
   /**
-   * Why it takes no jobs now: `gas`, `bond`, `authorization`, `chain`, `sandbox`, `policy` or `leaving`. Later versions
-   * may add causes.
+   * Why it takes no jobs now: `gas`, `bond`, `authorization`, `chain`, `relays`, `sandbox`, `policy` or `leaving`. Later
+   * versions may add causes.
    */
   readonly notReady?: string | undefined;
   /** The code with which it would now refuse a default job. `STRANGER_…` codes only concern unknown requesters. */

@@ -35,7 +35,7 @@ export const routes = {
   getBlock: { method: "GET", path: "/ipfs/:cid" },
   /** Answer: {@link BlockState}; 404 when the relay has no such block. */
   getBlockState: { method: "GET", path: "/v1/blocks/:cid" },
-  /** Answer: {@link RelayInfo}. */
+  /** Query: `sender`. Answer: {@link RelayInfo}. */
   getInfo: { method: "GET", path: "/v1/info" },
   /** 200 while the process runs. */
   getHealth: { method: "GET", path: "/health" },

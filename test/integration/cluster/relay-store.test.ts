@@ -37,7 +37,7 @@ describe("three message stores on one database", () => {
         const db = await openPostgresDatabase(link, { copyVersion: 0, logger: silentLogger });
         t.after(db.close);
         return openMessages(db, {
-          quotas: { limits, trustedLimits: limits },
+          quotas: { limits, trustedLimits: limits, getDiskRoom: () => Infinity },
           trust: createTrust(db, senders, () => []),
           getEpoch: () => "e",
           onStored() {},

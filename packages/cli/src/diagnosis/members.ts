@@ -7,8 +7,8 @@ import { connectRelays, describeShortage, isVerifierReplaced, limitSignal } from
 import { listMembers, listUrls } from "@quorate/sdk/internal/directory";
 import { download } from "@quorate/sdk/internal/node";
 import { listProviders } from "@quorate/sdk/steps";
-import { type DomainInfo, domainInfoSchema } from "@quorate/wire";
-import { isAddressEqual } from "viem";
+import { type DomainInfo, domainInfoSchema, judgeRelayRoom } from "@quorate/wire";
+import { isAddressEqual, zeroAddress } from "viem";
 import { chooseToken, listNetworkTokens } from "../chain/token.ts";
 import { findProposedFounders } from "../directory/founders.ts";
 import { findDirectory } from "../directory/store.ts";
@@ -32,7 +32,7 @@ const JOB_GAS = 1_000_000n;
 
 export async function checkRelays(context: Context): Promise<readonly Finding[]> {
   const { relays } = context.network().network;
-  const findings = await Promise.all(relays.map((url) => checkRelay(context, url)));
+  const findings = (await Promise.all(relays.map((url) => checkRelay(context, url)))).flat();
   const working = findings.filter(({ status }) => status === "ok").length;
   if (working > 1) return findings;
 
@@ -42,13 +42,14 @@ export async function checkRelays(context: Context): Promise<readonly Finding[]>
   return [...findings, { status: working === 0 ? "failed" : "warning", subject: "relays", text }];
 }
 
-async function checkRelay({ network: select, logger, signal }: Context, url: string): Promise<Finding> {
-  const { network } = select();
+async function checkRelay(context: Context, url: string): Promise<readonly Finding[]> {
+  const { logger, signal } = context;
+  const { network } = context.network();
   const subject = `relay ${url}`;
-  const warn = (text: string): Finding => ({ status: "warning", subject, text });
+  const warn = (text: string): Finding[] => [{ status: "warning", subject, text }];
 
   const relay = connectRelays({ ...network, relays: [url] }, logger);
-  const [state] = await relay.status({ signal });
+  const [state] = await relay.status({ signal, sender: findOwnAddress(context) });
   if (state?.info === undefined)
     return warn("It doesn't answer. Its operator has to check the server and its certificate.");
   if (
@@ -64,7 +65,21 @@ async function checkRelay({ network: select, logger, signal }: Context, url: str
 
   const providers = await listProviders(relay, { signal }).catch(() => undefined);
   if (providers === undefined) return warn("It doesn't list providers. Its operator has to read its log.");
-  return { status: "ok", subject, text: `providers online: ${providers.filter(({ isOnline }) => isOnline).length}` };
+
+  const room = judgeRelayRoom([state]);
+  if (!room.ok) return warn(`For your account, ${room.detail}.`);
+
+  const text = `providers online: ${providers.filter(({ isOnline }) => isOnline).length}`;
+  return [{ status: "ok", subject, text }, ...room.warnings.flatMap((warning) => warn(`${warning}.`))];
+}
+
+/** Without a usable key, which is another finding, it's the address that stands for any stranger. */
+function findOwnAddress(context: Context): Address {
+  try {
+    return context.address();
+  } catch {
+    return zeroAddress;
+  }
 }
 
 export async function checkProviders(context: Context): Promise<readonly Finding[]> {
@@ -87,7 +102,10 @@ export async function checkProviders(context: Context): Promise<readonly Finding
     const listing = listings.find(({ profile }) => isAddressEqual(profile.provider, provider));
     const name = founders.find((founder) => founder.provider === provider)?.name ?? "no founder";
     const subject = `provider ${provider} (${name})`;
-    const found = await attempt(subject, async () => [{ subject, ...(await checkProvider(context, listing)) }]);
+    const found = await attempt(subject, async () => {
+      const [own, quotas] = await Promise.all([checkProvider(context, listing), checkQuotas(context, listing)]);
+      return (quotas.ok ? [own, ...quotas.warnings] : quotas.warnings).map((finding) => ({ subject, ...finding }));
+    });
     const isReady = found[0]?.status === "ok";
     const shortage = isReady && listing?.shortage !== undefined ? judgeShortage(listing.shortage) : undefined;
     findings.push(...found);
@@ -107,6 +125,25 @@ export async function checkProviders(context: Context): Promise<readonly Finding
   const advice = ready > usable ? describeTrust(context, founders.length) : "More have to join, or start their agents.";
   const text = `A default job needs ${PANEL_SIZE} that are ready and that you trust, and you have ${usable}. ${advice}`;
   return [...findings, { status: "failed", subject: "providers", text }];
+}
+
+/** Checks an agent's own quotas. Those that everybody shares are a finding about the relay. */
+async function checkQuotas(
+  context: Context,
+  listing: Listing | undefined,
+): Promise<{ readonly ok: boolean; readonly warnings: readonly Omit<Finding, "subject">[] }> {
+  if (listing === undefined) return { ok: true, warnings: [] };
+
+  const [sender = listing.profile.provider] = listing.profile.body.agents;
+  const states = await getRelayClient(context).status({ signal: context.signal, sender });
+  const own = states.flatMap(({ url, info }) => {
+    const usage = Object.entries(info?.usage ?? {}).filter(([quota]) => quota.endsWith("PerSender"));
+    return info === undefined ? [] : [{ url, info: { ...info, usage: Object.fromEntries(usage) } }];
+  });
+
+  const { ok, detail, warnings } = judgeRelayRoom(own);
+  const texts = ok ? warnings.map((warning) => `Its ${warning}.`) : [`For its agent, ${detail}.`];
+  return { ok, warnings: texts.map((text) => ({ status: "warning", text })) };
 }
 
 function judgeShortage(code: string): { readonly text: string; readonly affectsMembers: boolean } {

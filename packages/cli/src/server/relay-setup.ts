@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { isQuorateError } from "@quorate/core";
 import type { RelayConfig } from "@quorate/relay";
 import type { Command } from "commander";
+import { findDirectory } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -62,7 +63,9 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const file = relaySettingsFile(home);
   safeWriteFile(file, `${JSON.stringify(settings, null, 2)}\n`);
   const { bavail, bsize } = statfsSync(config.dataDir);
-  const [free, max] = [bavail * bsize, config.limits.blockBytes + config.limits.messageBytes];
+  const hasTrusted = config.trustedSenders.length > 0 || findDirectory(context) !== undefined;
+  const { blockBytes, messageBytes } = hasTrusted ? config.trustedLimits : config.limits;
+  const [free, max] = [bavail * bsize, blockBytes + messageBytes];
   const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
   if (free < max)
     output.warn(

@@ -163,6 +163,7 @@ async function lead(
     const caughtUp = new Promise<void>((resolve) => {
       onCaughtUp = resolve;
     });
+    const mailbox = createMailbox(settings, readLatest, inner);
     const domain = createDomain({
       config,
       identity: { chainId, market, provider },
@@ -171,7 +172,7 @@ async function lead(
       reader,
       outbox: createDomainOutbox(config, state.db, clients, account, { clock, logger }),
       prover,
-      mailbox: createMailbox(settings, readLatest, inner),
+      mailbox,
       sources,
       clock,
       logger,
@@ -237,6 +238,7 @@ async function lead(
             info: HEALTH_INFO,
             ready: {
               ...readyChecks(config, domain, reader, account, clock, createFundGauges(metrics, account.address)),
+              ...(mailbox && { relays: mailbox.check }),
               profile: createChainCheck(metrics, () => domain.status()),
             },
           });

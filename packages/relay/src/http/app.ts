@@ -1,7 +1,10 @@
 import { createRateLimiter, limitCalls, measure } from "@quorate/service";
 import { relayError, routes } from "@quorate/wire";
-import express, { type Express, type RequestHandler, type Response } from "express";
+import express, { type Express, type Request, type RequestHandler, type Response } from "express";
 import helmet from "helmet";
+import { isAddress, zeroAddress } from "viem";
+import { createFullError } from "../capacity.ts";
+import type { QuotaUsage } from "../usage.ts";
 import { mountBlocks } from "./blocks.ts";
 import type { RelayContext } from "./context.ts";
 import { errorHandler, methodNotAllowed, notFound, sendError } from "./errors.ts";
@@ -33,11 +36,12 @@ export function createApp(context: RelayContext, getProblem: () => "closing" | "
     .all(methodNotAllowed("GET"));
   app
     .route(routes.getReady.path)
-    .get((_req, res) => {
+    .get(async (_req, res) => {
       const problem = getProblem();
       if (problem === "closing") throw relayError("RELAY_BUSY", "The relay is shutting down.");
       if (problem === "away") throw relayError("RELAY_BUSY", "The relay can't reach its storage.");
       if (problem === "full") throw relayError("RELAY_FULL", "The relay's disk is full. Use other relays.");
+      await assertRoom(context);
       res.set("Cache-Control", "no-store").json({ ok: true });
     })
     .all(methodNotAllowed("GET"));
@@ -50,10 +54,12 @@ export function createApp(context: RelayContext, getProblem: () => "closing" | "
     .all(methodNotAllowed("GET"));
   app
     .route(routes.getInfo.path)
-    .get((_req, res) => {
+    .get(async (req, res) => {
       const { name, limits } = context.config;
       const markets = context.markets.map(({ chainId, market }) => ({ chainId, market: market.toLowerCase() }));
-      res.set("Cache-Control", "no-store").json({ name, version: context.version, markets, limits });
+      // The rest is of use during an outage too.
+      const usage = await readOwnUsage(req, context).catch(() => undefined);
+      res.set("Cache-Control", "no-store").json({ name, version: context.version, markets, limits, usage });
     })
     .all(methodNotAllowed("GET"));
   mountMessages(app, context);
@@ -63,6 +69,26 @@ export function createApp(context: RelayContext, getProblem: () => "closing" | "
   app.use(notFound);
   app.use(errorHandler(context.logger));
   return app;
+}
+
+/** @throws RetryableError `RELAY_FULL` if nobody can start a job. */
+async function assertRoom({ isShared, trust, readUsage }: RelayContext): Promise<void> {
+  // A load balancer would drop every process at once, and with them the votes and results that still fit.
+  if (isShared) return;
+
+  const usage = await readUsage({ isTrusted: trust.hasAny() });
+  const usedUp = Object.keys(usage).find((name) => usage[name] === 1);
+  if (usedUp !== undefined) throw createFullError(usedUp);
+}
+
+/** Reads the quotas of the caller's address, and of the account that it names. Undefined unless it asks for them. */
+async function readOwnUsage(req: Request, context: RelayContext): Promise<QuotaUsage | undefined> {
+  const { sender } = req.query;
+  if (typeof sender !== "string" || !isAddress(sender, { strict: false })) return undefined;
+
+  const isTrusted = await context.trust.isTrusted(sender);
+  const named = sender === zeroAddress ? undefined : sender.toLowerCase();
+  return await context.readUsage({ isTrusted, sender: named, source: context.getSource(req) });
 }
 
 /** Allows any origin, since nothing here relies on cookies or the caller's identity. */

@@ -8,6 +8,7 @@ import type { RelayMetrics } from "../metrics.ts";
 import type { ProfileStore } from "../profiles.ts";
 import type { Streams } from "../streams.ts";
 import type { Trust } from "../trust.ts";
+import type { QuotaUsage, Writer } from "../usage.ts";
 
 /** State shared by a relay's routes. */
 export type RelayContext = {
@@ -25,6 +26,9 @@ export type RelayContext = {
   /** Bytes that each source may still read. */
   readonly readBytes: RateLimiter;
   readonly trust: Trust;
+  readUsage(writer: Writer): Promise<QuotaUsage>;
+  /** Whether other processes use the same data. */
+  readonly isShared: boolean;
   /** In configuration order. */
   readonly markets: readonly MarketDomain[];
 };

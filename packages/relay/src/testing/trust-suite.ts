@@ -51,6 +51,12 @@ async function fillBlocks(world: World, uploader?: PutBlockOptions["uploader"]):
   return stored;
 }
 
+/** The quotas that a relay reports as used up for a sender. */
+async function listUsedUp({ relay, clock }: World, { address }: PrivateKeyAccount): Promise<string[]> {
+  const [state] = await createRelayClient({ urls: [relay.url], domain: testDomain, clock }).status({ sender: address });
+  return Object.entries(state?.info?.usage ?? {}).flatMap(([quota, ratio]) => (ratio === 1 ? [quota] : []));
+}
+
 async function nameAgent({ relay }: World, provider: PrivateKeyAccount, { address }: PrivateKeyAccount): Promise<void> {
   const body = { name: "Quorum Labs", agents: [address], engines: [], endpoints: [] };
   const profile = await signProfile({ body, createdAt: nowS, expiry: nowS + 900 }, provider, testDomain);
@@ -113,6 +119,8 @@ export function testTrust(start: Worlds["world"]): void {
       await nameAgent(world, key(33), stranger);
 
       assert.deepEqual(await fill(world, member, "offer"), [19, "RELAY_FULL limits.messages"]);
+      assert.deepEqual(await listUsedUp(world, member), ["limits.messages"]);
+      assert.equal(await metric(world.relay.url, 'quota_used_ratio{quota="limits.messages"}'), 1);
       assert.equal((await fill(world, stranger, "offer"))[0], 0);
       assert.equal((await fill(world, stranger))[0], 1);
       assert.equal((await fill(world, member))[0], 1);
@@ -121,6 +129,8 @@ export function testTrust(start: Worlds["world"]): void {
     it("refuses a sender's offers before its votes", async () => {
       const world = await start({ messagesPerSender: 10 });
       assert.equal((await fill(world, stranger, "offer"))[0], 9);
+      assert.deepEqual(await listUsedUp(world, stranger), ["limits.messagesPerSender"]);
+      assert.deepEqual(await listUsedUp(world, member), []);
       assert.equal((await fill(world, stranger))[0], 1);
     });
 
@@ -129,6 +139,7 @@ export function testTrust(start: Worlds["world"]): void {
       await nameAgent(world, member, agent);
 
       assert.equal(await fillBlocks(world, { signer: member, purpose: "package" }), 18);
+      assert.deepEqual(await listUsedUp(world, member), ["limits.blockBytes"]);
       assert.equal(await fillBlocks(world), 0);
       assert.equal(await fillBlocks(world, { signer: stranger, purpose: "result" }), 1);
       assert.equal(await fillBlocks(world, { signer: agent, purpose: "result" }), 1);

@@ -14,10 +14,15 @@ export type SharedQuota = {
  * @param own The amount held by this source.
  * @param size The amount requested.
  */
-export function hasShare({ most: max, mostOfSource }: SharedQuota, taken: number, own: number, size = 1): boolean {
-  if (taken + size > max) return false;
+export function hasShare(quota: SharedQuota, taken: number, own: number, size = 1): boolean {
+  if (taken + size > quota.most) return false;
+  return own === 0 || own + size <= getSourceShare(quota, taken, own);
+}
+
+/** The most that a source may hold by {@link hasShare}, once it holds anything. */
+export function getSourceShare({ most: max, mostOfSource }: SharedQuota, taken: number, own: number): number {
   const leftByOthers = Math.min(1, (max - taken + own) / max);
-  return own === 0 || own + size <= mostOfSource * leftByOthers ** 2;
+  return mostOfSource * leftByOthers ** 2;
 }
 
 /** A pool of slots that callers hold temporarily. */

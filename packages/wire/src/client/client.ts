@@ -193,10 +193,10 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         return (await newestRecords([records], domain))[0];
       }),
 
-    status: ({ signal }: CallOptions = {}) =>
+    status: ({ signal, sender } = {}) =>
       withSignal(signal, async (inner) => {
         const readInfo = async (url: string) => {
-          const target = routeUrl(url, routes.getInfo);
+          const target = routeUrl(url, routes.getInfo, {}, { sender });
           const headers = { accept: "application/json" };
           const exchange = { url: target, method: "GET" as const, headers, signal: inner, timeoutMs, maxBytes: 65_536 };
           const info = relayInfoSchema.safeParse(parseJson(await exchangeBytes(fetch_, exchange), target));

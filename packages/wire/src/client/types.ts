@@ -165,5 +165,10 @@ export type RelayClient = {
    */
   getProfile(provider: Address, options?: CallOptions): Promise<ProfileRecord | undefined>;
   /** Checks every relay's status. A failing relay doesn't make it throw. */
-  status(options?: CallOptions): Promise<readonly RelayState[]>;
+  status(
+    options?: CallOptions & {
+      /** Also asks how full this account's quotas are. The zero address stands for a one-time key. */
+      readonly sender?: Address | undefined;
+    },
+  ): Promise<readonly RelayState[]>;
 };

@@ -122,7 +122,7 @@ test("isn't ready, and says why, without final blocks, after a clock change, or 
   }
 });
 
-test("isn't ready while no relay responds or the relays reject its clock", async () => {
+test("isn't ready while no relay responds or has room, or the relays reject its clock", async () => {
   const stop = new AbortController();
   const relays: { states?: RelayState[]; behindS?: number } = {};
   const failed = async (): Promise<unknown> => {
@@ -131,7 +131,9 @@ test("isn't ready while no relay responds or the relays reject its clock", async
     return Object.entries(checks).flatMap(([name, { ok, detail }]) => (ok ? [] : [[name, detail]]));
   };
   relays.states = [silent, silent];
-  assert.deepEqual(await failed(), [["relays", "no relay answers, so no jobs can come"]]);
+  assert.deepEqual(await failed(), [["relays", "no relay answers, so no work can come"]]);
+  relays.states = [silent, { ...answering, info: { ...answering.info, usage: { disk: 1 } } } as RelayState];
+  assert.match(String(await failed()), /^relays,new work is refused: disk is 100% used at the relay b.test/);
   relays.states = [silent, answering];
   assert.deepEqual(await failed(), []);
   relays.behindS = 1_200;

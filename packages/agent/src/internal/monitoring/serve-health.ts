@@ -8,7 +8,7 @@ import {
   type FundGauges,
   startHealthServer,
 } from "@quorate/service";
-import type { RelayClient } from "@quorate/wire";
+import { judgeRelayRoom, type RelayClient } from "@quorate/wire";
 import type { Agent } from "../agent.ts";
 import type { ReadConfig } from "../config/read-config.ts";
 import { getRequiredGasBalance, LEAVING } from "../offers/judge-request.ts";
@@ -24,6 +24,9 @@ export const HEALTH_INFO: Readonly<Record<string, string>> = { name: "quorate-ag
 
 /** The agent isn't ready after this long without a new block. When idle, it polls about every 10 minutes. */
 const STALE_MS = 900_000;
+
+/** The most quotas of one relay that become metrics. */
+const MAX_QUOTAS = 16;
 
 /**
  * Serves an agent's status page, health, readiness and metrics until aborted, which also works during startup.
@@ -55,7 +58,7 @@ export async function serveHealth(
   // Their responses also reveal clock skew.
   let asked: ReturnType<RelayClient["status"]> | undefined;
   const askRelays = (): ReturnType<RelayClient["status"]> => {
-    asked ??= relays.status({ signal }).finally(() => {
+    asked ??= relays.status({ signal, sender: account }).finally(() => {
       asked = undefined;
     });
     return asked;
@@ -68,6 +71,7 @@ export async function serveHealth(
     () => clock.now(),
   );
   const funds = createFundGauges(metrics, account);
+  const quotas = metrics.gauge("relay_quota_used_ratio", "How full its quotas at relays are", ["relay", "quota"]);
 
   const server = await startHealth({
     ...health,
@@ -109,9 +113,15 @@ export async function serveHealth(
       profile: createChainCheck(metrics, () => agent.status()),
       relays: async () => {
         const states = await askRelays();
-        const answers = states.filter(({ info }) => info !== undefined).length;
-        if (answers === 0) return { ok: false, detail: "no relay answers, so no jobs can come" };
-        return { ok: true, detail: `${answers} of ${states.length} relays answer` };
+
+        // A relay chooses these names.
+        quotas.reset();
+        for (const { url, info } of states)
+          for (const [quota, ratio] of Object.entries(info?.usage ?? {}).slice(0, MAX_QUOTAS))
+            quotas.set({ relay: new URL(url).host, quota }, ratio);
+
+        const { warnings, ...room } = judgeRelayRoom(states);
+        return warnings.length === 0 ? room : { ...room, warnings };
       },
       clock: async () => {
         await askRelays();

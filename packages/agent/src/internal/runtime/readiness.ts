@@ -1,12 +1,13 @@
 import type { Address } from "@quorate/core";
+import { judgeRelayRoom, type RelayClient } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { type ChainReader, readFullGasPrice } from "./chain-reader.ts";
 
-/** What the chain says about an agent's means. */
+/** What the chain and the relays say about an agent's means. */
 export type Readiness = {
   /** What it lacks for any job at all. */
-  readonly lacks?: "gas" | "bond" | "authorization" | undefined;
+  readonly lacks?: "gas" | "bond" | "authorization" | "relays" | undefined;
   /** The shortest commit window that its authorizations allow, in seconds. */
   readonly minCommitWindow: number;
 };
@@ -32,6 +33,19 @@ export async function readReadiness(reader: ChainReader, accounts: Accounts, now
   const minCommitWindow = Math.min(...authorized.map((token) => token.minCommitWindow));
   if (balance < getRequiredGasBalance(policy, 1, 0, price)) return { lacks: "gas", minCommitWindow };
   return authorized.some(({ hasDeposit }) => hasDeposit) ? { minCommitWindow } : { lacks: "bond", minCommitWindow };
+}
+
+/** Adds whether the relays refuse the agent's offers. They still take its status, so requesters can be told. */
+export async function addRelayRoom(
+  readiness: Readiness,
+  relays: Pick<RelayClient, "status">,
+  account: Address,
+): Promise<Readiness> {
+  if (readiness.lacks !== undefined) return readiness;
+
+  const answering = (await relays.status({ sender: account })).filter(({ info }) => info !== undefined);
+  const isRefused = answering.length > 0 && !judgeRelayRoom(answering).ok;
+  return isRefused ? { ...readiness, lacks: "relays" } : readiness;
 }
 
 async function readToken(

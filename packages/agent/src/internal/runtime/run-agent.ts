@@ -33,7 +33,7 @@ import { watchGas } from "./gas-watch.ts";
 import { startLocalSandbox } from "./local-sandbox.ts";
 import { publishPresence } from "./presence.ts";
 import { PublicStatus } from "./public-status.ts";
-import { readReadiness } from "./readiness.ts";
+import { addRelayRoom, readReadiness } from "./readiness.ts";
 import { createWorkersPort } from "./workers.ts";
 
 /** How long a health check waits for the other relays, once one has answered. */
@@ -225,7 +225,10 @@ async function lead(
       policy,
       provider: config.provider,
       getAgentStatus: () => agent.status(),
-      readReadiness: (now) => readReadiness(reader, { ...config, account: account.address }, now),
+      readReadiness: async (now) => {
+        const readiness = await readReadiness(reader, { ...config, account: account.address }, now);
+        return await addRelayRoom(readiness, relays, account.address);
+      },
       listReferences: () => findOwnRecord(db, config).references,
       isLeaving: () => isLeaving(config.dataDir),
       hasSandbox: () => local.problem() === undefined,

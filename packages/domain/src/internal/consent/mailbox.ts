@@ -1,5 +1,7 @@
 import { fetchInvitation, type Invitation, type Reply, sendReply } from "@quorate/sdk/internal/checks";
-import { createRelayClient } from "@quorate/wire";
+import type { CheckResult } from "@quorate/service";
+import { createRelayClient, judgeRelayRoom } from "@quorate/wire";
+import { zeroAddress } from "viem";
 import type { DomainConfig } from "../config.ts";
 import type { Agreement } from "../storage/replies.ts";
 
@@ -21,7 +23,7 @@ export function createMailbox(
   { chainId, relays }: DomainConfig,
   readLatest: () => DomainConfig,
   signal: AbortSignal,
-): Mailbox | undefined {
+): (Mailbox & { check(): Promise<CheckResult> }) | undefined {
   if (relays === undefined) return undefined;
 
   let { urls } = relays;
@@ -40,5 +42,14 @@ export function createMailbox(
     listRelays: () => readUrls().map((url) => new URL(url).origin),
     fetch: (secret) => fetchInvitation(client, secret),
     send: (invitation, reply) => sendReply(client, invitation, reply),
+    async check() {
+      // Replies are signed by one-time keys, and need no blocks.
+      const states = await client.status({ sender: zeroAddress });
+      const forMessages = states.map(({ info, ...state }) => {
+        const usage = Object.entries(info?.usage ?? {}).filter(([quota]) => !/block|requests/.test(quota));
+        return { ...state, info: info && { ...info, usage: Object.fromEntries(usage) } };
+      });
+      return judgeRelayRoom(forMessages);
+    },
   };
 }

@@ -5,6 +5,7 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
   ["bond", "has no deposit for bonds"],
   ["authorization", "has to authorize its agent again"],
   ["chain", "can't follow the chain"],
+  ["relays", "has used up its quota at the relays"],
   ["sandbox", "can't run programs"],
   ["policy", "knows no other provider to work with"],
   ["leaving", "is leaving the market"],
