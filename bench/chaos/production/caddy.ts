@@ -5,6 +5,7 @@ import { shellWord } from "@quorate/core";
 import { freePorts } from "@quorate/testkit";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
 import type { User } from "../../../test/e2e/support/user.ts";
+import { waitForPort } from "./wait-for-port.ts";
 
 /** A public URL, and the ports behind it. */
 export type Site = { readonly url: string; readonly ports: readonly number[] };
@@ -35,5 +36,6 @@ export async function startCaddy(user: User, sites: readonly Site[], authority: 
 
   const caddy = user.open(`${shellWord(getCondaProgram("caddy"))} run`, { cwd, env: { XDG_DATA_HOME: cwd } });
   await caddy.waitFor(/certificate obtained.*certificate obtained/s);
+  await Promise.all(sites.map(({ url }) => waitForPort(Number(new URL(url).port))));
   appendFileSync(authority, readFileSync(join(cwd, "caddy/pki/authorities/local/root.crt")));
 }

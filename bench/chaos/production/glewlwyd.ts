@@ -7,6 +7,7 @@ import { DatabaseSync } from "node:sqlite";
 import type { Page } from "playwright-core";
 import type { User } from "../../../test/e2e/support/user.ts";
 import type { Site } from "./caddy.ts";
+import { waitForPort } from "./wait-for-port.ts";
 
 export type Login = { readonly issuer: string; readonly clientSecret: string };
 
@@ -24,6 +25,7 @@ export async function startGlewlwyd(
   const cwd = join(user.folder, "glewlwyd");
   await install(user, cwd, site);
   await user.open("glewlwyd --config-file glewlwyd.conf", { cwd }).waitFor(/Glewlwyd started/);
+  await Promise.all(site.ports.map(waitForPort));
 
   let cookie = "";
   async function post(path: string, body: object): Promise<void> {

@@ -1,4 +1,5 @@
 // Two replicas of examples/lender, set up as its README says, and their applicants.
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import type { Running } from "../../../test/e2e/support/user.ts";
 import { logIn } from "./glewlwyd.ts";
 import { connectLogin, joinAndFund, type Market } from "./market.ts";
 import { PEOPLE, type Person, QUESTION } from "./payroll.ts";
+import { waitForPort } from "./wait-for-port.ts";
 
 export type Lender = { readonly key: Hex; readonly replicas: readonly Running[] };
 
@@ -49,6 +51,7 @@ export async function startLender(market: Market, key: Hex): Promise<Lender> {
     user.open("npm start", { cwd, env: { ...env, PORT: `${port}`, QUORATE_HOME: join(cwd, `state-${port}`) } }),
   );
   await Promise.all(replicas.map((replica) => replica.waitFor(/ is at https/)));
+  await Promise.all(sites.lender.ports.map(waitForPort));
   return { key, replicas };
 }
 
