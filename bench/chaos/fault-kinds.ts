@@ -40,7 +40,7 @@ export const faults: readonly Fault[] = [
   }),
   onLinks("doubled-requests", "every second request arrives twice", everywhere, { do: "duplicate", chance: 0.5 }),
   onLinks("lagging-nodes", "half of the nodes' answers are 4 s old", nodes, ({ blockMs }) => ({
-    ...behind(Math.ceil((4 * SECOND) / blockMs)),
+    ...behind((newest) => newest - Math.ceil((4 * SECOND) / blockMs)),
     chance: 0.5,
   })),
   onLinks("node-away", "an agent reaches no node", ({ victim }) => victim.links.chain, { do: "drop" }),
@@ -247,13 +247,13 @@ export function disturb(links: readonly FaultProxy[], disturbance: FaultRule): (
   };
 }
 
-/** An RPC endpoint that lags behind the head. */
-function behind(blocks: number): FaultAction {
+/** An RPC endpoint that lags, with a head that follows from the chain's. */
+export function behind(getHead: (newest: number) => number): FaultAction {
   return {
     do: "answer",
     async answer(request, ask) {
       const newest = Number((await ask({ id: 0, method: "eth_blockNumber", params: [] })).result);
-      const head = Math.max(0, newest - blocks);
+      const head = Math.max(0, getHead(newest));
       const tag = `0x${head.toString(16)}`;
       const reply = (result: unknown) => ({ jsonrpc: "2.0", id: request.id, result });
       const { method } = request;

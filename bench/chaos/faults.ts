@@ -10,8 +10,9 @@ import { isQuorateError, QuorateError } from "@quorate/core";
 import { seededRandom } from "@quorate/testkit";
 import { reconcileMarket } from "../../packages/devnet/src/reconcile.ts";
 import { type Fault, faults } from "./fault-kinds.ts";
-import { type CountedWork, LIMITS, measuredFaults } from "./measured-faults.ts";
+import type { Requester } from "./requesters.ts";
 import { type Organization, type Site, startSite } from "./site.ts";
+import { type CountedWork, LIMITS, soloFaults } from "./solo-faults.ts";
 import { countPayments, type JobOutcome, type JobTerms, type RunningJob, runCheck, startJob } from "./work.ts";
 
 /**
@@ -31,7 +32,7 @@ export type Plan = {
   readonly seeds: readonly number[];
   /** Fault names. Defaults to all. */
   readonly only: readonly string[] | undefined;
-  /** Jobs per seed, besides those of the measured faults. Defaults to enough to cover every fault. */
+  /** Jobs per seed, besides those of the solo faults. Defaults to enough to cover every fault. */
   readonly jobs: number | undefined;
   /** A chain to imitate, with its presets. Test people only exist on a local one, so there are no checks then. */
   readonly profile: ChainProfile | undefined;
@@ -56,7 +57,7 @@ const countViolations = (tally: Tally): number =>
 
 /** Runs one market per seed and reports the outcome. */
 export async function runFaultTrials(plan: Plan): Promise<{ readonly chaos: object; readonly hasHeld: boolean }> {
-  const unknown = plan.only?.find((name) => ![...faults, ...measuredFaults].some((fault) => fault.name === name));
+  const unknown = plan.only?.find((name) => ![...faults, ...soloFaults].some((fault) => fault.name === name));
   if (unknown !== undefined)
     throw new QuorateError("CHAOS_FAULT", `There is no fault "${unknown}": --list shows them.`);
 
@@ -94,7 +95,7 @@ export async function runFaultTrials(plan: Plan): Promise<{ readonly chaos: obje
 async function runSeed(seed: number, run: Run): Promise<void> {
   const { tally, say, only, profile } = run;
   const chosen = faults.filter(({ name }) => only?.includes(name) ?? true);
-  const measured = measuredFaults.filter(({ name }) => only?.includes(name) ?? run.jobs === undefined);
+  const solo = soloFaults.filter(({ name }) => only?.includes(name) ?? run.jobs === undefined);
   const jobs = chosen.length === 0 ? 0 : (run.jobs ?? Math.max(kinds.length, chosen.length));
 
   const options = Object.entries({ seed, jobs: run.jobs, only, chain: profile?.name });
@@ -123,11 +124,16 @@ async function runSeed(seed: number, run: Run): Promise<void> {
       await runRound(site, deck.splice(0, 2), kinds.slice(0, jobs - done), random, run);
     }
 
-    for (const { name, title, measure } of measured) {
+    const allowedExtra = { jobs: 0, checks: 0 };
+    for (const { name, title, secondPanels = 0, measure } of solo) {
       tally.faults.add(name);
       say(`  ${name}: ${title}`);
       const work: CountedWork = {
-        runJob: (terms = {}) => countJob(launchJob(site, terms, random, run), run),
+        async runJob(terms = {}, requester) {
+          const outcome = await countJob(launchJob(site, terms, random, run, requester), run);
+          allowedExtra.jobs += Math.min(secondPanels, outcome?.secondPanels ?? 0);
+          return outcome;
+        },
         runCheck: () => countCheck(site, run),
       };
       // Of several seeds, the worst counts.
@@ -137,7 +143,7 @@ async function runSeed(seed: number, run: Run): Promise<void> {
 
     const paid = await countPayments(site);
     for (const kind of ["jobs", "checks"] as const)
-      tally.paidTwice += Math.max(0, paid[kind] - (tally[kind] - before[kind]));
+      tally.paidTwice += Math.max(0, paid[kind] - allowedExtra[kind] - (tally[kind] - before[kind]));
 
     const unaccounted = await reconcileMarket(client, deployment);
     if (unaccounted !== 0n)
@@ -183,11 +189,16 @@ async function runRound(
   for (const each of site.organizations) if (!each.process().alive()) await each.restart();
 }
 
-function launchJob(site: Site, terms: Partial<JobTerms>, random: () => number, { say }: Run): RunningJob {
+function launchJob(
+  site: Site,
+  terms: Partial<JobTerms>,
+  random: () => number,
+  { say }: Run,
+  requester?: Requester,
+): RunningJob {
   const steps = 1_000 + Math.floor(random() * 10_000);
-  return startJob(site, { maxPrice: "1", ...terms }, steps, (text) =>
-    say(`    a job's call is repeated after ${text}`),
-  );
+  const onRetry = (text: string): void => say(`    a job's call is repeated after ${text}`);
+  return startJob(site, { maxPrice: "1", ...terms }, steps, onRetry, requester);
 }
 
 async function countJob({ ending }: RunningJob, { tally, say }: Run): Promise<JobOutcome | undefined> {

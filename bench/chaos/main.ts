@@ -80,8 +80,8 @@ const load = SCENARIOS.get(scenario) ?? refuse(`There is no scenario "${scenario
 
 if (scenario === "faults" && options.list) {
   const { faults } = await import("./fault-kinds.ts");
-  const { measuredFaults } = await import("./measured-faults.ts");
-  for (const { name, title } of [...faults, ...measuredFaults]) console.log(`${name.padEnd(22)}${title}`);
+  const { soloFaults } = await import("./solo-faults.ts");
+  for (const { name, title } of [...faults, ...soloFaults]) console.log(`${name.padEnd(22)}${title}`);
 } else {
   const { run } = await load();
   await run({

@@ -35,8 +35,8 @@ export type Site = {
   readonly organizations: readonly Organization[];
   /** The first organization's. */
   readonly downlink: Downlink;
-  /** Pays for jobs and checks. */
-  readonly requester: Party & { readonly connection: Connection };
+  /** Pays for jobs and checks. `network` is what its links change in the network file. */
+  readonly requester: Party & { readonly connection: Connection; readonly network: object };
   /** Checks certificates and receipts. */
   readonly checker: Party;
   readonly dataProvider: (Party & DataProvider) | undefined;
@@ -162,7 +162,7 @@ export async function startSite(options: {
         order: (order) => provider.process().send(order),
       })),
       downlink,
-      requester: { links, connection },
+      requester: { links, connection, network },
       checker: { links: await linksTo("checker", market.rpc, []) },
       dataProvider,
       blockMs,

@@ -1,11 +1,10 @@
 // The jobs and income checks of a chaos run. They go through the connection, and are judged by what the chain shows.
 import assert from "node:assert/strict";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { type Hex, JobStatus, nameOf, pause, RetryableError, Verdict } from "@quorate/core";
+import { type Hex, type JobFacts, JobStatus, nameOf, pause, RetryableError, Verdict } from "@quorate/core";
 import { checkReceipt } from "@quorate/receipt-check";
 import { getJob } from "@quorate/sdk/actions";
 import { checkCertificate } from "@quorate/sdk/certificates";
-import type { RunEvent } from "@quorate/sdk/jobs";
 import type { JobRequest } from "@quorate/sdk/node";
 import { testPeople } from "@quorate/sdk/testing";
 import { until } from "@quorate/testkit";
@@ -13,6 +12,7 @@ import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { repeatIfRetryable } from "../lib/connect.ts";
 import { computeExpected, sumProgram } from "../lib/job.ts";
 import { type Phase, phases } from "./fault-kinds.ts";
+import { type Requester, runConnected } from "./requesters.ts";
 import { getUrls, type Site } from "./site.ts";
 
 /** A request without its program. */
@@ -23,8 +23,9 @@ export type JobOutcome = {
   readonly isAccepted: boolean;
   /** An accepted result that is not what the program computes. */
   readonly isWrong: boolean;
-  /** Bonds lost for lateness or a conviction, although everyone was honest. */
+  /** Bonds lost for lateness or a conviction, although no provider lied against the majority. */
   readonly bondsLost: number;
+  readonly secondPanels: number;
   /** Until `runJob` returned. */
   readonly seconds: number;
   /** For the log. */
@@ -37,6 +38,7 @@ export type RunningJob = {
   readonly ending: Promise<JobOutcome>;
 };
 
+type Settlement = Pick<JobOutcome, "isAccepted" | "bondsLost" | "summary">;
 type OnRetry = (text: string) => void;
 
 /** Maximum duration of a job or a check, including a job's windows. */
@@ -49,22 +51,29 @@ const SEATS = 3;
  *
  * @param count - Number of steps that the program computes.
  */
-export function startJob(site: Site, terms: JobTerms, count: number, onRetry: OnRetry): RunningJob {
+export function startJob(
+  site: Site,
+  terms: JobTerms,
+  count: number,
+  onRetry: OnRetry,
+  requester: Requester = runConnected,
+): RunningJob {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const files = { ...sumProgram.files, ...terms.files };
-  // A second panel would hide that the first one failed.
-  const request = { ...sumProgram, ...terms, files, args: [`${count}`], id: crypto.randomUUID(), secondPanel: false };
+  const request = { ...sumProgram, ...terms, files, args: [`${count}`] };
 
-  let jobId: Hex | undefined;
-  const onEvent = (event: RunEvent): void => {
-    if ("jobId" in event) jobId = event.jobId;
+  /** In the order in which they were requested. */
+  const jobIds = new Set<Hex>();
+  let secondPanels = 0;
+  const onEvent = (event: { readonly type: string; readonly jobId: Hex }): void => {
+    jobIds.add(event.jobId);
+    if (event.type === "secondPanel") secondPanels = 1;
   };
 
   async function run(): Promise<JobOutcome> {
     const begun = performance.now();
-    const call = () => site.requester.connection.runJob(request, { signal, onEvent });
-    const output = await repeatIfRetryable(call, signal, onRetry).catch(async (error: unknown) => {
-      const settlement = await readSettlement(site, jobId);
+    const output = await requester(site, request, { signal, onEvent, onRetry }).catch(async (error: unknown) => {
+      const settlement = await readSettlements(site, jobIds);
       if (settlement?.isAccepted !== false) throw error;
     });
     const seconds = (performance.now() - begun) / 1_000;
@@ -72,8 +81,9 @@ export function startJob(site: Site, terms: JobTerms, count: number, onRetry: On
     if (output) await repeatIfRetryable(() => verifyJob(site, output.jobId, signal), signal, onRetry);
 
     // A reorg may have taken the settlement back for a moment.
-    const settlement = await until(() => readSettlement(site, jobId), { what: "the settlement", everyMs: 1_000 });
-    return { ...settlement, seconds, isWrong: !!output && output.text.trim() !== computeExpected(count) };
+    const settlement = await until(() => readSettlements(site, jobIds), { what: "the settlement", everyMs: 1_000 });
+    const isWrong = !!output && output.text !== `${computeExpected(count)}\n`;
+    return { ...settlement, seconds, secondPanels, isWrong };
   }
 
   let isOver = false;
@@ -83,6 +93,7 @@ export function startJob(site: Site, terms: JobTerms, count: number, onRetry: On
     }),
     async reaches(phase) {
       for (; !isOver; await pause(POLL_MS)) {
+        const jobId = [...jobIds].at(-1);
         const reached = jobId && (await readPhase(site, jobId).catch(() => undefined));
         if (reached !== undefined && phases.indexOf(reached) >= phases.indexOf(phase)) return;
       }
@@ -98,10 +109,21 @@ async function readPhase({ market }: Site, jobId: Hex): Promise<Phase> {
   return committed.toString(2).replaceAll("0", "").length < SEATS ? "committing" : "revealing";
 }
 
-async function readSettlement({ market }: Site, jobId: Hex | undefined) {
+/** Judges all panels that a call paid for, so that a second one can't hide that the first had no result. */
+async function readSettlements({ market }: Site, jobIds: ReadonlySet<Hex>): Promise<Settlement | undefined> {
   const jobs = await observeJobs(market.client, market.deployment.market, market.deployment.fromBlock);
-  const facts = jobs.find((job) => job.facts.jobId === jobId)?.facts;
-  if (facts?.settled === undefined) return undefined;
+  const panels = jobs.filter(({ facts }) => jobIds.has(facts.jobId)).map(({ facts }) => judgePanel(market, facts));
+  if (panels.length === 0 || !panels.every((panel) => panel !== undefined)) return undefined;
+
+  return {
+    isAccepted: panels.every(({ isAccepted }) => isAccepted),
+    bondsLost: panels.reduce((sum, { bondsLost }) => sum + bondsLost, 0),
+    summary: panels.map(({ summary }) => summary).join(", and then "),
+  };
+}
+
+function judgePanel(market: Site["market"], facts: JobFacts): Settlement | undefined {
+  if (facts.settled === undefined) return undefined;
 
   const verdicts = facts.settled.results.map(({ verdict }) => verdict);
   const lost = verdicts.filter(

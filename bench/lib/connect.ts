@@ -13,7 +13,10 @@ const RETRY_MS = 2_000;
  *
  * @param changes Replaces members of the network file.
  */
-export async function connectToMarket({ folder, requester }: LocalMarket, changes: object = {}): Promise<Connection> {
+export async function connectToMarket(
+  { folder, requester }: Pick<LocalMarket, "folder"> & { readonly requester: { readonly home: string } },
+  changes: object = {},
+): Promise<Connection> {
   const { home } = requester;
   const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
   const wallet = await loadKeystore(join(home, "keys", "requester.json"), passphrase);

@@ -16,7 +16,7 @@ export type RpcAnswer = Readonly<Record<string, unknown>>;
  * - `lose-reply`: forwards it, but drops the response.
  * - `duplicate`: forwards it twice, and returns the second response.
  * - `delay`: responds late.
- * - `refuse`: returns a JSON-RPC error or HTTP status without forwarding it.
+ * - `refuse`: returns a JSON-RPC error, an HTTP status or both without forwarding it.
  * - `rewrite`: changes the result.
  * - `answer`: builds the response from other upstream requests.
  */
@@ -94,8 +94,8 @@ export async function startFaultProxy(options: {
     return (await response.json()) as RpcAnswer;
   }
 
-  /** Returns the response, `"cut"` to close the connection, or an HTTP error status. */
-  async function answer(request: RpcRequest): Promise<RpcAnswer | "cut" | "hang" | number> {
+  /** Returns the response, `"cut"` to close the connection, or an HTTP error status without a response. */
+  async function answer(request: RpcRequest, outgoing: ServerResponse): Promise<RpcAnswer | "cut" | "hang" | number> {
     const fault = await strike(request);
     switch (fault?.do) {
       case undefined:
@@ -112,7 +112,8 @@ export async function startFaultProxy(options: {
         await ask(request);
         return await ask(request);
       case "refuse":
-        if (fault.httpStatus !== undefined) return fault.httpStatus;
+        if (fault.httpStatus !== undefined && fault.code === undefined) return fault.httpStatus;
+        outgoing.statusCode = fault.httpStatus ?? outgoing.statusCode;
         return {
           jsonrpc: "2.0",
           id: request.id,
@@ -163,11 +164,11 @@ export async function startFaultProxy(options: {
       method,
       params: params ?? [],
     }));
-    const answers = await Promise.all(requests.map(answer));
+    const answers = await Promise.all(requests.map((request) => answer(request, outgoing)));
     if (answers.includes("hang")) return;
     if (answers.includes("cut")) return void outgoing.destroy();
     const status = answers.find((each) => typeof each === "number");
-    outgoing.writeHead(status ?? 200, { "content-type": "application/json" });
+    outgoing.writeHead(status ?? outgoing.statusCode, { "content-type": "application/json" });
     outgoing.end(status === undefined ? JSON.stringify(Array.isArray(body) ? answers : answers[0]) : "{}");
   }
 
