@@ -14,12 +14,13 @@ import {
   viemBlockSource,
 } from "@quorate/chain";
 import { pause } from "@quorate/core";
-import { createChainClient, findLogs } from "@quorate/sdk/internal";
+import { createChainClient } from "@quorate/sdk/internal";
 import { createOutbox } from "@quorate/service";
 import { seededRandom, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, type PublicClient } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { createChainReader as createDomainReader } from "../../../packages/domain/src/internal/chain/chain-reader.ts";
+import { findLog } from "../../../packages/sdk/src/internal/reading/find-log.ts";
 import { sendCall } from "../../../packages/sdk/src/internal/sending/send-call.ts";
 import { askEndpoints, readHeader } from "../../../packages/sdk/src/origins/endpoints.ts";
 import { CHAIN_ID, COUNTER, type Endpoints, FAULTS, REVERTER, simulate } from "./simulated-endpoints.ts";
@@ -45,7 +46,7 @@ const pay = (urls: readonly string[]) => sendCall(connect(urls), { to: COUNTER, 
 const USES: Record<string, [use: (endpoints: Endpoints) => Promise<unknown>, expected: unknown, maxMs?: number]> = {
   "a read": [({ urls }) => getCount(connect(urls).public), 1n],
   "a revert": [({ urls }) => connect(urls).public.call({ to: REVERTER.address }).catch(revertData), REVERTER.data],
-  "a search": [async ({ urls }) => (await Array.fromAsync(findLogs(connect(urls), [], 0))).length, 1],
+  "a search": [async ({ urls }) => (await findLog(connect(urls), [], 0))?.data, "0x"],
   "a quorum read": [({ urls }) => quorumRead(connect(urls).public, getCount), { value: 1n, sure: true }],
   "a receipt's check": [
     ({ urls }) => quorumRead(createPublicClient({ transport: lightRpcTransport(urls) }), getCount),
