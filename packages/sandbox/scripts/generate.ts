@@ -9,9 +9,11 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { isDeepStrictEqual } from "node:util";
 import { deflateSync, inflateSync } from "node:zlib";
 import { type BuildOptions, buildSync } from "esbuild";
 import { instrumentModule } from "../src/internal/wasm/instrument.ts";
+import { readSnapshot } from "../src/node/read-snapshot.ts";
 import { patchInspect } from "./patch-inspect.ts";
 import { readLicense } from "./read-license.ts";
 
@@ -237,9 +239,19 @@ if (option === "--help") {
     process.stderr.write(`src/generated/${file} is not current: run scripts/generate.ts.\n`);
     process.exitCode = 1;
   }
+
+  const { takeSnapshot } = await import("./take-snapshot.ts");
+  if (!isDeepStrictEqual(await readSnapshot(), await takeSnapshot())) {
+    process.stderr.write("src/generated/prelude-snapshot.ts is not current: run scripts/generate.ts.\n");
+    process.exitCode = 1;
+  }
 } else if (option === undefined) {
   for (const [file, build] of Object.entries(scripts)) writeFileSync(new URL(file, folder), build());
   for (const [file, isEarlier] of modules) writeModule(file, currentModule(isEarlier));
+
+  // It's made from the files above, so it can't be imported before they're written.
+  const { takeSnapshot, writeSnapshot } = await import("./take-snapshot.ts");
+  writeSnapshot(new URL("prelude-snapshot.ts", folder), await takeSnapshot());
 } else {
   process.stderr.write(HELP);
   process.exitCode = 2;

@@ -15,6 +15,8 @@ export type EngineInput = {
   readonly onOpen?: ((name: string) => void) | undefined;
   /** Lets a long program start over with optimized code. */
   readonly optimizer?: Optimizer | undefined;
+  /** Saves a JavaScript program from compiling its prelude. */
+  readonly snapshot?: PreludeSnapshot | undefined;
 };
 
 /** Control over V8, for a host that has its process to itself. */
@@ -90,3 +92,13 @@ export function hostFailure(error: unknown, usage: EngineUsage): EngineResult {
   if (/call stack|too much recursion/.test(why)) return { ...report, detail: STACK_OVERFLOW, isStackOverflow: true };
   return { ...report, detail: `The host could not go on with the run: ${why}.` };
 }
+
+/** The JavaScript interpreter's memory after it has compiled a prelude. */
+export type PreludeSnapshot = {
+  readonly source: string;
+  /** The address of the compiled function. */
+  readonly build: number;
+  /** Where each block belongs. */
+  readonly addresses: readonly number[];
+  readonly blocks: Uint8Array;
+};

@@ -1,4 +1,3 @@
-import { readvSync } from "node:fs";
 import type { MeteredProgram } from "../internal/engine.ts";
 import { bodyStart, type MeteredHeader, PREFIX_BYTES } from "../internal/frames.ts";
 
@@ -40,7 +39,9 @@ function fill(descriptor: number, buffers: readonly Uint8Array[], start: number)
   for (let first = 0; first < buffers.length; first += MAX_BUFFERS) {
     const some = buffers.slice(first, first + MAX_BUFFERS);
     const length = some.reduce((sum, buffer) => sum + buffer.length, 0);
-    if (readvSync(descriptor, some, at) !== length) throw new Error("the cached program is truncated");
+    // Importing it would slow down each start of the child.
+    const read = process.getBuiltinModule("node:fs").readvSync(descriptor, some, at);
+    if (read !== length) throw new Error("the cached program is truncated");
     at += length;
   }
 }

@@ -2,7 +2,6 @@
  * The entry point of the process that runs one program. It reads the package from stdin, writes the result to stdout
  * and exits. It loads everything before reporting ready, because the parent then revokes its ability to open files.
  */
-import { readSync, writeSync } from "node:fs";
 import type { MeteredProgram } from "../internal/engine.ts";
 import { engines, isEarlier } from "../internal/engines.ts";
 import { decodeInput, encodeMetered, encodeResult, frameLength, PREFIX_BYTES, READY } from "../internal/frames.ts";
@@ -10,7 +9,11 @@ import { loadEngine, runEngine } from "../internal/run-engine.ts";
 import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
 import { readCached } from "./cached-program.ts";
 import { optimizer } from "./optimizer.ts";
+import { readSnapshot } from "./read-snapshot.ts";
 import { rehearse } from "./rehearse.ts";
+
+// Importing it would also load its streams and promises.
+const { readSync, writeSync } = process.getBuiltinModule("node:fs");
 
 /** Triggers lazy initialization: the hashing threads, and the code that the interpreter loads on its first run. */
 async function warmUp(name: string | undefined, version = ""): Promise<void> {
@@ -69,6 +72,7 @@ function readInput(): Uint8Array {
 
 const [, , name, version, ...notes] = process.argv;
 await warmUp(name, version);
+const snapshot = name === "quickjs" ? await readSnapshot() : undefined;
 const kept = notes.includes("kept") ? await loadCached() : undefined;
 // Nobody is waiting for a prestarted process. A precompiled program needs no instrumentation.
 if (notes.includes("ahead") && name === "wasi-p1" && kept === undefined) await rehearse();
@@ -79,6 +83,7 @@ const result = await runEngine({
   // If preparation fails, the run reports why.
   metered: metered === undefined ? undefined : { ...(kept ?? readCached()), sha256: metered },
   optimizer,
+  snapshot,
   onMetered: keeps ? (program) => encodeMetered(extractMemoryImage(program)).forEach(writeAll) : undefined,
 });
 encodeResult(result).forEach(writeAll);

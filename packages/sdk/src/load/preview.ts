@@ -13,6 +13,8 @@ const THREAD_START_MS = 5_000;
  */
 const THREAD_CODE_MIB = 32;
 
+let hasBubblewrap = false;
+
 /**
  * Runs a package in an isolated process, as providers do. Use this for untrusted programs.
  *
@@ -25,7 +27,10 @@ export async function previewIsolated(
   signal: AbortSignal,
   isolated: typeof runIsolated = runIsolated,
 ): Promise<RunResult> {
-  const [isolation = "process"] = await availableIsolations();
+  // The check starts processes, so it isn't repeated once it has passed.
+  if (!hasBubblewrap && (await availableIsolations()).includes("bubblewrap")) hasBubblewrap = true;
+
+  const isolation = hasBubblewrap ? "bubblewrap" : "process";
   const folder = cacheFolder();
   const keep = folder === undefined ? {} : { keep: folder };
   return await isolated(pkg, { isolation, ...keep, signal });

@@ -18,6 +18,7 @@ import { ConsoleLog } from "./console-log.ts";
 import type { HashProvider } from "./hash-algorithms.ts";
 import { loadHashProvider } from "./hash-provider.ts";
 import { HostFunction } from "./host-function.ts";
+import { loadPrelude } from "./load-prelude.ts";
 import { splitMemoryLimit } from "./memory-limit.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
 import { OpenHashes } from "./open-hashes.ts";
@@ -167,12 +168,9 @@ class Run {
   }
 
   #run(source: string): Ending {
-    const { quickjs, rejections, fuel } = this.#interpreter;
+    const { rejections, fuel } = this.#interpreter;
     const { engine } = this.#input.manifest;
     const hasPlatform = !isBare(engine);
-    const runtime = quickjs.newRuntime({ maxStackSizeBytes: splitMemoryLimit(this.#input.manifest).stackBytes });
-    const context = runtime.newContext();
-    if (isLikeNode(engine)) this.#seed(context);
     const host = new HostFunction(this.#interpreter, this.#input, {
       output: this.#output,
       diagnostics: this.#diagnostics,
@@ -181,11 +179,14 @@ class Run {
       hashes: this.#hashes,
     });
     this.#written = () => host.written();
-    runtime.setModuleLoader(() => "");
     this.#interpreter.serve(host);
-    const build = context.unwrapResult(
-      context.evalCode(preludeOf(engine, host.facts.files), "prelude.js", { type: "global", strict: true }),
-    );
+
+    const { stackBytes } = splitMemoryLimit(this.#input.manifest);
+    const prelude = preludeOf(engine, host.facts.files);
+    const { context, build } = loadPrelude(this.#interpreter, prelude, stackBytes, this.#input.snapshot);
+    const { runtime } = context;
+    if (isLikeNode(engine)) this.#seed(context);
+
     const call = context.newFunction("host", () => undefined);
     const facts = context.newString(JSON.stringify(host.facts));
     const parts = context.unwrapResult(context.callFunction(build, context.undefined, call, facts));
