@@ -5,7 +5,7 @@ import { type AgentState, getJobFacts, type JobState } from "../journal/state.ts
 import type { AgentStore } from "../journal/store.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
-import { getRedeliveryPollMs } from "./redelivery-poll.ts";
+import { getRedeliveryPollMs, pickJobsToPoll } from "./redelivery-poll.ts";
 
 /** Delay between checks of two archived jobs. */
 const ARCHIVE_POLL_DELAY_MS = 200;
@@ -31,7 +31,10 @@ export class RedeliveryWatcher {
   readonly #host: RedeliveryHost;
   /** How far each job's topic has been read, by relay. */
   readonly #cursors = new Map<Hex, Map<string, Cursor>>();
+  /** Archived jobs with a notice that hasn't been followed up. */
   readonly #noticed = new Set<Hex>();
+  /** Jobs in memory that have had a notice. */
+  readonly #asked = new Set<Hex>();
   readonly #newNotice = new Pulse();
 
   constructor(ports: AgentPorts, store: AgentStore, host: RedeliveryHost) {
@@ -40,31 +43,39 @@ export class RedeliveryWatcher {
     this.#host = host;
   }
 
-  /**
-   * Polls settled jobs for redelivery requests. These are rare, so jobs are polled in turn, and older ones less often.
-   */
+  /** Polls the settled jobs in memory for redelivery requests. */
   async watchSettled(relays: RelayClient, signal: AbortSignal): Promise<void> {
-    let polledAt: ReadonlyMap<Hex, number> = new Map();
+    const polledAt = new Map<Hex, number>();
+
     while (!signal.aborted) {
-      const polled = new Map<Hex, number>();
-      for (const job of this.#host.getState().jobs.values()) {
-        const facts = getJobFacts(job);
-        if (signal.aborted || facts?.settled === undefined || job.deliveredAt === undefined) continue;
-        const before = polledAt.get(job.jobId);
-        const ageS = this.#host.estimateChainTime() - facts.settled.settledAt;
-        const isDue = before === undefined || performance.now() >= before + getRedeliveryPollMs(ageS);
-        polled.set(job.jobId, isDue ? performance.now() : before);
-        if (!isDue) continue;
+      const { jobs } = this.#host.getState();
+      for (const known of [polledAt, this.#asked])
+        for (const jobId of known.keys()) if (!jobs.has(jobId)) known.delete(jobId);
+
+      const now = this.#host.estimateChainTime();
+      const delivered = [...jobs.values()].flatMap((job) => {
+        const settledAt = getJobFacts(job)?.settled?.settledAt;
+        if (settledAt === undefined || job.deliveredAt === undefined) return [];
+
+        const ageS = now - settledAt;
+        const sinceMs = performance.now() - (polledAt.get(job.jobId) ?? Number.NEGATIVE_INFINITY);
+        return { job, ageS, sinceMs, hasNotice: this.#asked.has(job.jobId) };
+      });
+
+      for (const { job } of pickJobsToPoll(delivered)) {
+        if (signal.aborted) return;
+        polledAt.set(job.jobId, performance.now());
         for (const message of await this.#fetchRequests(job, relays, signal)) this.#host.dispatch(message);
       }
-      polledAt = polled;
       await pause(getRedeliveryPollMs(0), signal).catch(() => {});
     }
   }
 
-  /** Has an archived job checked soon. */
+  /** Has a job checked soon. */
   notice(jobId: Hex): void {
+    if (this.#host.getState().jobs.has(jobId)) this.#asked.add(jobId);
     if (!this.#store.isArchived(jobId)) return;
+
     this.#noticed.add(jobId);
     this.#newNotice.fire();
   }
