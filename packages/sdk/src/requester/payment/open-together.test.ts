@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { RetryableError } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
 import { failWith, revertWith, signPayment } from "../../testing/fake-chain.ts";
@@ -95,4 +96,22 @@ test("jobs that get ready during a group's payment wait for their own turn with 
   await Promise.all(BOTH.map((job) => pay(queue, job)));
   await later;
   assert.deepEqual(readsByTurn, [false, false]);
+});
+
+test("a job that gets ready during a payment shares a transaction with one that begins before that ends", async () => {
+  const { context, chain } = await setUpUnpaidJobs();
+  const queue = new PaymentQueue(context);
+  const [payment, offers] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const paying = queue.runExclusive(() => payment.promise, undefined);
+
+  const first = pay(queue, JOB);
+  await setImmediate();
+  const second = queue.pay(() => offers.promise.then(() => ({ ...OTHER_JOB, transactionCount: 0 })), undefined);
+  payment.resolve();
+  await paying;
+  await setImmediate();
+  offers.resolve();
+
+  await Promise.all([first, second]);
+  assert.deepEqual(chain.listCalls(), ["multicall"]);
 });

@@ -45,7 +45,13 @@ export class PaymentQueue {
 
   /** Pays for the job that `prepare` returns. Other jobs wait a little for it. */
   async pay(prepare: () => Promise<ReadyJob>, signal: AbortSignal | undefined): Promise<OpenedJob> {
-    const entry = await this.#batcher.add(async () => ({ ...(await prepare()), signal }));
+    const entry = await this.#batcher.add(async () => {
+      const job = await prepare();
+      // The payment that is under way makes room for more requests. Their jobs should share this one's transaction.
+      await this.#mutex.run(async () => {}, signal);
+      return { ...job, signal };
+    });
+
     try {
       return await this.runExclusive(() => this.#open(entry), signal);
     } finally {
