@@ -1,7 +1,7 @@
 // Measures a command with all of its processes. Bubblewrap hides the sandbox from `time`, so this samples /proc.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
 
 const SAMPLE_MS = 50;
@@ -22,20 +22,32 @@ export async function measureCommand(
 ): Promise<Usage & { readonly output: Buffer }> {
   const [command = "", ...args] = argv;
   const child = spawn(command, args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
+  const stop = watchProcess(child.pid as number);
+
+  const ending = Promise.all([buffer(child.stdout), buffer(child.stderr), once(child, "close")]);
+  const [output, messages, [code]] = await ending.finally(stop);
+  if (code !== 0) throw new Error(`${argv.join(" ")} failed:\n${messages}`);
+
+  return { ...stop(), output };
+}
+
+/** Measures a process and its descendants from now on. Returns a function that ends the measurement. */
+export function watchProcess(pid: number): () => Usage {
+  const before = sum(sampleTree(pid).map(({ ticks }) => ticks));
   const ticks = new Map<number, number>();
   let peakPages = 0;
 
   const timer = setInterval(() => {
-    const samples = sampleTree(child.pid as number);
+    const samples = sampleTree(pid);
     for (const sample of samples) ticks.set(sample.pid, sample.ticks);
     peakPages = Math.max(peakPages, sum(samples.map(({ pages }) => pages)));
   }, SAMPLE_MS);
-  const ending = Promise.all([buffer(child.stdout), buffer(child.stderr), once(child, "close")]);
-  const [output, messages, [code]] = await ending.finally(() => clearInterval(timer));
-  if (code !== 0) throw new Error(`${argv.join(" ")} failed:\n${messages}`);
 
-  const cpuS = Number((sum([...ticks.values()]) * TICK_S).toFixed(1));
-  return { cpuS, peakMB: Math.round((peakPages * PAGE_BYTES) / 1e6), output };
+  return () => {
+    clearInterval(timer);
+    const cpuS = Number(((sum([...ticks.values()]) - before) * TICK_S).toFixed(1));
+    return { cpuS, peakMB: Math.round((peakPages * PAGE_BYTES) / 1e6) };
+  };
 }
 
 type Sample = { readonly pid: number; readonly ticks: number; readonly pages: number };
@@ -46,12 +58,11 @@ function sampleTree(pid: number): readonly Sample[] {
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     const own = { pid, ticks: Number(fields[11]) + Number(fields[12]), pages: Number(fields[21]) };
 
-    const children = readdirSync(`/proc/${pid}/task`).flatMap(
-      (task) => readFileSync(`/proc/${pid}/task/${task}/children`, "utf8").match(/\d+/g) ?? [],
-    );
+    // Only main threads start processes here, and reading every thread's list would slow down what is measured.
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
     return [own, ...children.flatMap((child) => sampleTree(Number(child)))];
   } catch {
-    // The process or one of its threads has just ended.
+    // The process has just ended.
     return [];
   }
 }

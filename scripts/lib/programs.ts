@@ -47,6 +47,7 @@ const programs = {
   ...commandLine,
   // Programs that benchmarks measure in their installed form.
   sandbox: "packages/sandbox/src/node/index.ts",
+  sdk: "packages/sdk/src/node.ts",
   ...Object.fromEntries(victims.map((name) => [name, `test/integration/${name}.ts`])),
   "domain/kill-child": "packages/domain/src/testing/kill-child.ts",
 };
@@ -144,4 +145,11 @@ export async function bundledSandbox(): Promise<typeof import("@quorate/sandbox/
   return (await import(
     pathToFileURL(join(await currentPrograms(), "sandbox.js")).href
   )) as typeof import("@quorate/sandbox/node");
+}
+
+/** Loads the SDK from the bundle, so that its local runs start as fast as in an installation. */
+export async function bundledSdk(): Promise<typeof import("@quorate/sdk/node")> {
+  return (await import(
+    pathToFileURL(join(await currentPrograms(), "sdk.js")).href
+  )) as typeof import("@quorate/sdk/node");
 }

@@ -49,7 +49,7 @@ export function listRecordedBlocks(db: DatabaseSync): readonly string[] {
 }
 
 /** Shards blocks over 1,024 folders by two characters near the end of the CID, as IPFS stores do. */
-function getBlockPath(dir: string, cid: string): string {
+export function getBlockPath(dir: string, cid: string): string {
   return join(dir, cid.slice(-3, -1), cid);
 }
 
