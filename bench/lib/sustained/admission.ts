@@ -8,6 +8,7 @@ import { parseEnvelope } from "@quorate/wire";
 import { bytesToHex, type Hex } from "viem";
 import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
 import { openBlocks } from "../../../packages/relay/src/blocks.ts";
+import { readDiskRoom } from "../../../packages/relay/src/collector.ts";
 import { openMessages } from "../../../packages/relay/src/messages.ts";
 import { createSqliteDatabase } from "../../../packages/relay/src/store/sqlite.ts";
 import { createTrust } from "../../../packages/relay/src/trust.ts";
@@ -31,7 +32,8 @@ export function openAdmission(
   const settings = readRelaySettings(relayHome, undefined);
   const config = parseRelayConfig({ ...settings, markets: [domain], dataDir: join(relayHome, "relay") });
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
-  const quotas = { limits: { ...config.limits, strangerShare }, trustedLimits: config.trustedLimits };
+  const getDiskRoom = (): number => readDiskRoom(join(config.dataDir, "reserve"));
+  const quotas = { limits: { ...config.limits, strangerShare }, trustedLimits: config.trustedLimits, getDiskRoom };
 
   const db = createSqliteDatabase(file);
   const trust = createTrust(db, config.trustedSenders, () => members);
