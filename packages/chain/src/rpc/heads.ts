@@ -99,10 +99,11 @@ function findConfirmedHead(others: readonly Promise<number | undefined>[], head:
   });
 }
 
-/** Undefined if the endpoint fails, which its health records. */
+/** Undefined if the endpoint fails, which its health records. It gives up early, so that a finished script can exit. */
 async function readHead(endpoint: Endpoint, signal: AbortSignal): Promise<number | undefined> {
   try {
-    const head = Number(await endpoint.send({ method: "eth_blockNumber" }, signal));
+    const ask = (inner: AbortSignal): Promise<unknown> => endpoint.send({ method: "eth_blockNumber" }, inner);
+    const head = Number(await withTimeout(CHECK_EVERY_MS.healthy, signal, ask));
     getRecord(endpoint).head = head;
     return head;
   } catch {
