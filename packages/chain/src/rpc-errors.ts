@@ -46,13 +46,13 @@ export function errorText(error: unknown): string {
       if (typeof value === "string") parts.push(value);
     }
   }
-  // What the other endpoints answered says nothing about this error.
-  return parts.join("\n").replace(ENDPOINT_ANSWERS, "");
+  return parts.join("\n").replace(CONTEXT_LINES, "");
 }
 
 /** Starts the line of an error's message that says what each endpoint answered. */
 export const ENDPOINT_ANSWERS_LABEL = "RPC endpoints: ";
-const ENDPOINT_ANSWERS = new RegExp(`^${ENDPOINT_ANSWERS_LABEL}.*$`, "gm");
+/** Neither the URL nor what the other endpoints answered says anything about an error. */
+const CONTEXT_LINES = new RegExp(`^(URL: |${ENDPOINT_ANSWERS_LABEL}).*$`, "gm");
 
 /** What each endpoint answered, as a sentence. Undefined unless the call failed at several. */
 export function findEndpointAnswers(error: unknown): string | undefined {

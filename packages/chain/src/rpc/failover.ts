@@ -1,6 +1,14 @@
 import { getBackoffMs, type Logger, pause, ServerHealth } from "@quorate/core";
 import { type Endpoint, isBroadcast, type MayWait, type RpcCall } from "./endpoint.ts";
-import { type Failure, isRefusal, isThrottled, isTransient, isWorthRetrying, pickError } from "./failures.ts";
+import {
+  type Failure,
+  isNodeError,
+  isRefusal,
+  isThrottled,
+  isTransient,
+  isWorthRetrying,
+  pickError,
+} from "./failures.ts";
 import { awaitFirstCheck, checkHeads, isBehind } from "./heads.ts";
 import { isResult } from "./results.ts";
 
@@ -19,6 +27,9 @@ type Round = { readonly value: unknown } | { readonly failures: readonly Failure
 const BACKOFF_MS = { first: 75, max: 2_000 } as const;
 /** No retry starts later than this, so a call waits for two timeouts at most. */
 const RETRY_WINDOW_MS = 20_000;
+
+/** Replaces the answer of an endpoint that is to be asked again after the others. */
+const BEHIND = Symbol();
 
 /** For an endpoint that would only give a second opinion. */
 export const mayWaitBriefly: MayWait = (lockoutMs) => lockoutMs <= 15_000;
@@ -40,7 +51,7 @@ export async function sendWithFailover(
       attempt <= retries && performance.now() <= deadline && isWorthRetrying(failures);
     if (!mayRetry(round.failures)) round = await waitOutLimits(round.failures, call, options);
     if ("value" in round) return round.value;
-    if (!mayRetry(round.failures)) throw pickError(call, round.failures);
+    if (!mayRetry(round.failures)) throw pickError(round.failures);
 
     const endpoint = round.failures.find(isTransient)?.endpoint.name;
     logger.info("rpc.retry", { endpoint, method: call.method, attempt });
@@ -79,7 +90,8 @@ async function askInTurn(endpoints: readonly Endpoint[], call: RpcCall, options:
       if (isAnswered(call, outcome)) return outcome;
 
       open.delete(outcome.endpoint);
-      failures.push(outcome);
+      if (outcome.error === BEHIND) queue.push(outcome.endpoint);
+      else failures.push(outcome);
       // A hung endpoint's second opinion isn't worth another wait.
       if (isRefusal(outcome)) queue = queue.filter(({ health }) => !(health.isSilent && health.isLate));
     }
@@ -101,11 +113,11 @@ function compareEndpoints(a: Endpoint, b: Endpoint): number {
 /** Drops the answer of an endpoint that turns out to be behind. One that was known to be is the last resort. */
 async function askUnlessBehind(endpoint: Endpoint, call: RpcCall, signal: AbortSignal): Promise<Outcome> {
   const mayBeStale = !isBehind(endpoint) && call.method !== "eth_chainId" && !isBroadcast(call);
-  const outcome = await settle(endpoint, endpoint.send(call, signal));
+  const outcome = await settle(endpoint, call, signal);
   if (!mayBeStale || ("error" in outcome && !isResult(call, outcome.error))) return outcome;
 
   await awaitFirstCheck(endpoint);
-  return isBehind(endpoint) ? { endpoint, error: new Error("It's behind the other endpoints.") } : outcome;
+  return isBehind(endpoint) ? { endpoint, call, error: BEHIND } : outcome;
 }
 
 /** Asks all endpoints, and doesn't wait for the others once one has answered. */
@@ -115,7 +127,7 @@ async function askAtOnce(
   signal: AbortSignal,
   getPatience: (endpoint: Endpoint) => MayWait,
 ): Promise<Round> {
-  const open = new Map(endpoints.map((each) => [each, settle(each, each.send(call, signal, getPatience(each)))]));
+  const open = new Map(endpoints.map((each) => [each, settle(each, call, signal, getPatience(each))]));
   const failures: Failure[] = [];
 
   while (open.size > 0) {
@@ -139,7 +151,7 @@ async function waitOutLimits(failures: readonly Failure[], call: RpcCall, option
   const done = new AbortController();
   const signal = AbortSignal.any([options.signal, done.signal]);
   const getPatience = (endpoint: Endpoint): MayWait =>
-    others.some(isRefusal) ? mayWaitBriefly : (lockoutMs) => options.mayWait(endpoint, lockoutMs);
+    others.some(isNodeError) ? mayWaitBriefly : (lockoutMs) => options.mayWait(endpoint, lockoutMs);
 
   try {
     const waiting = askAtOnce(throttled, call, signal, getPatience);
@@ -162,10 +174,10 @@ function isAnswered(call: RpcCall, outcome: Outcome): outcome is Exclude<Outcome
   return false;
 }
 
-function settle(endpoint: Endpoint, sending: Promise<unknown>): Promise<Outcome> {
-  return sending.then(
+function settle(endpoint: Endpoint, call: RpcCall, signal: AbortSignal, mayWait?: MayWait): Promise<Outcome> {
+  return endpoint.send(call, signal, mayWait).then(
     (value) => ({ endpoint, value }),
-    (error: unknown) => ({ endpoint, error }),
+    (error: unknown) => ({ endpoint, call, error }),
   );
 }
 

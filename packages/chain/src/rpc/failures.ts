@@ -12,7 +12,7 @@ import {
 import { type Endpoint, isBroadcast, type RpcCall } from "./endpoint.ts";
 
 /** An endpoint's error. */
-export type Failure = { readonly endpoint: Endpoint; readonly error: unknown };
+export type Failure = { readonly endpoint: Endpoint; readonly call: RpcCall; readonly error: unknown };
 
 const INTERNAL_ERROR = -32_603;
 /** Unknown error, internal error, and three for an exceeded limit. */
@@ -28,14 +28,23 @@ export function isThrottled({ endpoint, error }: Failure): boolean {
 
 /** Whether the same call may succeed in a moment. */
 export function isTransient(failure: Failure): boolean {
-  const { error } = failure;
+  const { endpoint, call, error } = failure;
   const isSkipped = [...listCauses(error)].some(({ name }) => name === "SilentServerError");
   if (isSkipped || isThrottled(failure)) return false;
 
   const code = findRpcCode(error);
   const status = findHttpStatus(error);
   if (status !== undefined) return status === 408 || status === 429 || status >= 500;
-  return code === undefined || (TRANSIENT_CODES.includes(code) && revertData(error) === undefined);
+  if (code === undefined) return true;
+
+  const isTooWide = call.method === "eth_getLogs" && endpoint.findLimit?.(error) === "range";
+  return TRANSIENT_CODES.includes(code) && !isTooWide && revertData(error) === undefined;
+}
+
+/** Whether an error comes from a node that got the call, and not from a gateway or a quota in front of it. */
+export function isNodeError(failure: Failure): boolean {
+  const { error } = failure;
+  return isRefusal(failure) || (isTransient(failure) && findRpcCode(error) !== undefined && !findHttpStatus(error));
 }
 
 /** Whether an endpoint objects to the call itself, such as to a range of blocks. */
@@ -56,11 +65,11 @@ export function isWorthRetrying(failures: readonly Failure[]): boolean {
 }
 
 /** Returns the error that says most about the call, with a line on what each endpoint answered. */
-export function pickError(call: RpcCall, failures: readonly Failure[]): unknown {
+export function pickError(failures: readonly Failure[]): unknown {
   const rank = (failure: Failure): readonly number[] => {
-    const { endpoint, error } = failure;
+    const { endpoint, call, error } = failure;
     const code = findRpcCode(error);
-    const alike = failures.filter((other) => describe(other.error) === describe(error));
+    const alike = failures.filter((other) => describe(other) === describe(failure));
 
     return [
       isBroadcast(call) ? rankBroadcastError(error) : 0,
@@ -81,7 +90,13 @@ function rankBroadcastError(error: unknown): number {
   const verdict = classifyBroadcastError(error);
 
   if (verdict === "known") return 2;
-  return Number(code === undefined || (code === INTERNAL_ERROR && verdict === "unknown"));
+  if (code !== undefined) return Number(code === INTERNAL_ERROR && verdict === "unknown");
+
+  const status = findHttpStatus(error) ?? 500;
+  const isUnreached = [...listCauses(error)].some(
+    (cause) => cause.code === "ECONNREFUSED" || cause.code === "ENOTFOUND",
+  );
+  return Number(!isUnreached && (status >= 500 || status === 408));
 }
 
 function isHigher(a: readonly number[], b: readonly number[]): boolean {
@@ -93,7 +108,7 @@ function isHigher(a: readonly number[], b: readonly number[]): boolean {
 function addAnswers(error: unknown, failures: readonly Failure[]): unknown {
   if (!(error instanceof Error) || error instanceof DOMException) return error;
 
-  const answers = failures.map((failure) => `${failure.endpoint.name} (${describe(failure.error)})`);
+  const answers = failures.map((failure) => `${failure.endpoint.name} (${describe(failure)})`);
   const endpointAnswers = `${ENDPOINT_ANSWERS_LABEL}${answers.join(", ")}.`;
 
   // Calls that a rate limiter turned away share one error. viem's wrappers repeat `metaMessages`.
@@ -105,11 +120,12 @@ function addAnswers(error: unknown, failures: readonly Failure[]): unknown {
   return Object.assign(error, { message, metaMessages: addLine(Object(error).metaMessages), endpointAnswers });
 }
 
-/** An endpoint's own words. viem's message would also show the URL, which may hold an API key. */
-function describe(error: unknown): string {
+/** An endpoint's own words, without any part of its URL, which may hold an API key. */
+function describe({ endpoint: { url, name }, error }: Failure): string {
   const { details, shortMessage, message } = Object(error) as Readonly<Record<string, unknown>>;
   const [words = ""] = String(details || shortMessage || message).split("\n", 1);
-  const text = visibleText(words.slice(0, MAX_QUOTED_LENGTH)).replace(/\.$/, "");
+  const redacted = words.replace(/[\w-]{8,}/g, (word) => (url.includes(word) && !name.includes(word) ? "…" : word));
+  const text = visibleText(redacted.slice(0, MAX_QUOTED_LENGTH)).replace(/\.$/, "");
 
   const status = findHttpStatus(error);
   return status === undefined ? text : `HTTP ${status}: ${text}`;

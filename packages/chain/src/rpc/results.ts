@@ -1,7 +1,7 @@
 // What counts as the answer to a call. Everything else is a failure of the endpoint.
 
 import { HttpRequestError } from "viem";
-import { classifyBroadcastError, findRpcCode, revertData } from "../rpc-errors.ts";
+import { classifyBroadcastError, findHttpStatus, findRpcCode, revertData } from "../rpc-errors.ts";
 import { isBroadcast, type RpcCall } from "./endpoint.ts";
 
 type Check = (value: unknown) => boolean;
@@ -73,7 +73,9 @@ export function requireResult({ method, params }: RpcCall, result: unknown, url:
 export function isResult(call: RpcCall, error: unknown): boolean {
   if (findRpcCode(error) === undefined) return false;
 
-  const isRevert = revertData(error) !== undefined;
+  // A gateway's error may read like a revert.
+  const data = revertData(error);
+  const isRevert = data !== undefined && (data !== "0x" || (findHttpStatus(error) ?? 400) === 400);
   if (isBroadcast(call)) return isRevert || classifyBroadcastError(error) !== "unknown";
   return isRevert && CAN_REVERT.test(call.method);
 }

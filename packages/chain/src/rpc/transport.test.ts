@@ -6,7 +6,7 @@ import { createPublicClient, type PublicClient, zeroAddress } from "viem";
 import { createFollower } from "../follower/follower.ts";
 import { memoryStore } from "../memory-store.ts";
 import { quorumRead } from "../quorum-read.ts";
-import { classifyBroadcastError } from "../rpc-errors.ts";
+import { classifyBroadcastError, findEndpointAnswers } from "../rpc-errors.ts";
 import { viemBlockSource } from "../sources/viem-source.ts";
 import { filter } from "../testing/fake-chain.ts";
 import { RpcChain } from "../testing/rpc-chain.ts";
@@ -18,18 +18,21 @@ const ERRORS = {
   hasIt: { code: -32_000, message: "already known" },
   poor: { code: -32_000, message: "insufficient funds" },
   spent: { code: -32_003, message: "daily request limit reached" },
+  narrow: { code: -32_005, message: "query returned more than 10000 results" },
+  broken: { code: -32_603, message: "internal execution error" },
   limits: { code: -32_016, message: "over rate limit" },
 };
 const HEADS = { behind: "0x1", ahead: "0xffff" };
 const DELAYS_MS = { slow: 5_000, hangs: 1e9 };
-type Kind = "good" | "down" | keyof typeof ERRORS | keyof typeof HEADS | keyof typeof DELAYS_MS;
+const STATUSES: Partial<Record<Kind, number>> = { spent: 429, broken: 503 };
+type Kind = "good" | "down" | "closed" | "lost" | keyof typeof ERRORS | keyof typeof HEADS | keyof typeof DELAYS_MS;
 
 const chain = new RpcChain(31_337);
 chain.mine(3, 1);
 
 /** Endpoints behind a stubbed `fetch`, in simulated time. Changing `kinds` changes how they behave. */
 function setUp(t: TestContext, kinds: Kind[], options?: RpcTransportOptions) {
-  const urls = kinds.map((_, index) => `http://127.0.0.1:${index + 1}/${crypto.randomUUID()}`);
+  const urls = kinds.map((_, index) => `http://127.0.0.1:${index + 1}/${crypto.randomUUID()}/noreverts`);
   const asked: Kind[] = [];
   const broadcasts: Kind[] = [];
 
@@ -42,10 +45,12 @@ function setUp(t: TestContext, kinds: Kind[], options?: RpcTransportOptions) {
     if (method === "eth_sendRawTransaction") broadcasts.push(kind);
 
     if (kind === "down") throw new TypeError("fetch failed");
+    if (kind === "closed") throw new TypeError("fetch failed", { cause: { code: "ECONNREFUSED" } });
+    if (kind === "lost") return new Response(`Cannot POST ${new URL(url).pathname}`, { status: 404 });
     if (kind === "limits")
       return Response.json({ error: ERRORS[kind] }, { status: 429, headers: { "retry-after": "60" } });
-    if (kind in ERRORS)
-      return Response.json({ error: ERRORS[kind as "rejects"] }, { status: kind === "spent" ? 429 : 200 });
+    if (kind in ERRORS && (kind !== "narrow" || method === "eth_getLogs"))
+      return Response.json({ error: ERRORS[kind as "rejects"] }, { status: STATUSES[kind] ?? 200 });
     if (kind in DELAYS_MS) await pause(DELAYS_MS[kind as "slow"], signal);
 
     // A balance shows the head that it was read at.
@@ -154,6 +159,30 @@ test("waits out a rate limit only when no other endpoint is left, and takes one 
   assert.deepEqual(await read(), [31_337, 49]);
 });
 
+test("doesn't wait a minute for a rate limit when the others refuse a range", async (t) => {
+  const { connect, run } = setUp(t, ["narrow", "narrow", "limits"]);
+  assert.deepEqual(await run(connect().getLogs()), ["LimitExceededRpcError", 0]);
+});
+
+for (const first of ["rejects", "broken"] as const) {
+  test(`doesn't take a URL or a gateway's error for a revert: ${first}`, async (t) => {
+    const { connect, run, asked } = setUp(t, [first, "reverts"]);
+    await run(connect().request({ method: "eth_call", params: [{}] }));
+    assert.deepEqual(asked, [first, "reverts"]);
+  });
+}
+
+test("doesn't quote an API key that an endpoint repeats", async (t) => {
+  const { connect, run } = setUp(t, ["lost", "rejects"]);
+  const [answers] = await run(connect().getChainId().catch(findEndpointAnswers));
+  assert.equal(answers, 'RPC endpoints: 127.0.0.1:1 (HTTP 404: "Cannot POST /…/…"), 127.0.0.1:2 (no).');
+});
+
+test("an endpoint that turns out to be behind still answers a call that the others refuse", async (t) => {
+  const { connect, run } = setUp(t, ["behind", "narrow", "narrow"]);
+  assert.deepEqual(await run(connect().getLogs()), [[], 0]);
+});
+
 test("a quorum read doesn't wait a minute for a rate limit", async (t) => {
   assert.deepEqual(await setUp(t, ["limits", "good"]).confirm(), [false, 0]);
 });
@@ -240,6 +269,10 @@ for (const [kinds, expected] of [
   [
     ["down", "poor", "poor"],
     ["HttpRequestError", "unknown"],
+  ],
+  [
+    ["poor", "closed", "lost"],
+    ["InvalidInputRpcError", "insufficient-funds"],
   ],
   [
     ["poor", "hasIt", "poor"],

@@ -114,7 +114,7 @@ function createEndpoints(
       const attempt = async (): Promise<unknown> => requireResult(call, await request(call as never, { signal }), url);
       return limit(call.method, () => health.ask(attempt, watch), { signal, mayWait, isUnbatched: true });
     };
-    return { ...known, name: getHost(url), health, send, value: { ...value, ...known.value } };
+    return { ...known, name: getHost(url), url, health, send, value: { ...value, ...known.value } };
   });
 }
 
