@@ -585,8 +585,8 @@ describe("lockfile", () => {
 
 describe("web app bundle sizes", () => {
   it("reports each page that is over the budget", () => {
-    assert.deepEqual(checkSizes({ home: 587 * 1024, jobs: 588 * 1024 }), [
-      "jobs loads 588.0 KiB, and the budget is 587 KiB",
+    assert.deepEqual(checkSizes({ home: 590 * 1024, jobs: 591 * 1024 }), [
+      "jobs loads 591.0 KiB, and the budget is 590 KiB",
     ]);
   });
 });

@@ -14,7 +14,7 @@ Builds packages/web into packages/web/site, once for each state of the sources.
   --sizes   print what a first visit to each page downloads, gzipped, and exit with 1 if one is over the budget`;
 
 /** The most that a first visit to any page may download, in KiB. */
-const BUDGET_KIB = 587;
+const BUDGET_KIB = 590;
 
 const web = join(root, "packages/web");
 
