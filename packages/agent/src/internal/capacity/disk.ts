@@ -11,10 +11,13 @@ export type DiskSpace = {
 };
 
 const STORED_BYTES = `
-SELECT sum(length(bytes)) AS bytes, (
+WITH stored AS (
+  SELECT job_id, length(bytes) AS size FROM result UNION ALL SELECT job_id, length(bytes) FROM sealed_result
+)
+SELECT sum(size) AS bytes, (
   SELECT lower(coalesce(body ->> '$.order.consumer', body ->> '$.request.requester')) FROM journal
-  WHERE journal.job_id = result.job_id AND step = 'offer-fixed' LIMIT 1
-) AS requester FROM result GROUP BY requester`;
+  WHERE journal.job_id = stored.job_id AND step = 'offer-fixed' LIMIT 1
+) AS requester FROM stored GROUP BY requester`;
 
 /** Measures the disk that holds the journal. Undefined for a journal in memory. */
 export function readDiskSpace(db: DatabaseSync, lists: RequesterLists): DiskSpace | undefined {

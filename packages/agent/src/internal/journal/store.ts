@@ -17,7 +17,8 @@ CREATE TABLE IF NOT EXISTS resting_job (job_id TEXT PRIMARY KEY, settled_at INTE
 CREATE INDEX IF NOT EXISTS resting_by_time ON resting_job (settled_at);
 CREATE TABLE IF NOT EXISTS offer_seed (job_id TEXT PRIMARY KEY, seed BLOB NOT NULL) STRICT, WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS canceled_request (job_id TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
-CREATE TABLE IF NOT EXISTS result (job_id TEXT PRIMARY KEY, bytes BLOB NOT NULL) STRICT, WITHOUT ROWID;`;
+CREATE TABLE IF NOT EXISTS result (job_id TEXT PRIMARY KEY, bytes BLOB NOT NULL) STRICT, WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS sealed_result (job_id TEXT PRIMARY KEY, bytes BLOB NOT NULL) STRICT, WITHOUT ROWID;`;
 
 /** The agent's tables, apart from the follower's cursor and the outbox. */
 export type AgentStore = {
@@ -47,6 +48,11 @@ export type AgentStore = {
   /** Result bytes: output, or the encoded failure. */
   getResult(jobId: Hex): Uint8Array | undefined;
   saveResult(jobId: Hex, bytes: Uint8Array): void;
+  /** The result as it's delivered, encrypted for the requester. */
+  getSealedResult(jobId: Hex): Uint8Array | undefined;
+  /** Replaces a job's result with its encrypted form. Does nothing if it has been replaced or deleted. */
+  saveSealedResult(jobId: Hex, bytes: Uint8Array): void;
+  /** Deletes a result in either form. */
   deleteResult(jobId: Hex): void;
   /** Runs several operations atomically. */
   transaction<R>(work: () => R): R;
@@ -87,6 +93,11 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     "INSERT INTO result VALUES (?, ?) ON CONFLICT (job_id) DO UPDATE SET bytes = excluded.bytes",
   );
   const removeResult = db.prepare("DELETE FROM result WHERE job_id = ?");
+  const selectSealed = db.prepare("SELECT bytes FROM sealed_result WHERE job_id = ?");
+  const insertSealed = db.prepare(
+    "INSERT INTO sealed_result SELECT job_id, ? FROM result WHERE job_id = ? ON CONFLICT DO NOTHING",
+  );
+  const removeSealed = db.prepare("DELETE FROM sealed_result WHERE job_id = ?");
   // Deleted secrets must not survive in the WAL. If a reader blocks the checkpoint, the next entry retries it.
   let isLogged = false;
   const forget = (): void =>
@@ -134,8 +145,16 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     },
     getResult: (jobId) => selectResult.get(jobId)?.bytes as Uint8Array | undefined,
     saveResult: (jobId, bytes) => void insertResult.run(jobId, bytes),
+    getSealedResult: (jobId) => selectSealed.get(jobId)?.bytes as Uint8Array | undefined,
+    saveSealedResult(jobId, bytes) {
+      inTransaction(db, () => {
+        insertSealed.run(bytes, jobId);
+        removeResult.run(jobId);
+      });
+    },
     deleteResult(jobId) {
       removeResult.run(jobId);
+      removeSealed.run(jobId);
       forget();
     },
     transaction: (work) => inTransaction(db, work),

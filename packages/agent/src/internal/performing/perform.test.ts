@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deriveSalt, type Hex, Outcome, ZERO_HASH } from "@quorate/core";
 import { recordingLogger, testAddress, testDomain, testHash } from "@quorate/testkit";
-import { buildPolicy, fakeReader, memoryDb } from "../../testing/ports.ts";
+import { relayError } from "@quorate/wire";
+import { privateKeyToAccount } from "viem/accounts";
+import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";
 import { emptyJob, type JobState } from "../journal/state.ts";
 import { createAgentStore } from "../journal/store.ts";
@@ -106,4 +108,41 @@ test("reports a job opened with another folder copy's offer, whether or not this
   twin.stop.abort(new Error("its time is up"));
   await assert.rejects(answering, /its time is up/);
   assert.equal(told(twin).length, 1);
+});
+
+test("delivers the same blocks after a restart, and stops retrying once a relay holds their announcement", async () => {
+  const world = new World();
+  const { jobId } = world;
+  world.mine([world.opened()]);
+  const job = { ...emptyJob(jobId), chain: world.blocks.flatMap(({ facts }) => facts) };
+  const [db, relays] = [memoryDb(), new FakeRelays()];
+  const entries: Unstamped[] = [];
+  createAgentStore(db).saveResult(jobId, new Uint8Array([42]));
+
+  const refuse = (): Promise<never> => Promise.reject(relayError("SENDER_QUOTA_EXCEEDED", "No more deliveries."));
+  const deliver = (publish = relays.client().publish): Promise<void> => {
+    const ports = {
+      provider: testAddress(5),
+      domain: testDomain,
+      policy: buildPolicy(),
+      signer: privateKeyToAccount(testHash(7)),
+      clock: { now: () => 1_000_000 },
+      store: createAgentStore(db),
+      relays: { ...relays.client(), publish },
+      logger: recordingLogger(),
+      state: () => ({ jobs: new Map([[jobId, job]]) }),
+      record: (entry: Unstamped) => void entries.push(entry),
+    } as unknown as PerformPorts;
+    return createPerformer(ports)({ type: "deliver", jobId, key: "deliver", place: 0, askedAt: 1 }, signal);
+  };
+
+  await assert.rejects(deliver(refuse), { code: "SENDER_QUOTA_EXCEEDED" });
+  await deliver();
+  await deliver(refuse);
+  assert.deepEqual([relays.blocks.size, relays.messages.length, entries.length], [1, 1, 2]);
+
+  const store = createAgentStore(db);
+  assert.equal(store.getResult(jobId), undefined, "only one copy takes up the disk");
+  store.deleteResult(jobId);
+  assert.equal(store.getSealedResult(jobId), undefined);
 });

@@ -118,10 +118,9 @@ export async function deliver(
   effect: Extract<Effect, { type: "deliver" }>,
   signal: AbortSignal,
 ): Promise<void> {
-  const { domain, provider, store, relays } = ports;
+  const { provider, relays } = ports;
   const { jobId } = job;
   const facts = getJobFacts(job);
-  const result = store.getResult(jobId);
   if (facts === undefined) return;
 
   const recordDelivery = (bytes: number): void =>
@@ -130,19 +129,14 @@ export async function deliver(
         ? { kind: "result-delivered", jobId, bytes }
         : { kind: "result-redelivered", jobId, askedAt: effect.askedAt },
     );
-  if (result === undefined) {
+
+  const sealed = await sealResultOnce(ports, jobId, facts.request.encryptionKey);
+  if (sealed === undefined) {
     // The vote was recovered without its result. The other agreeing seats will deliver it.
     ports.logger.warn("result_missing", { jobId });
     recordDelivery(0);
     return;
   }
-
-  const sealed = await sealTo({
-    recipient: facts.request.encryptionKey,
-    purpose: "result",
-    aad: sealAad({ jobId, provider, chainId: domain.chainId, market: domain.market }),
-    plaintext: result,
-  });
 
   const blocks = blocksOf(sealed);
   for (const { cid, bytes } of blocks) {
@@ -152,8 +146,43 @@ export async function deliver(
 
   const body = { provider, place: effect.place, cids: blocks.map(({ cid }) => cid), size: sealed.length };
   const validUntil = (ports.state().horizons?.head.timestamp ?? 0) + ports.policy.retentionSeconds;
-  await publish(ports, "delivery", jobId, body, validUntil, relays, signal);
+  try {
+    await publish(ports, "delivery", jobId, body, validUntil, relays, signal);
+  } catch (error) {
+    // Relays take only a few deliveries per job, and an earlier one names the same blocks.
+    if (!(await isAnnounced(ports, jobId, body, signal))) throw error;
+  }
   recordDelivery(sealed.length);
+}
+
+/**
+ * Returns the same bytes for every delivery of a job. Encryption is randomized and asking again is free, so a requester
+ * could otherwise fill the relays with copies.
+ */
+async function sealResultOnce(
+  { domain, provider, store }: PerformPorts,
+  jobId: Hex,
+  recipient: Hex,
+): Promise<Uint8Array | undefined> {
+  const plaintext = store.getResult(jobId);
+  if (plaintext !== undefined) {
+    const aad = sealAad({ jobId, provider, chainId: domain.chainId, market: domain.market });
+    store.saveSealedResult(jobId, await sealTo({ recipient, purpose: "result", aad, plaintext }));
+  }
+
+  return store.getSealedResult(jobId);
+}
+
+/** Whether a relay holds this agent's delivery of the same blocks. */
+async function isAnnounced(
+  { relays, signer }: PerformPorts,
+  jobId: Hex,
+  { cids }: EnvelopeBodies["delivery"],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const envelopes = await relays.list(jobId, { signal }).catch((): readonly Envelope[] => []);
+  const own = envelopes.filter(({ sender }) => sender.toLowerCase() === signer.address.toLowerCase());
+  return own.some(({ kind, body }) => kind === "delivery" && body.cids.join() === cids.join());
 }
 
 async function publish<K extends EnvelopeKind>(
