@@ -1,5 +1,6 @@
 import { CANCELLATIONS_TOPIC, type Envelope, relayError } from "@quorate/wire";
 import {
+  assertDiskRoom,
   createFullError,
   EXPECTED_SENDER_HEADROOM,
   getCeiling,
@@ -77,7 +78,7 @@ export function admit(candidate: Candidate, standing: Standing, ledger: Ledger, 
   const ongoing: Priority = isTrusted ? "paid-work" : "other";
   const priority = isNewWork ? "new-work" : ongoing;
 
-  if (isNewWork && quotas.getDiskRoom() <= 0) throw createFullError("disk");
+  assertDiskRoom(quotas, priority);
 
   const size = { items: 1, bytes };
   const conditions: Slack[] = [];

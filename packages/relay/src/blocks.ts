@@ -3,6 +3,7 @@ import { MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
 import { type BlockState, relayError } from "@quorate/wire";
 import { isIntact } from "./block-files.ts";
 import {
+  assertDiskRoom,
   createFullError,
   getBlockCapacity,
   getCeiling,
@@ -68,12 +69,13 @@ export const getSourceKey = (source: string): string => `${SCOPES.others}/source
  * @throws RetryableError `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
  */
 function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger: Ledger, quotas: Quotas): void {
-  if (!isResult && quotas.getDiskRoom() <= 0) throw createFullError("disk");
+  const ofResult: Priority = isTrusted ? "paid-work" : "other";
+  const priority = isResult ? ofResult : "new-work";
+  assertDiskRoom(quotas, priority);
 
   const scope = isTrusted ? SCOPES.trusted : SCOPES.others;
   const most = (isTrusted ? quotas.trustedLimits : quotas.limits).blockBytes;
-  const ofResult: Priority = isTrusted ? "paid-work" : "other";
-  const ceiling = getCeiling(getBlockCapacity(quotas), isResult ? ofResult : "new-work");
+  const ceiling = getCeiling(getBlockCapacity(quotas), priority);
 
   const ofScope = shareSlack(ledger, [scope], "bytes", most - bytes);
   const ofAll = shareSlack(ledger, TOTALS, "bytes", ceiling - bytes);

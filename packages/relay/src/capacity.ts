@@ -5,8 +5,8 @@ import type { Usage } from "./store/quotas.ts";
 
 /** The limits that decide whether something is stored. */
 export type Quotas = Pick<RelayConfig, "limits" | "trustedLimits"> & {
-  /** The bytes that the disk has left for new work. */
-  getDiskRoom(): number;
+  /** The bytes that the disk has left for writes of a priority. */
+  getDiskRoom(priority: Priority): number;
 };
 
 /**
@@ -27,6 +27,15 @@ export const EXPECTED_SENDER_HEADROOM = 1.5;
 /** The usage at which a quota refuses writes of a priority. */
 export function getCeiling(quota: number, priority: Priority): number {
   return Math.ceil(quota * SHARES[priority]);
+}
+
+/**
+ * Keeps the end of the disk for trusted votes and results, which only a full disk stops.
+ *
+ * @throws RetryableError `RELAY_FULL`
+ */
+export function assertDiskRoom(quotas: Quotas, priority: Priority): void {
+  if (priority !== "paid-work" && quotas.getDiskRoom(priority) <= 0) throw createFullError("disk");
 }
 
 /** The setting that an operator would raise. A limit that they stated in `limits` is the same for trusted senders. */

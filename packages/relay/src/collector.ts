@@ -2,6 +2,7 @@ import { existsSync, rmSync, statfsSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isDiskFull, type Logger } from "@quorate/core";
+import type { Priority } from "./capacity.ts";
 
 /** Expired items of each kind that are removed before yielding. */
 const BATCH_SIZE = 1_000;
@@ -13,6 +14,9 @@ const RESERVE_SHARE = 1 / 16;
 
 /** Below this, or that fraction of a small disk, the relay takes no new work, so that open jobs can finish. */
 const LOW_FREE_BYTES = 256 * 1024 ** 2;
+
+/** The part of that room which each priority leaves free. Anyone can claim to send a vote or a result. */
+const KEPT_SHARES: Readonly<Record<Priority, number>> = { "new-work": 1, other: 0.5, "paid-work": 0 };
 
 /** Below this, the relay accepts nothing. */
 const MIN_FREE_BYTES = 64 * 1024;
@@ -29,15 +33,15 @@ export type Collector = {
 };
 
 /**
- * The bytes that a relay's disk has left for new work.
+ * The bytes that a relay's disk has left for writes of a priority.
  *
  * @param reserve Path of the placeholder file. Undefined if the data isn't on this disk.
  */
-export function readDiskRoom(reserve: string | undefined): number {
+export function readDiskRoom(reserve: string | undefined, priority: Priority = "new-work"): number {
   if (reserve === undefined) return Number.POSITIVE_INFINITY;
 
   const { bavail, blocks, bsize } = statfsSync(dirname(reserve));
-  return bavail * bsize - Math.min(LOW_FREE_BYTES, blocks * bsize * RESERVE_SHARE);
+  return bavail * bsize - KEPT_SHARES[priority] * Math.min(LOW_FREE_BYTES, blocks * bsize * RESERVE_SHARE);
 }
 
 /**

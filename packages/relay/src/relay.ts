@@ -13,6 +13,7 @@ import {
 } from "@quorate/core";
 import { createRateLimiter, createSourceResolver, listenHttp } from "@quorate/service";
 import { openBlocks } from "./blocks.ts";
+import type { Priority } from "./capacity.ts";
 import { type Collected, openCollector, readDiskRoom } from "./collector.ts";
 import { parseRelayConfig, type RelayConfigInput } from "./config.ts";
 import { createApp } from "./http/app.ts";
@@ -94,7 +95,8 @@ async function listen(
   const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
   const limits = { ...config.limits, strangerShare };
-  const quotas = { limits, trustedLimits: config.trustedLimits, getDiskRoom: () => readDiskRoom(storage.reserve) };
+  const getDiskRoom = (priority: Priority): number => readDiskRoom(storage.reserve, priority);
+  const quotas = { limits, trustedLimits: config.trustedLimits, getDiskRoom };
   const trust = createTrust(db, config.trustedSenders, getMembers);
   const streams = createStreams(limits);
   const [meta] = await db.read(db.query.selectFrom("meta").selectAll());

@@ -90,6 +90,6 @@ export async function readUsage(db: Database, quotas: Quotas, writer: Writer): P
     if (source !== undefined) noteSource(ofSource, taken, limits.blockBytes, SMALL_BLOCK_BYTES);
   }
 
-  const [held, room] = [ledger.sum([...messages, ...blocks]).bytes, quotas.getDiskRoom()];
+  const [held, room] = [ledger.sum([...messages, ...blocks]).bytes, quotas.getDiskRoom("new-work")];
   return { ...usage, disk: room <= 0 ? 1 : held / (held + room) };
 }
