@@ -55,3 +55,14 @@ test("a disk that fills up refuses new work, then strangers' votes and results, 
     assert.deepEqual([post(quotas, "opening", "member"), await upload(true, true)], ["ok", "ok"]);
   }
 });
+
+test("a trusted sender can post two votes in a full topic, but no request", () => {
+  const quotas = buildQuotas({ limits: { othersPerTopic: 2, requests: 2, sourceShare: 100 } });
+  const ledger = new Ledger([]);
+  for (const kind of ["set-commitment", "request"] as const)
+    for (const sender of ["a", "b", "c"]) assert.equal(post(quotas, kind, sender, ledger), "ok");
+
+  const votes = [1, 2, 3].map(() => post(quotas, "set-commitment", "member", ledger));
+  assert.deepEqual(votes, ["ok", "ok", "TOPIC_FULL"]);
+  assert.equal(post(quotas, "request", "member", ledger), "TOPIC_FULL");
+});

@@ -23,7 +23,7 @@ export type Candidate = {
 /** What the relay knows about a message's sender. */
 export type Standing = { readonly isTrusted: boolean; readonly isInProfile: boolean; readonly isRequester: boolean };
 
-/** Messages per kind that a job's participant can always post in its topic, even if that is full. */
+/** Messages per kind that a trusted sender or a participant can always post in a job's topic, even if that is full. */
 const RESERVED_MESSAGES = 2;
 
 /**
@@ -130,7 +130,9 @@ export function admit(candidate: Candidate, standing: Standing, ledger: Ledger, 
     conditions.push({ key: held, unit, amount }, { key: ofSource, unit, amount });
   };
 
-  if (!takesPart || !fits(`${pool}/sender/${sender}`, "items", RESERVED_MESSAGES)) {
+  // A trusted provider's offer may have expired by the time it votes, and anyone can take part by posting one.
+  const hasReserve = takesPart || (isTrusted && !isRequest);
+  if (!hasReserve || !fits(`${pool}/sender/${sender}`, "items", RESERVED_MESSAGES)) {
     const perTopic = kind === "offer" ? limits.offersPerTopic : limits.othersPerTopic;
     demand(pool, "items", isRequest ? limits.requests : perTopic, () =>
       relayError("TOPIC_FULL", `The topic has reached its limit for messages of kind ${kind}. Use other relays too.`),
