@@ -305,6 +305,20 @@ test("an unpaid offer gives way to a stranger whom it keeps waiting, and they ta
   assert.equal(await agent.ask(second), "OTHERS_WAITING");
 });
 
+test("a small first job's offer doesn't give way to a large request, or to a busy requester's", async () => {
+  const build = (requester: Hex, bond: bigint): Job => buildJob({ requester, bond, priceCeiling: UNIT });
+
+  for (const held of [0n, 155n * UNIT]) {
+    const agent = createProvider(2, [member], LAUNCHED[1]);
+    const small = build(stranger, (3n * UNIT) / 2n);
+    assert.equal(await agent.ask(small), "TAKES");
+    if (held > 0n) assert.equal(await agent.ask(build(otherStranger, held)), "TAKES");
+
+    assert.equal(await agent.ask(build(otherStranger, 160n * UNIT - held)), "STRANGER_BONDS");
+    assert.equal(await agent.ask(small), "TAKES");
+  }
+});
+
 test("an unpaid offer is renewed beside requests that its end wouldn't help", async () => {
   const agent = createProvider(2, [member], LAUNCHED[0]);
   const build = (requester: Hex, bond: bigint, priceCeiling = UNIT) => buildJob({ requester, bond, priceCeiling });

@@ -3,7 +3,7 @@ import type { Address } from "@quorate/core";
 import type { Reason } from "../planning/judge-panel.ts";
 import type { Holding } from "./holdings.ts";
 import { isKnownRequester, type RequesterLists } from "./requesters.ts";
-import { type Capacity, judgeShares, type Resource, SHARE_CODES, sumHeld } from "./shares.ts";
+import { type Capacity, isSmallFirstJob, judgeShares, type Resource, SHARE_CODES, sumHeld } from "./shares.ts";
 
 /** A request that was refused for now, with what it would tie up. */
 export type Waiter = { readonly job: Holding; readonly reasons: readonly Reason[] };
@@ -60,6 +60,10 @@ function keepsWaiting(
     // Nothing gives way to a request that would be refused anyway.
     const resource = (isKnown ? RESERVE_CODES : SHARE_CODES).get(code);
     if (resource === undefined || lacks(code, resource, staying)) return false;
+
+    // A small first job has room of its own. Otherwise, one large request would end every stranger's offer.
+    const mayUseKept = (held: Holding): boolean => isSmallFirstJob(held, holdings, capacity, resource);
+    if (!isKnown && mayUseKept(offer) && !mayUseKept(job)) continue;
 
     // Larger offers give way first.
     const noLarger = rivals.filter((rival) => rival[resource] <= offer[resource]);

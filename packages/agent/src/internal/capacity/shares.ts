@@ -61,34 +61,52 @@ export function getCapacity(
 export function judgeShares(
   job: Holding,
   holdings: readonly Holding[],
-  { deposit, gas, disk, small }: Capacity,
+  capacity: Capacity,
   options: { readonly isHeld?: boolean; readonly format?: ((amount: bigint) => string) | undefined } = {},
 ): readonly Reason[] {
   if (!job.isStranger) return [];
 
   const { isHeld = false, format = String } = options;
   const strangers = [job, ...holdings.filter((held) => held.isStranger)];
-  const isFirst = !holdings.some((held) => held.requester === job.requester);
-  const totals = { bond: deposit, gas, bytes: disk?.total };
 
   return [...SHARE_CODES].flatMap(([code, resource]) => {
-    const total = totals[resource];
+    const total = getTotal(capacity, resource);
     if (total === undefined) return [];
 
-    const stored = resource === "bytes" ? disk?.strangers : undefined;
+    const stored = resource === "bytes" ? capacity.disk?.strangers : undefined;
     const held = [...(stored?.values() ?? [])].reduce((a, b) => a + b, sumHeld(strangers, resource, job.token));
-    const own = job[resource] + (stored?.get(job.requester) ?? 0n);
 
     const half = total / 2n;
-    const kept = max(half / 5n, small[resource]);
-    const isSmall = own <= max(kept / 4n, small[resource]);
-    const mayUseKept = isHeld || (isFirst && isSmall);
+    const kept = getKept(capacity, resource);
+    const mayUseKept = isHeld || isSmallFirstJob(job, holdings, capacity, resource);
     if (held <= (mayUseKept ? half : half - kept)) return [];
 
     const show = resource === "bond" ? format : (amount: bigint) => `${amount} ${resource}`;
     const share = `unknown requesters would hold ${show(held)}, and together get half of ${show(total)}`;
     return [{ code, message: mayUseKept ? share : `${share}, less ${show(kept)} that is kept for small first jobs` }];
   });
+}
+
+/** Whether a job may use the part of a resource that is kept: it needs little, and its requester holds nothing else. */
+export function isSmallFirstJob(
+  job: Holding,
+  holdings: readonly Holding[],
+  capacity: Capacity,
+  resource: Resource,
+): boolean {
+  if (holdings.some((held) => held.requester === job.requester)) return false;
+
+  const stored = resource === "bytes" ? capacity.disk?.strangers.get(job.requester) : undefined;
+  return job[resource] + (stored ?? 0n) <= max(getKept(capacity, resource) / 4n, capacity.small[resource]);
+}
+
+function getTotal({ deposit, gas, disk }: Capacity, resource: Resource): bigint | undefined {
+  return { bond: deposit, gas, bytes: disk?.total }[resource];
+}
+
+function getKept(capacity: Capacity, resource: Resource): bigint {
+  const half = (getTotal(capacity, resource) ?? 0n) / 2n;
+  return max(half / 5n, capacity.small[resource]);
 }
 
 /** Adds up one resource. Bonds count only in that token. */
