@@ -3,6 +3,7 @@ import {
   assertDiskRoom,
   createFullError,
   EXPECTED_SENDER_HEADROOM,
+  getCapacityName,
   getCeiling,
   getMessageCapacity,
   getSettingName,
@@ -144,10 +145,12 @@ export function admit(candidate: Candidate, standing: Standing, ledger: Ledger, 
     ["items", "messages"],
     ["bytes", "messageBytes"],
   ] as const) {
-    demand(scope, unit, own[name], () => createFullError(getSettingName(quotas, name, isTrusted)));
+    const full = (): Error => createFullError(getSettingName(quotas, name, isTrusted));
+    if (isNewWork && !fits(scope, unit, getCeiling(own[name] * EXPECTED_SENDER_HEADROOM, priority))) throw full();
+    demand(scope, unit, own[name], full);
 
     const slack = shareSlack(ledger, Object.values(SCOPES), unit, getCeiling(capacity[unit], priority) - size[unit]);
-    if (slack === undefined) throw createFullError(getSettingName(quotas, name));
+    if (slack === undefined) throw createFullError(getCapacityName(quotas, name));
     conditions.push(...slack);
   }
 

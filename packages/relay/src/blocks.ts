@@ -6,6 +6,7 @@ import {
   assertDiskRoom,
   createFullError,
   getBlockCapacity,
+  getCapacityName,
   getCeiling,
   getSettingName,
   type Priority,
@@ -77,10 +78,10 @@ function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger:
   const most = (isTrusted ? quotas.trustedLimits : quotas.limits).blockBytes;
   const ceiling = getCeiling(getBlockCapacity(quotas), priority);
 
-  const ofScope = shareSlack(ledger, [scope], "bytes", most - bytes);
+  const ofScope = shareSlack(ledger, [scope], "bytes", (isResult ? most : getCeiling(most, priority)) - bytes);
   const ofAll = shareSlack(ledger, TOTALS, "bytes", ceiling - bytes);
   if (ofScope === undefined) throw createFullError(getSettingName(quotas, "blockBytes", isTrusted));
-  if (ofAll === undefined) throw createFullError(getSettingName(quotas, "blockBytes"));
+  if (ofAll === undefined) throw createFullError(getCapacityName(quotas, "blockBytes"));
 
   const conditions = [...ofScope, ...ofAll];
   if (isTrusted) {

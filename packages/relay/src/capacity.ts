@@ -43,6 +43,11 @@ export function getSettingName(quotas: Quotas, name: keyof Quotas["trustedLimits
   return isTrusted && quotas.trustedLimits[name] !== quotas.limits[name] ? `trustedLimits.${name}` : `limits.${name}`;
 }
 
+/** The setting that limits what a relay holds in all, which is the higher of the two. */
+export function getCapacityName(quotas: Quotas, name: keyof Quotas["trustedLimits"]): string {
+  return getSettingName(quotas, name, quotas.trustedLimits[name] > quotas.limits[name]);
+}
+
 /** The most messages that a relay holds, whoever sent them. */
 export function getMessageCapacity({ limits, trustedLimits }: Quotas): Usage {
   return {

@@ -6,6 +6,7 @@ import { SCOPES as BLOCKS, getSourceKey } from "./blocks.ts";
 import {
   EXPECTED_SENDER_HEADROOM,
   getBlockCapacity,
+  getCapacityName,
   getCeiling,
   getMessageCapacity,
   getSettingName,
@@ -35,8 +36,9 @@ const REQUESTS = `${REQUESTS_TOPIC}/request`;
 export async function readUsage(db: Database, quotas: Quotas, writer: Writer): Promise<QuotaUsage> {
   const { limits } = quotas;
   const { isTrusted, sender, source } = writer;
+  const scope = isTrusted ? "trusted" : "others";
   const keys = {
-    ofSender: `${isTrusted ? MESSAGES.trusted : MESSAGES.others}/sender/${sender}`,
+    ofSender: `${MESSAGES[scope]}/sender/${sender}`,
     requestsOfSender: `${REQUESTS}/sender/${sender}`,
     strangers: `${MESSAGES.others}/strangers`,
     messagesOfSource: `${MESSAGES.others}/source/${source}`,
@@ -62,16 +64,17 @@ export async function readUsage(db: Database, quotas: Quotas, writer: Writer): P
     ["bytes", "messageBytes", "bytesPerSender"],
   ] as const) {
     const ceiling = getCeiling(getMessageCapacity(quotas)[unit], "new-work");
-    note(getSettingName(quotas, total), ledger.sum(messages)[unit], ceiling, SMALL[unit]);
+    note(getCapacityName(quotas, total), ledger.sum(messages)[unit], ceiling, SMALL[unit]);
+
+    // A provider has a profile, and so counts as expected.
+    const [taken, expected] = [ledger.get(MESSAGES[scope])[unit], own[total] * EXPECTED_SENDER_HEADROOM];
+    note(getSettingName(quotas, total, isTrusted), taken, getCeiling(expected, "new-work"), SMALL[unit]);
 
     const [ofSender, mostOfSender] = [ledger.get(keys.ofSender)[unit], getCeiling(own[perSender], "new-work")];
     if (sender !== undefined) note(getSettingName(quotas, perSender, isTrusted), ofSender, mostOfSender, SMALL[unit]);
     if (isTrusted) continue;
 
-    // A provider has a profile, and so counts as expected.
-    const [taken, expected] = [ledger.get(MESSAGES.others)[unit], limits[total] * EXPECTED_SENDER_HEADROOM];
     const mostOfStrangers = (limits[total] * limits.strangerShare) / 100;
-    note(`limits.${total}`, taken, expected, SMALL[unit]);
     if (sender === undefined) note(`limits.${total}`, ledger.get(keys.strangers)[unit], mostOfStrangers, SMALL[unit]);
     if (source !== undefined) noteSource(ledger.get(keys.messagesOfSource)[unit], taken, expected, SMALL[unit]);
   }
@@ -83,12 +86,12 @@ export async function readUsage(db: Database, quotas: Quotas, writer: Writer): P
   }
 
   const blockCeiling = getCeiling(getBlockCapacity(quotas), "new-work");
-  note(getSettingName(quotas, "blockBytes"), ledger.sum(blocks).bytes, blockCeiling, SMALL_BLOCK_BYTES);
-  if (!isTrusted) {
-    const [taken, ofSource] = [ledger.get(BLOCKS.others).bytes, ledger.get(keys.blocksOfSource).bytes];
-    note("limits.blockBytes", taken, limits.blockBytes, SMALL_BLOCK_BYTES);
-    if (source !== undefined) noteSource(ofSource, taken, limits.blockBytes, SMALL_BLOCK_BYTES);
-  }
+  note(getCapacityName(quotas, "blockBytes"), ledger.sum(blocks).bytes, blockCeiling, SMALL_BLOCK_BYTES);
+
+  const [taken, ofSource] = [ledger.get(BLOCKS[scope]).bytes, ledger.get(keys.blocksOfSource).bytes];
+  const scopeCeiling = getCeiling(own.blockBytes, "new-work");
+  note(getSettingName(quotas, "blockBytes", isTrusted), taken, scopeCeiling, SMALL_BLOCK_BYTES);
+  if (!isTrusted && source !== undefined) noteSource(ofSource, taken, limits.blockBytes, SMALL_BLOCK_BYTES);
 
   const [held, room] = [ledger.sum([...messages, ...blocks]).bytes, quotas.getDiskRoom("new-work")];
   return { ...usage, disk: room <= 0 ? 1 : held / (held + room) };

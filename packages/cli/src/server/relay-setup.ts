@@ -65,12 +65,13 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const { bavail, bsize } = statfsSync(config.dataDir);
   const hasTrusted = config.trustedSenders.length > 0 || findDirectory(context) !== undefined;
   const { blockBytes, messageBytes } = hasTrusted ? config.trustedLimits : config.limits;
+  const setting = hasTrusted ? "trustedLimits.blockBytes (keep it above limits.blockBytes)" : "limits.blockBytes";
   const [free, max] = [bavail * bsize, blockBytes + messageBytes];
   const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
   if (free < max)
     output.warn(
       `The relay may keep ${size(max)}, and its disk has ${size(free)} free. ` +
-        `Make room, or lower limits.blockBytes in ${file}.`,
+        `Make room, or lower ${setting} in ${file}.`,
     );
   requireNoProblem("Your relay can't take messages yet", await findClockProblems(context));
   output.result({ settings: file, url, running: url === undefined }, [

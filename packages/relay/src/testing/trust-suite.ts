@@ -102,7 +102,7 @@ export function testTrust(start: Worlds["world"]): void {
     });
 
     it("don't pay for a block that somebody else keeps alive", async () => {
-      const limits = { blockBytes: BLOCK_BYTES, sourceShare: 100 };
+      const limits = { blockBytes: 1.5 * BLOCK_BYTES, sourceShare: 100 };
       const world = await start(limits, { trustedLimits: { blockBytes: 100 * BLOCK_BYTES }, getMembers });
       const [first, second] = [createBlock(), createBlock()];
       for (const block of [first, second]) await upload(world, { signer: member, purpose: "package" }, block);
@@ -124,6 +124,27 @@ export function testTrust(start: Worlds["world"]): void {
       assert.equal((await fill(world, stranger, "offer"))[0], 0);
       assert.equal((await fill(world, stranger))[0], 1);
       assert.equal((await fill(world, member))[0], 1);
+    });
+
+    it("keeps the end of the lower limits for votes and results too, and names the one that is used up", async () => {
+      const low = { messages: 8, blockBytes: 10 * BLOCK_BYTES };
+      const high = { messages: 100, blockBytes: 100 * BLOCK_BYTES };
+
+      for (const [signer, name, limits, trustedLimits] of [
+        [stranger, "limits", low, high],
+        [member, "trustedLimits", high, low],
+      ] as const) {
+        const world = await start({ ...limits, sourceShare: 100 }, { trustedLimits, getMembers });
+        await nameAgent(world, key(33), stranger);
+
+        assert.deepEqual(await fill(world, signer, "offer"), [11, `RELAY_FULL ${name}.messages`]);
+        assert.equal(await fillBlocks(world, { signer, purpose: "package" }), 9);
+        const usedUp = (await listUsedUp(world, signer)).filter((quota) => quota !== "limits.sourceShare");
+        assert.deepEqual(usedUp, [`${name}.messages`, `${name}.blockBytes`]);
+
+        assert.equal((await fill(world, signer))[0], 1);
+        assert.equal(await fillBlocks(world, { signer, purpose: "result" }), 1);
+      }
     });
 
     it("refuses a sender's offers before its votes", async () => {
