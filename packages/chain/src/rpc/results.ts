@@ -29,20 +29,18 @@ const isLog = hasFields({ topics: listOf(isData), data: isData, blockNumber: orN
 const isBlock = hasFields({ number: orNull(isQuantity), timestamp: isQuantity });
 const isTransaction = hasFields({ input: isData });
 
-/** The shape of each method's result. Only fields that every client has are checked. */
+/** The results of the methods that Quorate calls. Only fields that every client has are checked. */
 const RESULTS: Readonly<Record<string, Check>> = {
   eth_blockNumber: isQuantity,
   eth_call: isData,
   eth_chainId: isQuantity,
   eth_estimateGas: isQuantity,
-  eth_feeHistory: hasFields({ oldestBlock: isQuantity }),
   eth_gasPrice: isQuantity,
   eth_getBalance: isQuantity,
   eth_getBlockByHash: orNull(isBlock),
   eth_getBlockByNumber: orNull(isBlock),
   eth_getCode: isData,
   eth_getLogs: listOf(isLog),
-  eth_getStorageAt: isData,
   eth_getTransactionByBlockNumberAndIndex: orNull(isTransaction),
   eth_getTransactionByHash: orNull(isTransaction),
   eth_getTransactionCount: isQuantity,
