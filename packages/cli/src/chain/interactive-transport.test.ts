@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
+import { checkEndpoints } from "../diagnosis/chain.ts";
 import { openPublicClient } from "./rpc-clients.ts";
 import { abortRpcCalls } from "./rpc-signal.ts";
 
@@ -57,4 +58,14 @@ test("Ctrl-C ends the wait for an unresponsive endpoint", { timeout: 14_000 }, a
   bad.server.once("request", () => stop.abort());
   await assert.rejects(openPublicClient({ chainId: 1, rpc: [bad.url] }, { output: quiet, signal: stop.signal }));
   assert.equal(bad.calls(), 1);
+});
+
+test("network check reports an endpoint's rate limit and spent quota without waiting for them", async (t) => {
+  const refusal = { status: 429, error: { code: -32_003, message: "daily request limit reached" } };
+  const [limited, spent] = [await startBadEndpoint(t, 60), await startRpcNode({}, undefined, () => refusal)];
+  t.after(() => spent.close());
+
+  const network = () => ({ name: "test", network: { chainId: 1, rpc: [limited.url, spent.url] } });
+  const [first, second] = await checkEndpoints({ network, signal: t.signal } as never);
+  assert.match(`${first?.text} ${second?.text}`, /too many calls.*quota is used up/);
 });

@@ -64,8 +64,11 @@ async function openClient(network: RpcSettings, transport: Transport): Promise<P
 /** Advice for an RPC endpoint that denies access, or undefined for any other error. */
 export function describeAccessDenied(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  if (parseRpcLimitError(error)?.kind === "rate")
-    return "The RPC endpoint says it gets too many calls. Try again later, or use another one.";
+
+  const limit = parseRpcLimitError(error)?.kind;
+  if (limit === "rate") return "The RPC endpoint says it gets too many calls. Try again later, or use another one.";
+  if (limit === "plan") return "The RPC endpoint says your plan's quota is used up. Raise it, or use another one.";
+
   const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
   if (status === 407 || /\bproxy\b.*\(407\)/i.test(error.message))
     return "The proxy refused your user name or password. Check them in HTTPS_PROXY and HTTP_PROXY.";

@@ -14,12 +14,13 @@ import { isLocal, type Network } from "../state/config.ts";
 import type { Finding } from "./finding.ts";
 
 const MAX_LAG_S = 60;
+const TIMEOUT_MS = 10_000;
 
 type Head = { readonly chainId: number; readonly number: bigint; readonly time: number };
 
 export async function checkEndpoints(context: Context): Promise<readonly Finding[]> {
   const { name, network } = context.network();
-  const heads = await Promise.all(network.rpc.map((url) => readHead(network, url)));
+  const heads = await Promise.all(network.rpc.map((url) => readHead(network, url, context.signal)));
   const times = heads.map((head) => (typeof head !== "string" && head.chainId === network.chainId ? head.time : 0));
   const fix = `To name others: quorate network add ${name} --rpc URL URL`;
 
@@ -43,12 +44,16 @@ export async function checkEndpoints(context: Context): Promise<readonly Finding
   return [...findings, { status: "warning", subject, text: `You rely on one RPC endpoint. ${fix}` }];
 }
 
-async function readHead({ rpcLimits: limits }: Network, url: string): Promise<Head | string> {
-  const node = createPublicClient({ transport: rpcTransport([url], { limits, retries: 1, timeoutMs: 10_000 }) });
+async function readHead({ rpcLimits: limits }: Network, url: string, signal: AbortSignal): Promise<Head | string> {
+  const mayWait = (_host: string, lockoutMs: number): boolean => lockoutMs <= TIMEOUT_MS;
+  const options = { limits, retries: 1, timeoutMs: TIMEOUT_MS, mayWait, getSignal: () => signal };
+  const node = createPublicClient({ transport: rpcTransport([url], options) });
+
   try {
     const [chainId, { number, timestamp }] = await Promise.all([node.getChainId(), node.getBlock()]);
     return { chainId, number, time: Number(timestamp) };
   } catch (error) {
+    signal.throwIfAborted();
     return describeAccessDenied(error) ?? "It doesn't answer.";
   }
 }

@@ -15,7 +15,7 @@ test("warns only once about an unresponsive RPC endpoint", () => {
   logger.warn("offers.too-many", { examined: 100 });
   logger.child({ relay: "https://relay.example" }).warn("relay_failed", { code: "RELAY_TIMEOUT" });
   assert.deepEqual(messages, [
-    "The RPC endpoint doesn't answer. Trying again.",
+    "Too few RPC endpoints answer. Trying again. To see which: quorate network check",
     "The job couldn't be settled yet.",
     "offers.too-many",
     "The relay https://relay.example doesn't answer. Trying again.",

@@ -4,7 +4,7 @@ import type { Output } from "./output.ts";
 
 /** Messages for events whose error isn't worded for users. */
 const sentences: Readonly<Record<string, string>> = {
-  "follower.poll-failed": "The RPC endpoint doesn't answer. Trying again.",
+  "follower.poll-failed": "Too few RPC endpoints answer. Trying again. To see which: quorate network check",
   "watch.relays-failed": "No relay answers. Trying again.",
   "result.relays-failed": "No relay answers. Trying again.",
   relay_failed: "The relay {relay} doesn't answer. Trying again.",
