@@ -1,13 +1,7 @@
-import { join } from "node:path";
-import { type Hex, RetryableError } from "@quorate/core";
-import { showWaits } from "../chain/show-waits.ts";
-import { jobCommand } from "../commands/job.ts";
+import { RetryableError } from "@quorate/core";
 import { refreshMarket } from "../directory/founders.ts";
 import type { Context } from "../framework/context.ts";
-import { omitUndefined } from "../framework/omit-undefined.ts";
-import { getDefaultOptions } from "../framework/subcommand.ts";
 import { requireYes } from "../job/request/panel.ts";
-import { safeWriteFile } from "../state/atomic-write.ts";
 import { checkAccount, checkClock, checkContracts, checkEndpoints, checkProvingKeys } from "./chain.ts";
 import { checkDeployment } from "./deployment.ts";
 import { attempt, type Finding } from "./finding.ts";
@@ -26,8 +20,6 @@ const CHECKS: Readonly<Record<string, (context: Context) => Promise<readonly Fin
   "proving keys": checkProvingKeys,
   account: checkAccount,
 };
-
-const TEST_PROGRAM = "export default () => 6 * 7;\n";
 
 /**
  * `quorate network check`: says what works and what to fix.
@@ -52,7 +44,10 @@ export async function checkNetwork(typed: Context, options: CheckOptions): Promi
   for (const found of running) report(await found);
   requireNoFailure(findings);
 
-  if (options.job) report([await runTestJob(context, options)]);
+  if (options.job) {
+    const { runTestJob } = await import("./test-job.ts");
+    report([await runTestJob(context, options.yes)]);
+  }
   requireNoFailure(findings);
 
   const warnings = findings.filter(({ status }) => status === "warning").length;
@@ -73,43 +68,4 @@ function requireNoFailure(findings: readonly Finding[]): void {
     .map(({ subject, text }) => `${subject}: ${text}`);
   if (failures.length > 0)
     throw new RetryableError("SETUP_INCOMPLETE", ["Jobs can't work yet.", ...failures].join("\n"));
-}
-
-/** Runs `job run` with its defaults, which compares the result with a local run. */
-async function runTestJob(context: Context, { yes }: CheckOptions): Promise<Finding> {
-  const { runProgram } = await import("../job/run/start.ts");
-  const program = join(context.home, "network-check.js");
-  safeWriteFile(program, TEST_PROGRAM);
-
-  let outcome: { readonly jobId?: Hex } = {};
-  const result = (value: unknown): void => {
-    outcome = value as typeof outcome;
-  };
-  const defaults = getDefaultOptions<Parameters<typeof runProgram>[2]>(jobCommand, "run");
-  const out = join(context.home, "network-check.txt");
-  await runProgram({ ...context, output: { ...context.output, result } }, program, {
-    ...defaults,
-    out,
-    overwrite: true,
-    ...omitUndefined({ yes }),
-  });
-
-  const subject = `job ${outcome.jobId}`;
-  if (await isDelivered(context, outcome.jobId as Hex))
-    return { status: "ok", subject, text: "paid for, agreed on and delivered" };
-  return {
-    status: "failed",
-    subject,
-    text: "No provider delivered its result. Their operators can see why: quorate provider explain JOB",
-  };
-}
-
-/** `job run` has the result from its own run, and doesn't wait for the providers' copy. */
-async function isDelivered(context: Context, jobId: Hex): Promise<boolean> {
-  const { getJobClient } = await import("../job/client.ts");
-  const { getJobResult } = await import("@quorate/sdk/jobs");
-
-  const client = await getJobClient(context, { signs: true, opens: jobId });
-  const { recomputed } = await getJobResult(client, jobId, { signal: context.signal, onWait: showWaits(context) });
-  return !recomputed;
 }
