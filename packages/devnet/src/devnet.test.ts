@@ -168,8 +168,8 @@ test("stopping an actor stops its children, and keeps its log", async (context) 
     main,
     `import { spawn } from "node:child_process";
      const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], { stdio: "ignore" });
-     console.log("child " + child.pid);
      process.on("SIGTERM", () => {});
+     console.log("child " + child.pid);
      setInterval(() => {}, 1000);`,
   );
   const actor = startActor({ name: "stubborn", main, args: [], logFile: join(folder, "log") });
