@@ -48,13 +48,17 @@ export async function fromEthersSigner(signer: EthersSigner): Promise<WalletClie
 
 /** Applies the rule of `hasPrivateSignatures` to the signers of ethers. */
 function isPrivate(signer: EthersSigner): boolean {
-  if (hasPrivateSignatures(signer) || "signingKey" in signer) return true;
+  const inner = unwrap(signer);
+  if (hasPrivateSignatures(signer) || hasPrivateSignatures(inner) || "signingKey" in inner) return true;
 
+  const provider = inner.provider as { _getConnection?(): { readonly url: string } } | null;
+  return "sendUncheckedTransaction" in inner && isLoopbackUrl(provider?._getConnection?.().url ?? "");
+}
+
+/** The signer inside a `NonceManager`, or else the signer itself. */
+function unwrap(signer: EthersSigner): EthersSigner {
   const isNonceManager = "increment" in signer && "signer" in signer;
-  if (isNonceManager) return isPrivate(signer.signer as EthersSigner);
-
-  const provider = signer.provider as { _getConnection?(): { readonly url: string } } | null;
-  return "sendUncheckedTransaction" in signer && isLoopbackUrl(provider?._getConnection?.().url ?? "");
+  return isNonceManager ? unwrap(signer.signer as EthersSigner) : signer;
 }
 
 async function send({ provider }: EthersSigner, method: string, params: unknown[]): Promise<unknown> {
@@ -82,7 +86,7 @@ async function isRemote(signer: EthersSigner, address: Address): Promise<boolean
 const TRANSACTION_TYPES: Readonly<Record<string, number>> = { legacy: 0, eip2930: 1, eip1559: 2 };
 
 function toLocalAccount(signer: EthersSigner, address: Address): LocalAccount {
-  return toAccount({
+  const account = toAccount({
     address,
     async signMessage({ message }) {
       if (typeof message === "string") return (await signer.signMessage(message)) as Hex;
@@ -117,6 +121,7 @@ function toLocalAccount(signer: EthersSigner, address: Address): LocalAccount {
       return (await signer.signTypedData(domain, getUsedTypes(types, primaryType), message)) as Hex;
     },
   });
+  return "signingKey" in unwrap(signer) ? { ...account, source: "privateKey" } : account;
 }
 
 type TypedData = { domain?: object; types: TypedFields; primaryType: string; message: Record<string, unknown> };

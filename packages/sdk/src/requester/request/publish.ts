@@ -1,12 +1,5 @@
 import { getChainTimeouts } from "@quorate/chain";
-import {
-  type Block,
-  FatalError,
-  hasPrivateSignatures,
-  type QuorateError,
-  RetryableError,
-  unixSeconds,
-} from "@quorate/core";
+import { type Block, FatalError, type QuorateError, RetryableError, unixSeconds } from "@quorate/core";
 import {
   type EnvelopeDraft,
   type EnvelopeSigner,
@@ -68,12 +61,13 @@ export async function uploadPackage(
   return { complete: [...complete], incomplete: [...incomplete].map(([url, error]) => ({ url, error })) };
 }
 
-/** Only a key in this process signs uploads, since any other wallet may prompt for each block. */
+/** Only a key in this process signs uploads. Any other signer may prompt for each block, even one on this machine. */
 function getUploader({ client: { wallet }, signer }: RequesterContext): PutBlockOptions["uploader"] {
-  const isSilent = wallet?.account?.type === "local" && hasPrivateSignatures(wallet);
-  return isSilent && signer !== undefined && signer.address === wallet.account?.address
-    ? { signer, purpose: "package" }
-    : undefined;
+  const account = wallet?.account;
+  if (account?.type !== "local" || account.address !== signer?.address) return undefined;
+
+  const hasKey = account.source === "privateKey" || account.source === "hd";
+  return hasKey ? { signer: account, purpose: "package" } : undefined;
 }
 
 function describeFailures(failures: ReadonlyMap<string, QuorateError>): string {
