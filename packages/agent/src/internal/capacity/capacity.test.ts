@@ -419,7 +419,7 @@ test("strangers' stored and promised results get half of the disk, and one stran
     store.append([{ kind: "offer-fixed", at: 0, jobId, request, requirements, offer }]);
     store.saveResult(jobId, new Uint8Array(100));
   }
-  const strangers = readDiskSpace(db, lists)?.strangers ?? new Map();
+  const strangers = readDiskSpace(db, store.getStoredBytes(), lists)?.strangers ?? new Map();
   assert.deepEqual(Object.fromEntries(strangers), {
     [stranger.toLowerCase()]: 100n,
     [otherStranger.toLowerCase()]: 100n,

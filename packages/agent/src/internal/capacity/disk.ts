@@ -1,5 +1,6 @@
 import { statfsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
+import type { StoredBytes } from "../journal/stored-bytes.ts";
 import { isStranger, type RequesterLists } from "./requesters.ts";
 
 /** Space for results, in bytes. */
@@ -10,25 +11,16 @@ export type DiskSpace = {
   readonly strangers: ReadonlyMap<string, bigint>;
 };
 
-const STORED_BYTES = `
-WITH stored AS (
-  SELECT job_id, length(bytes) AS size FROM result UNION ALL SELECT job_id, length(bytes) FROM sealed_result
-)
-SELECT sum(size) AS bytes, (
-  SELECT lower(coalesce(body ->> '$.order.consumer', body ->> '$.request.requester')) FROM journal
-  WHERE journal.job_id = stored.job_id AND step = 'offer-fixed' LIMIT 1
-) AS requester FROM stored GROUP BY requester`;
-
 /** Measures the disk that holds the journal. Undefined for a journal in memory. */
-export function readDiskSpace(db: DatabaseSync, lists: RequesterLists): DiskSpace | undefined {
+export function readDiskSpace(db: DatabaseSync, stored: StoredBytes, lists: RequesterLists): DiskSpace | undefined {
   const file = db.prepare("PRAGMA database_list").get()?.file;
   if (!file) return undefined;
 
   const { bavail, bsize } = statfsSync(file as string, { bigint: true });
   const space = { total: bavail * bsize, strangers: new Map<string, bigint>() };
-  for (const { bytes, requester } of db.prepare(STORED_BYTES).all()) {
-    space.total += BigInt(bytes as number);
-    if (isStranger(lists, String(requester))) space.strangers.set(String(requester), BigInt(bytes as number));
+  for (const [requester, bytes] of stored) {
+    space.total += bytes;
+    if (isStranger(lists, requester)) space.strangers.set(requester, bytes);
   }
   return space;
 }

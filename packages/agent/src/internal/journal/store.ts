@@ -3,6 +3,7 @@ import { afterCommit, inTransaction } from "@quorate/chain/sqlite";
 import type { Hex } from "@quorate/core";
 import { checkpointWal } from "@quorate/service";
 import { decodeEntry, encodeEntry, getJournalStep, type JournalEntry } from "./journal-entry.ts";
+import { createStoredBytesCounter, type StoredBytes } from "./stored-bytes.ts";
 
 const schema = `
 CREATE TABLE IF NOT EXISTS journal (
@@ -54,6 +55,7 @@ export type AgentStore = {
   saveSealedResult(jobId: Hex, bytes: Uint8Array): void;
   /** Deletes a result in either form. */
   deleteResult(jobId: Hex): void;
+  getStoredBytes(): StoredBytes;
   /** Runs several operations atomically. */
   transaction<R>(work: () => R): R;
 };
@@ -98,6 +100,8 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     "INSERT INTO sealed_result SELECT job_id, ? FROM result WHERE job_id = ? ON CONFLICT DO NOTHING",
   );
   const removeSealed = db.prepare("DELETE FROM sealed_result WHERE job_id = ?");
+  const stored = createStoredBytesCounter(db);
+  const changeResult = (jobId: Hex, write: () => void): void => inTransaction(db, () => stored.count(jobId, write));
   // Deleted secrets must not survive in the WAL. If a reader blocks the checkpoint, the next entry retries it.
   let isLogged = false;
   const forget = (): void =>
@@ -144,19 +148,22 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
       forget();
     },
     getResult: (jobId) => selectResult.get(jobId)?.bytes as Uint8Array | undefined,
-    saveResult: (jobId, bytes) => void insertResult.run(jobId, bytes),
+    saveResult: (jobId, bytes) => changeResult(jobId, () => insertResult.run(jobId, bytes)),
     getSealedResult: (jobId) => selectSealed.get(jobId)?.bytes as Uint8Array | undefined,
     saveSealedResult(jobId, bytes) {
-      inTransaction(db, () => {
+      changeResult(jobId, () => {
         insertSealed.run(bytes, jobId);
         removeResult.run(jobId);
       });
     },
     deleteResult(jobId) {
-      removeResult.run(jobId);
-      removeSealed.run(jobId);
+      changeResult(jobId, () => {
+        removeResult.run(jobId);
+        removeSealed.run(jobId);
+      });
       forget();
     },
+    getStoredBytes: stored.get,
     transaction: (work) => inTransaction(db, work),
   };
 }

@@ -174,7 +174,8 @@ export class OfferMaker {
     const { db, members } = this.#ports;
     const gasLosses = readGasLosses(db, facts.now);
     const format = this.#ports.getFormat?.(request.token);
-    const capacity = getCapacity(policy, job, holdings, facts, job.isStranger ? readDiskSpace(db, holder) : undefined);
+    const disk = job.isStranger ? readDiskSpace(db, this.#store.getStoredBytes(), holder) : undefined;
+    const capacity = getCapacity(policy, job, holdings, facts, disk);
     if (job.isStranger) this.#measured = { token: job.token as Address, capacity };
 
     const judgement = addObjections(

@@ -16,6 +16,7 @@ import { parseConfig } from "../config/read-config.ts";
 import { decodeEntry } from "../journal/journal-entry.ts";
 import { replay } from "../journal/reduce.ts";
 import { type AgentState, emptyState } from "../journal/state.ts";
+import { readStoredBytes } from "../journal/stored-bytes.ts";
 import {
   type EarningAccounts,
   type EarningsOfWeek,
@@ -278,7 +279,7 @@ export async function judgeOnce(
   const holder = { policy, provider, members };
   const job = getOfferHolding(holder, { jobId: jobIdOf(request, domain), request, requirements }, now);
   const holdings = listHoldings(holder, state, job);
-  const disk = hasJournal ? withJournal(dataDir, (db) => readDiskSpace(db, holder)) : undefined;
+  const disk = hasJournal ? withJournal(dataDir, (db) => readDiskSpace(db, readStoredBytes(db), holder)) : undefined;
 
   const { price, expiry = 0 } = state.jobs.get(job.jobId)?.offer ?? {};
   const judgement = addObjections(
