@@ -11,7 +11,8 @@ const schema = `
 CREATE TABLE IF NOT EXISTS job_gas (
   job_id TEXT PRIMARY KEY, requester TEXT NOT NULL, per_megagas TEXT NOT NULL, settlement_fee TEXT NOT NULL,
   place INTEGER, spent INTEGER NOT NULL DEFAULT 0, earned INTEGER NOT NULL DEFAULT 0, ended_at INTEGER
-) STRICT, WITHOUT ROWID;`;
+) STRICT, WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS job_gas_by_end ON job_gas (ended_at, requester, spent, earned);`;
 
 const DAY = 86_400;
 
