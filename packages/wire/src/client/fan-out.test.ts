@@ -71,3 +71,43 @@ describe("a relay that doesn't answer a read", { timeout: 60_000 }, () => {
     await assert.rejects(read("quick", AbortSignal.abort()), { name: "AbortError" });
   });
 });
+
+describe("a relay that is full", () => {
+  const full = new RetryableError("RELAY_FULL", "It's full.", { details: { retryAfterMs: 30_000 } });
+
+  /** Writes in simulated time. The held relay refuses the first write, and any other relay takes it after a second. */
+  async function write(t: TestContext, urls: readonly string[]) {
+    t.mock.timers.enable({ apis: ["setTimeout", "Date"], now: 0 });
+    t.mock.method(performance, "now", () => Date.now());
+    const logger = recordingLogger();
+    const warn = t.mock.method(logger, "warn");
+    const limits = { timeoutMs: 10_000, attempts: 3, graceMs: 3_000, signal: undefined };
+
+    const asked: string[] = [];
+    const writing = createFanOut({ getUrls: () => urls, logger, ...limits })
+      .writeAll("A message", t.signal, async (url) => {
+        asked.push(url);
+        if (url !== HELD) await pause(1_000);
+        else if (Date.now() === 0) throw full;
+      })
+      .then((report) => ({ ...report, seconds: Date.now() / 1_000 }));
+
+    while (Date.now() < 90_000) {
+      await new Promise(setImmediate);
+      t.mock.timers.tick(1_000);
+    }
+    return { ...(await writing), asked, warnings: warn.mock.calls.map((call) => call.arguments) };
+  }
+
+  it("is neither waited for nor asked again once another relay has taken the write", async (t) => {
+    const { failed, seconds, asked, warnings } = await write(t, [HELD, QUICK]);
+    assert.deepEqual([failed, seconds, asked], [[{ url: HELD, error: full }], 1, [HELD, QUICK]]);
+    assert.deepEqual(warnings, [["relay_write_failed", { relay: HELD, what: "A message", code: "RELAY_FULL" }]]);
+  });
+
+  it("is waited for if it's the only one, with a warning that quotes it", async (t) => {
+    const { accepted, seconds, warnings } = await write(t, [HELD]);
+    assert.deepEqual([accepted, seconds], [[HELD], 30]);
+    assert.deepEqual(warnings, [["relay_write_delayed", { code: "RELAY_FULL", message: "It's full. Trying again." }]]);
+  });
+});

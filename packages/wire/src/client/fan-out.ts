@@ -1,8 +1,8 @@
 // Spreads a call over several relays, and remembers which of them are healthy.
-import { FatalError, type Logger, Pulse, type QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, type Logger, Pulse, pause, type QuorateError, RetryableError } from "@quorate/core";
 import { type Download, hedgeRequests } from "./hedge.ts";
 import { MIN_RATES } from "./progress.ts";
-import { asQuorateError, withRetries } from "./transport.ts";
+import { asQuorateError, MAX_RETRY_AFTER_MS, withRetries } from "./transport.ts";
 import type { PublishReport } from "./types.ts";
 
 /** One relay's outcome of a call. */
@@ -230,13 +230,18 @@ export function createFanOut(options: FanOutOptions): FanOut {
     write: (url: string, signal: AbortSignal) => Promise<unknown>,
   ): Promise<PublishReport> {
     return withSignal(signal, async (inner) => {
-      // Retrying a hung relay in the background would keep a finished command from exiting.
+      // Retrying a hung or full relay in the background would keep a finished command from exiting.
       let hasReturned = false;
-      const writeTo = (url: string): Promise<unknown> =>
-        withRetries(attempts, inner, () => write(url, inner), {
+      const written = new AbortController();
+      const writeTo = async (url: string): Promise<void> => {
+        await withRetries(attempts, inner, () => write(url, inner), {
           isHopeless: () => hasReturned && isUnresponsive(url),
+          wait: (ms, error) =>
+            ms < MAX_RETRY_AFTER_MS ? pause(ms, inner) : waitForRoom(error, AbortSignal.any([inner, written.signal])),
           logger,
         });
+        written.abort();
+      };
 
       const outcomes = await gather(inner, writeTo, getGraceMs);
       hasReturned = true;
@@ -249,6 +254,18 @@ export function createFanOut(options: FanOutOptions): FanOut {
       if (accepted.length > 0) return { accepted, failed };
       throw publishFailed(what, failed);
     });
+  }
+
+  /** Waits out a long refusal, and says so unless it's cut short at once. @throws The refusal, if the signal aborts. */
+  async function waitForRoom(refusal: QuorateError, signal: AbortSignal): Promise<void> {
+    const { code, message } = refusal;
+    try {
+      await pause(graceMs, signal);
+      logger.warn("relay_write_delayed", { code, message: `${message} Trying again.` });
+      await pause(MAX_RETRY_AFTER_MS - graceMs, signal);
+    } catch {
+      throw refusal;
+    }
   }
 
   return { withSignal, probeAll, askAll, askAny, writeAll };

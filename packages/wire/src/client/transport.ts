@@ -39,7 +39,7 @@ export type Exchange = {
 const MAX_ERROR_BYTES = 8_192;
 
 /** The longest `Retry-After` to honor. */
-const MAX_RETRY_AFTER_MS = 30_000;
+export const MAX_RETRY_AFTER_MS = 30_000;
 
 /** Names the server in messages, such as "the relay example.org". */
 function describeParty(party: Party | undefined, host: string): string {
@@ -228,12 +228,19 @@ export function getJitteredBackoffMs(failures: number, baseMs: number, maxMs: nu
   return full / 2 + (Math.random() * full) / 2;
 }
 
+type RetryOptions = {
+  readonly isHopeless?: () => boolean;
+  /** Replaces the pause after an error. */
+  readonly wait?: (ms: number, error: RetryableError) => Promise<void>;
+  readonly logger?: Logger;
+};
+
 /** Retries a call on transient errors, up to `attempts` times in all, unless it `isHopeless`. */
 export async function withRetries<T>(
   attempts: number,
   signal: AbortSignal | undefined,
   call: () => Promise<T>,
-  { isHopeless, logger }: { readonly isHopeless?: () => boolean; readonly logger?: Logger } = {},
+  { isHopeless, wait = (ms) => pause(ms, signal), logger }: RetryOptions = {},
 ): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -245,7 +252,7 @@ export async function withRetries<T>(
 
       logger?.info("request_retried", { attempt, code: error.code, reason: error.message });
       const asked = error.details?.retryAfterMs;
-      await pause(Math.max(getJitteredBackoffMs(attempt, 200, 5_000), typeof asked === "number" ? asked : 0), signal);
+      await wait(Math.max(getJitteredBackoffMs(attempt, 200, 5_000), typeof asked === "number" ? asked : 0), error);
     }
   }
 }
