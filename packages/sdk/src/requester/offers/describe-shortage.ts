@@ -17,6 +17,9 @@ const CAUSES: ReadonlyMap<string | undefined, string> = new Map([
   ["OTHERS_WAITING", "lets others go first, because its earlier offer wasn't paid"],
 ]);
 
+const LOWER_BOND =
+  "ask for a lower bond (by default, it's your maximum price, and one above 40% of a provider's deposit never fits)";
+
 const MAX_NAMED = 5;
 
 /** What a provider's refusal code says about it. Anyone can publish any code, so an unknown one isn't quoted. */
@@ -36,7 +39,7 @@ export function describeRefusals(providers: readonly KnownProvider[], jobId: Hex
   const has = (pattern: RegExp): boolean => refusals.some(({ code }) => pattern.test(code));
   const remedies = ["Wait"];
   if (has(/BUSY|SLOTS/)) remedies.push("ask for a longer commit window or a shorter time limit");
-  if (has(/BONDS/)) remedies.push("ask for a lower bond (by default, it's your maximum price)");
+  if (has(/BONDS/)) remedies.push(LOWER_BOND);
   if (has(/STRANGER_GAS/)) remedies.push("ask for less callback gas");
   if (has(/DISK/)) remedies.push("ask for a lower output limit");
   if (has(/STRANGER/)) remedies.push("have the founders or these providers admit you");
