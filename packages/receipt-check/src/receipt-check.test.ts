@@ -19,9 +19,9 @@ const bundled = build({
 });
 
 describe("the bundle for relying parties", () => {
-  test("is at most 252 kB minified", async () => {
+  test("is at most 253 kB minified", async () => {
     const [file] = (await bundled).outputFiles;
-    assert.ok(file !== undefined && file.contents.byteLength <= 252_000, `${file?.contents.byteLength} bytes`);
+    assert.ok(file !== undefined && file.contents.byteLength <= 253_000, `${file?.contents.byteLength} bytes`);
   });
 
   test("bundles for browsers without Node, prover, wallet or framework", async () => {

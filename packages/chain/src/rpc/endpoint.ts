@@ -11,7 +11,6 @@ export type MayWait = (lockoutMs: number) => boolean;
 export type Endpoint = {
   /** For logs and errors, so without the API key that a URL may hold. */
   readonly name: string;
-  readonly url: string;
   readonly health: ServerHealth;
   /** Resolves with a well-formed result. It makes one attempt, unless it may wait out a rate limit. */
   send(call: RpcCall, signal: AbortSignal, mayWait?: MayWait): Promise<unknown>;

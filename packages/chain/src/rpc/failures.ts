@@ -120,12 +120,11 @@ function addAnswers(error: unknown, failures: readonly Failure[]): unknown {
   return Object.assign(error, { message, metaMessages: addLine(Object(error).metaMessages), endpointAnswers });
 }
 
-/** An endpoint's own words, without any part of its URL, which may hold an API key. */
-function describe({ endpoint: { url, name }, error }: Failure): string {
+/** An endpoint's own words. */
+function describe({ error }: Failure): string {
   const { details, shortMessage, message } = Object(error) as Readonly<Record<string, unknown>>;
   const [words = ""] = String(details || shortMessage || message).split("\n", 1);
-  const redacted = words.replace(/[\w-]{8,}/g, (word) => (url.includes(word) && !name.includes(word) ? "…" : word));
-  const text = visibleText(redacted.slice(0, MAX_QUOTED_LENGTH)).replace(/\.$/, "");
+  const text = visibleText(words.slice(0, MAX_QUOTED_LENGTH)).replace(/\.$/, "");
 
   const status = findHttpStatus(error);
   return status === undefined ? text : `HTTP ${status}: ${text}`;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { inspect } from "node:util";
 import { pause } from "@quorate/core";
 import { recordingLogger } from "@quorate/testkit";
 import { createPublicClient, type PublicClient, zeroAddress } from "viem";
@@ -175,8 +176,20 @@ for (const first of ["rejects", "broken"] as const) {
 test("doesn't quote an API key that an endpoint repeats", async (t) => {
   const { connect, run } = setUp(t, ["lost", "rejects"]);
   const [answers] = await run(connect().getChainId().catch(findEndpointAnswers));
-  assert.equal(answers, 'RPC endpoints: 127.0.0.1:1 (HTTP 404: "Cannot POST /…/…"), 127.0.0.1:2 (no).');
+  assert.equal(answers, 'RPC endpoints: 127.0.0.1:1 (HTTP 404: "Cannot POST /…/noreverts"), 127.0.0.1:2 (no).');
 });
+
+for (const kind of ["lost", "rejects", "down", "limits", "hangs"] as const) {
+  test(`printing an error with its causes shows no API key (${kind})`, async (t) => {
+    const { connect, run, urls } = setUp(t, [kind], { mayWait: () => false });
+    const [, key = ""] = new URL(urls[0] as string).pathname.split("/");
+    const print = (error: unknown): string => inspect(error, { depth: null });
+
+    const [printed] = await run(connect().getBalance({ address: zeroAddress }).catch(print));
+    assert.match(String(printed), /Error/);
+    assert.doesNotMatch(String(printed), new RegExp(key));
+  });
+}
 
 test("an endpoint that turns out to be behind still answers a call that the others refuse", async (t) => {
   const { connect, run } = setUp(t, ["behind", "narrow", "narrow"]);

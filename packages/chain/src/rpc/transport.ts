@@ -8,6 +8,7 @@ import { getHost } from "../sources/limits.ts";
 import { type CallLimiter, createCallLimiter, getKnownLogRange } from "../sources/node-transport.ts";
 import { type Endpoint, isFailing, type RpcCall } from "./endpoint.ts";
 import { mayWaitBriefly, sendWithFailover } from "./failover.ts";
+import { redactError } from "./redact.ts";
 import { isResult, requireResult } from "./results.ts";
 
 /** Options of {@link rpcTransport} and {@link rpcEndpoints}. */
@@ -111,10 +112,13 @@ function createEndpoints(
       const silentMs = mayTakeLong ? timeout : Math.min(timeout, ServerHealth.SILENT_MS);
       const watch = { others, signal, silentMs, isAnswer: isEndpointAnswer, isResult: isResult.bind(null, call) };
 
-      const attempt = async (): Promise<unknown> => requireResult(call, await request(call as never, { signal }), url);
+      const attempt = (): Promise<unknown> =>
+        request(call as never, { signal })
+          .then((result) => requireResult(call, result, url))
+          .catch((error: unknown) => Promise.reject(redactError(error, url)));
       return limit(call.method, () => health.ask(attempt, watch), { signal, mayWait, isUnbatched: true });
     };
-    return { ...known, name: getHost(url), url, health, send, value: { ...value, ...known.value } };
+    return { ...known, name: getHost(url), health, send, value: { ...value, ...known.value } };
   });
 }
 
