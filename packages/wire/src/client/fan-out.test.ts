@@ -73,10 +73,11 @@ describe("a relay that doesn't answer a read", { timeout: 60_000 }, () => {
 });
 
 describe("a relay that is full", () => {
-  const full = new RetryableError("RELAY_FULL", "It's full.", { details: { retryAfterMs: 30_000 } });
+  const details = { retryAfterMs: 30_000 };
+  const full = new RetryableError("RELAY_FULL", "It's full.", { details });
 
-  /** Writes in simulated time. The held relay refuses the first write, and any other relay takes it after a second. */
-  async function write(t: TestContext, urls: readonly string[]) {
+  /** Writes in simulated time. The held relay refuses the first write, and any other relay takes it after two seconds. */
+  async function write(t: TestContext, urls: readonly string[], refusal: RetryableError = full) {
     t.mock.timers.enable({ apis: ["setTimeout", "Date"], now: 0 });
     t.mock.method(performance, "now", () => Date.now());
     const logger = recordingLogger();
@@ -87,8 +88,8 @@ describe("a relay that is full", () => {
     const writing = createFanOut({ getUrls: () => urls, logger, ...limits })
       .writeAll("A message", t.signal, async (url) => {
         asked.push(url);
-        if (url !== HELD) await pause(1_000);
-        else if (Date.now() === 0) throw full;
+        if (url !== HELD) await pause(2_000);
+        else if (Date.now() === 0) throw refusal;
       })
       .then((report) => ({ ...report, seconds: Date.now() / 1_000 }));
 
@@ -101,8 +102,13 @@ describe("a relay that is full", () => {
 
   it("is neither waited for nor asked again once another relay has taken the write", async (t) => {
     const { failed, seconds, asked, warnings } = await write(t, [HELD, QUICK]);
-    assert.deepEqual([failed, seconds, asked], [[{ url: HELD, error: full }], 1, [HELD, QUICK]]);
+    assert.deepEqual([failed, seconds, asked], [[{ url: HELD, error: full }], 2, [HELD, QUICK]]);
     assert.deepEqual(warnings, [["relay_write_failed", { relay: HELD, what: "A message", code: "RELAY_FULL" }]]);
+  });
+
+  it("differs from one that limits the rate, which gets its copy later", async (t) => {
+    const { asked } = await write(t, [HELD, QUICK], new RetryableError("RATE_LIMITED", "Slow down.", { details }));
+    assert.deepEqual(asked, [HELD, QUICK, HELD]);
   });
 
   it("is waited for if it's the only one, with a warning that quotes it", async (t) => {

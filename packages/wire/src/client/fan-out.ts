@@ -2,7 +2,7 @@
 import { FatalError, type Logger, Pulse, pause, type QuorateError, RetryableError } from "@quorate/core";
 import { type Download, hedgeRequests } from "./hedge.ts";
 import { MIN_RATES } from "./progress.ts";
-import { asQuorateError, MAX_RETRY_AFTER_MS, withRetries } from "./transport.ts";
+import { asQuorateError, withRetries } from "./transport.ts";
 import type { PublishReport } from "./types.ts";
 
 /** One relay's outcome of a call. */
@@ -33,6 +33,9 @@ const HEDGE_MS = 1_000;
 
 /** The share of the grace period that an unresponsive relay gets, in case it has recovered. */
 const SHORT_GRACE = 0.1;
+
+/** Unlike a rate limit, these refusals last until stored data expires. */
+const NO_ROOM = /^(RELAY_FULL|TOPIC_FULL|(SENDER|SOURCE)_QUOTA_EXCEEDED)$/;
 
 type FanOutOptions = {
   readonly getUrls: () => readonly string[];
@@ -233,14 +236,28 @@ export function createFanOut(options: FanOutOptions): FanOut {
       // Retrying a hung or full relay in the background would keep a finished command from exiting.
       let hasReturned = false;
       const written = new AbortController();
+      const mayTakeIt = new Set(getUrls());
+
+      const waitForRoom = async (url: string, ms: number, refusal: QuorateError): Promise<void> => {
+        const { code, message } = refusal;
+        mayTakeIt.delete(url);
+        if (mayTakeIt.size === 0) logger.warn("relay_write_delayed", { code, message: `${message} Trying again.` });
+
+        await pause(ms, AbortSignal.any([inner, written.signal])).catch(() => Promise.reject(refusal));
+      };
+
       const writeTo = async (url: string): Promise<void> => {
-        await withRetries(attempts, inner, () => write(url, inner), {
-          isHopeless: () => hasReturned && isUnresponsive(url),
-          wait: (ms, error) =>
-            ms < MAX_RETRY_AFTER_MS ? pause(ms, inner) : waitForRoom(error, AbortSignal.any([inner, written.signal])),
-          logger,
-        });
-        written.abort();
+        try {
+          await withRetries(attempts, inner, () => write(url, inner), {
+            isHopeless: () => hasReturned && isUnresponsive(url),
+            wait: (ms, error) => (NO_ROOM.test(error.code) ? waitForRoom(url, ms, error) : pause(ms, inner)),
+            logger,
+          });
+          written.abort();
+        } catch (error) {
+          mayTakeIt.delete(url);
+          throw error;
+        }
       };
 
       const outcomes = await gather(inner, writeTo, getGraceMs);
@@ -254,18 +271,6 @@ export function createFanOut(options: FanOutOptions): FanOut {
       if (accepted.length > 0) return { accepted, failed };
       throw publishFailed(what, failed);
     });
-  }
-
-  /** Waits out a long refusal, and says so unless it's cut short at once. @throws The refusal, if the signal aborts. */
-  async function waitForRoom(refusal: QuorateError, signal: AbortSignal): Promise<void> {
-    const { code, message } = refusal;
-    try {
-      await pause(graceMs, signal);
-      logger.warn("relay_write_delayed", { code, message: `${message} Trying again.` });
-      await pause(MAX_RETRY_AFTER_MS - graceMs, signal);
-    } catch {
-      throw refusal;
-    }
   }
 
   return { withSignal, probeAll, askAll, askAny, writeAll };

@@ -39,7 +39,7 @@ export type Exchange = {
 const MAX_ERROR_BYTES = 8_192;
 
 /** The longest `Retry-After` to honor. */
-export const MAX_RETRY_AFTER_MS = 30_000;
+const MAX_RETRY_AFTER_MS = 30_000;
 
 /** Names the server in messages, such as "the relay example.org". */
 function describeParty(party: Party | undefined, host: string): string {
