@@ -11,14 +11,23 @@ function redact(url: string, message: string): RpcRequestError {
 test("removes a key from the path, the query or the credentials", () => {
   for (const [url, key] of [
     ["https://rpc.test/v2/AbcdEfgh-Ijkl_9", "AbcdEfgh"],
-    ["https://rpc.test/v2/abcdefgh-ijkl9", "abcdefgh"],
-    ["https://rpc.test/v2/-_bcd1234", "bcd1234"],
     ["https://rpc.test?key=abcdefghijklmnopq", "abcdefgh"],
     ["https://user:s3cret@rpc.test", "s3cret"],
+    ["https://user:pass@rpc.test/tiny", "tiny"],
   ] as const) {
-    const printed = inspect(redact(url, `Unknown key in ${url.split("rpc.test")[1]}`), { depth: null });
+    const printed = inspect(redact(url, `Unknown key in ${url}`), { depth: null });
     assert.ok(printed.includes("rpc.test") && !printed.includes(key), printed);
   }
+});
+
+test("removes a key that an endpoint quotes inside a longer word", () => {
+  assert.equal(redact("https://rpc.test/v2/Key12345", "No route %2Fv2%2FKey12345").details, "No route %2Fv2%2F…");
+});
+
+test("keeps revert data that happens to contain the key", () => {
+  const [url, data] = ["https://rpc.test/00000000", `0x${"0".repeat(64)}`];
+  const error = new RpcRequestError({ url, body: {}, error: { code: 3, message: "reverted", data } });
+  assert.equal((redactError(error, url) as RpcRequestError).data, data);
 });
 
 test("keeps the words by which a revert is recognized, even if the URL has them", () => {

@@ -1,25 +1,30 @@
 // An RPC URL may hold an API key. viem quotes the URL in its errors, and some endpoints repeat it in theirs.
 
-import { listCauses } from "../rpc-errors.ts";
+import { listCauses, revertDataIn } from "../rpc-errors.ts";
 import { getHost } from "../sources/limits.ts";
 
-/** Long words, except plain ones such as "execution", by which errors are recognized. */
-const POSSIBLE_KEY = /(?<![\w-])(?![a-z]{8,15}(?![\w-]))[\w-]{8,}/g;
+/** Errors are recognized by words such as "execution", so those stay even if the URL has them. */
+const PLAIN_WORD = /^[a-z]{1,15}$/;
 
 /** Replaces a URL with its host in an error and its causes, and removes its possible keys. Returns the same error. */
 export function redactError(error: unknown, url: string): unknown {
   const host = getHost(url);
-  const redact = (text: unknown): unknown =>
-    typeof text === "string"
-      ? text
-          .replaceAll(url, host)
-          .replace(POSSIBLE_KEY, (word) => (url.includes(word) && !host.includes(word) ? "…" : word))
-      : text;
+  const withoutCredentials = url.replace(/\/\/[^/]*@/, "//");
+  const keys = (url.match(/[\w-]{8,}/g) ?? []).filter((word) => !PLAIN_WORD.test(word) && !host.includes(word));
+
+  function redact(value: unknown): unknown {
+    if (typeof value !== "string") return value;
+
+    const withoutUrl = value.replaceAll(url, host).replaceAll(withoutCredentials, host);
+    return keys.reduce((text, key) => text.replaceAll(key, "…"), withoutUrl);
+  }
 
   for (const cause of listCauses(error)) {
     for (const field of Object.getOwnPropertyNames(cause)) {
-      const value = cause[field];
+      if (field === "data" && revertDataIn(cause) !== undefined) continue;
+
       // Unlike an assignment, this doesn't throw at a read-only field.
+      const value = cause[field];
       Reflect.set(cause, field, Array.isArray(value) ? value.map(redact) : redact(value));
     }
   }
