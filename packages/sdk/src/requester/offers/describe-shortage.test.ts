@@ -13,7 +13,7 @@ test("names why providers refused this request, without quoting them", () => {
 
   assert.match(
     describeRefusals(providers, testHash(1)) ?? "",
-    /share of its deposit, \w+ has no room.*lower bond.*never fits.*admit/,
+    /share of its deposit, \w+ has no room.*lower bond.*never fit.*admit/,
   );
   assert.equal(describeRefusals(providers, testHash(2)), undefined);
 });

@@ -18,7 +18,7 @@ const CAUSES: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 const LOWER_BOND =
-  "ask for a lower bond (by default, it's your maximum price, and one above 40% of a provider's deposit never fits)";
+  "ask for a lower bond (by default, it's your maximum price, and one above a third of a provider's deposit may never fit)";
 
 const MAX_NAMED = 5;
 
