@@ -1,5 +1,5 @@
 import { type Batch, type BlockSource, type ChainWarning, createFollower, type Follower } from "@quorate/chain";
-import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
+import { afterCommit, inTransaction, sqliteStore } from "@quorate/chain/sqlite";
 import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core";
 import { decodeOrderLog } from "@quorate/sdk/orders";
 import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient, readRedeliveryNotice } from "@quorate/wire";
@@ -95,8 +95,13 @@ class ProviderAgent implements Agent {
       retentionSeconds: policy.retentionSeconds,
     };
 
-    this.#store = createAgentStore(ports.db);
-    this.#ledger = new GasLedger(ports.db, provider, ports.signer.address);
+    // On PostgreSQL, each transaction that changes the schema uploads every row again.
+    const [store, ledger] = inTransaction(
+      ports.db,
+      () => [createAgentStore(ports.db), new GasLedger(ports.db, provider, ports.signer.address)] as const,
+    );
+    this.#store = store;
+    this.#ledger = ledger;
     this.#guard = createVoteGuard(ports.votesDb, {
       provider,
       domain,
