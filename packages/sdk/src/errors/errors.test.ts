@@ -88,6 +88,11 @@ test("doesn't treat an unreachable RPC endpoint as a revert", () => {
   assert.ok(!(error instanceof ContractRefused));
 });
 
+test("gives the HTTP status with which a single RPC endpoint refused", () => {
+  const error = toContractError(new HttpRequestError({ url: "http://127.0.0.1:1", status: 401 }));
+  assert.match(error.message, /answered with HTTP status 401\.$/);
+});
+
 test("decodes revert data that an RPC endpoint prefixes with text", () => {
   const data = encodeErrorResult({
     abi: jobMarketAbi,

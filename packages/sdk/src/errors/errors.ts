@@ -205,10 +205,13 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   );
 }
 
-/** What each RPC endpoint answered, to end a message with. Empty unless several failed. */
+/** What each RPC endpoint answered, to end a message with. For a single endpoint, its HTTP status, if any. */
 export function listAnswers(error: unknown): string {
   const answers = findEndpointAnswers(error);
-  return answers === undefined ? "" : ` ${answers}`;
+  if (answers !== undefined) return ` ${answers}`;
+
+  const response = error instanceof BaseError ? error.walk((cause) => typeof Object(cause).status === "number") : null;
+  return response === null ? "" : ` The endpoint answered with HTTP status ${Object(response).status}.`;
 }
 
 const MAX_QUOTED_LENGTH = 300;
