@@ -266,10 +266,10 @@ export function createFanOut(options: FanOutOptions): FanOut {
 
       const accepted = outcomes.filter(({ error }) => error === undefined).map(({ url }) => url);
       const failed = outcomes.flatMap(({ url, error }) => (error === undefined ? [] : [{ url, error }]));
-      for (const { url, error } of failed) logger.warn("relay_write_failed", { relay: url, what, code: error.code });
+      if (accepted.length === 0) throw publishFailed(what, failed);
 
-      if (accepted.length > 0) return { accepted, failed };
-      throw publishFailed(what, failed);
+      for (const { url, error } of failed) logger.warn("relay_write_failed", { relay: url, what, code: error.code });
+      return { accepted, failed };
     });
   }
 
