@@ -33,3 +33,11 @@ test("keeps revert data that happens to contain the key", () => {
 test("keeps the words by which a revert is recognized, even if the URL has them", () => {
   assert.equal(redact("https://rpc.test/execution/reverted", "execution reverted").details, "execution reverted");
 });
+
+test("removes a key from the data of a JSON-RPC error", () => {
+  const [url, data] = ["https://rpc.test/v2/Key12345", { denied: [{ key: "Key12345" }] }];
+  const error = new RpcRequestError({ url, body: {}, error: { code: -32_000, message: "denied", data } });
+
+  const printed = inspect(redactError(error, url), { depth: null });
+  assert.ok(printed.includes("denied: [") && !printed.includes("Key12345"), printed);
+});

@@ -13,6 +13,7 @@ export function redactError(error: unknown, url: string): unknown {
   const keys = (url.match(/[\w-]{8,}/g) ?? []).filter((word) => !PLAIN_WORD.test(word) && !host.includes(word));
 
   function redact(value: unknown): unknown {
+    if (Array.isArray(value)) return value.map(redact);
     if (typeof value !== "string") return value;
 
     const withoutUrl = value.replaceAll(url, host).replaceAll(withoutCredentials, host);
@@ -23,9 +24,12 @@ export function redactError(error: unknown, url: string): unknown {
     for (const field of Object.getOwnPropertyNames(cause)) {
       if (field === "data" && revertDataIn(cause) !== undefined) continue;
 
-      // Unlike an assignment, this doesn't throw at a read-only field.
       const value = cause[field];
-      Reflect.set(cause, field, Array.isArray(value) ? value.map(redact) : redact(value));
+      const isJson = field === "data" && value !== undefined;
+      const redacted = isJson ? JSON.parse(JSON.stringify(value), (_, item) => redact(item)) : redact(value);
+
+      // Unlike an assignment, this doesn't throw at a read-only field.
+      Reflect.set(cause, field, redacted);
     }
   }
   return error;
