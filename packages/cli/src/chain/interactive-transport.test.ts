@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
 import { checkEndpoints } from "../diagnosis/chain.ts";
+import { findRpcProblems } from "../server/setup-checks.ts";
 import { openPublicClient } from "./rpc-clients.ts";
 import { abortRpcCalls } from "./rpc-signal.ts";
 
@@ -68,4 +69,25 @@ test("network check reports an endpoint's rate limit and spent quota without wai
   const network = () => ({ name: "test", network: { chainId: 1, rpc: [limited.url, spent.url] } });
   const [first, second] = await checkEndpoints({ network, signal: t.signal } as never);
   assert.match(`${first?.text} ${second?.text}`, /too many calls.*quota is used up/);
+});
+
+test("network check and guided setups tell an endpoint's error from its silence", async (t) => {
+  const refuse = (status: number, error: object) => startRpcNode({}, undefined, () => ({ status, error }));
+  const nodes = [
+    await refuse(429, { code: -32_003, message: "daily request limit reached" }),
+    await refuse(404, {}),
+    await startRpcNode({}),
+  ];
+  t.after(() => Promise.all(nodes.map((node) => node.close())));
+  const closed = await startRpcNode({});
+  await closed.close();
+
+  const warnings: string[] = [];
+  const network = () => ({ name: "test", network: { chainId: 1, rpc: [...nodes, closed].map(({ url }) => url) } });
+  const context = { network, signal: t.signal, output: { warn: (text: string) => warnings.push(text) } } as never;
+  const [findings] = await Promise.all([checkEndpoints(context), findRpcProblems(context)]);
+
+  const expected = /quota is used up.*\n.*HTTP status 404.*\n.*JSON-RPC error -32601.*\n.*doesn't answer/;
+  assert.match(findings.map(({ text }) => text).join("\n"), expected);
+  assert.match(warnings.join("\n"), expected);
 });

@@ -3,7 +3,7 @@ import { FatalError, RetryableError } from "@quorate/core";
 import { createChainClient, toViemChain } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
 import type { LocalAccount, Transport, WalletClient } from "viem";
-import { createWalletClient, type PublicClient } from "viem";
+import { createWalletClient, HttpRequestError, type PublicClient, RpcRequestError } from "viem";
 import type { Network } from "../state/config.ts";
 import { type Caller, interactiveTransport } from "./interactive-transport.ts";
 
@@ -59,6 +59,18 @@ async function openClient(network: RpcSettings, transport: Transport): Promise<P
     );
   }
   return client;
+}
+
+/** Says why an RPC endpoint gave no result, for a message that has just named it. */
+export function describeEndpointFailure(error: unknown): string {
+  if (!(error instanceof Error)) return "It doesn't answer.";
+
+  const advice = describeAccessDenied(error);
+  if (advice !== undefined) return advice;
+
+  if (error instanceof HttpRequestError && error.status) return `It answers with HTTP status ${error.status}.`;
+  if (error instanceof RpcRequestError) return `It answers with JSON-RPC error ${Number(error.code)}.`;
+  return describeEndpointFailure(error.cause);
 }
 
 /** Advice for an RPC endpoint that denies access, or undefined for any other error. */

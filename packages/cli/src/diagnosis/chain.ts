@@ -4,7 +4,7 @@ import { getFunds } from "@quorate/sdk/actions";
 import { endpointName } from "@quorate/service";
 import { createPublicClient } from "viem";
 import { listKeyNames } from "../account/key-files.ts";
-import { describeAccessDenied } from "../chain/rpc-clients.ts";
+import { describeEndpointFailure } from "../chain/rpc-clients.ts";
 import { chooseToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { describeKeys } from "../network/ceremony.ts";
@@ -54,7 +54,7 @@ async function readHead({ rpcLimits: limits }: Network, url: string, signal: Abo
     return { chainId, number, time: Number(timestamp) };
   } catch (error) {
     signal.throwIfAborted();
-    return describeAccessDenied(error) ?? "It doesn't answer.";
+    return describeEndpointFailure(error);
   }
 }
 

@@ -3,7 +3,7 @@ import { type Address, type Hex, isQuorateError } from "@quorate/core";
 import { type Finding, MARKET_WINDOWS, verifyContracts } from "@quorate/sdk/internal/directory";
 import { endpointName } from "@quorate/service";
 import { encodeDeployData, type PublicClient } from "viem";
-import { describeAccessDenied, openEndpointClients } from "../chain/rpc-clients.ts";
+import { describeEndpointFailure, openEndpointClients } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
 
@@ -48,7 +48,7 @@ async function connectEndpoints(
     } catch (error) {
       const isLastEndpoint = nodes.size === 0 && index === opening.length - 1;
       if (isLastEndpoint || !isQuorateError(error, "NODE_UNREACHABLE")) throw error;
-      context.output.warn(`${endpointName(url)} doesn't answer. ${describeAccessDenied(error.cause) ?? ""}`.trimEnd());
+      context.output.warn(`Skipping ${endpointName(url)}. ${describeEndpointFailure(error.cause)}`);
     }
   }
   return nodes;

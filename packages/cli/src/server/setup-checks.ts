@@ -5,6 +5,7 @@ import { type Address, FatalError, RetryableError } from "@quorate/core";
 import { limitSignal } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
 import { MAX_CLOCK_SKEW_S } from "@quorate/wire";
+import { describeEndpointFailure } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { isLocal } from "../state/config.ts";
@@ -36,17 +37,13 @@ export async function requireMarket(context: Context, market: Address, option: s
 export async function findRpcProblems(context: Context, needed = 1): Promise<readonly string[]> {
   const { rpc, rpcLimits: limits, chainId } = context.network().network;
   const signal = limitSignal(context.signal, TIMEOUT_MS);
-  const served = await Promise.all(
-    rpc.map((url) =>
-      viemBlockSource(url, { limits })
-        .chainId(signal)
-        .catch(() => undefined),
-    ),
-  );
+  const readChainId = (url: string): Promise<number> => viemBlockSource(url, { limits }).chainId(signal);
+  const served = await Promise.all(rpc.map((url) => readChainId(url).catch(describeEndpointFailure)));
   context.signal.throwIfAborted();
+
   const problems: string[] = [];
   for (const [n, name] of rpc.map(endpointName).entries()) {
-    if (served[n] === undefined) context.output.warn(`The RPC endpoint ${name} doesn't answer.`);
+    if (typeof served[n] === "string") context.output.warn(`The RPC endpoint ${name} doesn't work. ${served[n]}`);
     else if (served[n] !== chainId)
       problems.push(
         `The RPC endpoint ${name} serves chain ${served[n]}, not ${chainId}. Name your endpoints again with --rpc`,
