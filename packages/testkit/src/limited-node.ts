@@ -17,8 +17,16 @@ export type NodeRules = {
   readonly logRange?: number;
   /** Maximum logs per response. */
   readonly mostLogs?: number;
-  /** How many recent blocks it keeps. */
+  /** How many recent blocks it keeps. Older ones are gone with their logs, receipts and transactions. */
   readonly keeps?: number;
+  /** How many recent blocks' logs and receipts it keeps. */
+  readonly keepsLogs?: number;
+  /** How many recent blocks' transactions it finds by hash. For older ones it answers null, as for unknown ones. */
+  readonly keepsIndex?: number;
+  /** How many recent blocks' state it keeps. */
+  readonly keepsState?: number;
+  /** Leaves pruned logs out and answers null for pruned receipts, instead of an error. */
+  readonly prunesSilently?: boolean;
   /** How many blocks half of the responses lag by, as behind a load balancer. */
   readonly late?: number;
   /** The probability of wrongly reporting no logs. */
@@ -30,7 +38,7 @@ export type NodeRules = {
   /** Serves a different chain ID. */
   readonly chainId?: number;
   /** Its error responses. `retryAfter` is in seconds. */
-  readonly says?: Readonly<Partial<Record<"batch" | "rate" | "range" | "logs" | "pruned", Refusal>>>;
+  readonly says?: Readonly<Partial<Record<"batch" | "rate" | "range" | "logs" | "pruned" | "state", Refusal>>>;
 };
 
 type Refusal = {
@@ -48,6 +56,8 @@ export type LimitedNode = {
   readonly url: string;
   /** Its counters since it started. */
   readonly counts: { calls: number; credits: number; refused: number };
+  /** Its calls since it started, by method. */
+  readonly methods: ReadonlyMap<string, number>;
   /** Replaces the rules. */
   change(rules: NodeRules): void;
   close(): Promise<void>;
@@ -55,13 +65,33 @@ export type LimitedNode = {
 
 type Call = { readonly id: unknown; readonly method: string; readonly params?: readonly unknown[] };
 
+type LogFilter = { readonly fromBlock?: string; readonly toBlock?: string; readonly blockHash?: string };
+
 const defaultErrors = {
   batch: { status: 400, code: -32_600, message: "too many calls in the batch" },
   rate: { status: 429, code: -32_005, message: "Too many requests" },
   range: { code: -32_602, message: "block range is too large" },
   logs: { code: -32_005, message: "query returned more than 10000 results" },
   pruned: { code: 4444, message: "pruned history unavailable" },
+  state: { code: -32_000, message: "historical state is not available" },
 } as const satisfies NodeRules["says"];
+
+/** Methods that read state, with the position of their block parameter. */
+const STATE_READS: Readonly<Record<string, number>> = {
+  eth_call: 1,
+  eth_estimateGas: 1,
+  eth_getBalance: 1,
+  eth_getCode: 1,
+  eth_getTransactionCount: 1,
+  eth_getStorageAt: 2,
+  eth_getProof: 2,
+};
+
+/** Methods whose first parameter is a block's number or hash, and that need its body. */
+const BLOCK_READS = /^eth_get(Block(TransactionCount)?By(Number|Hash)|(Raw)?TransactionByBlock\w+)$/;
+const RECEIPT_READS = /^(eth_getBlockReceipts|debug_getRawReceipts)$/;
+const INDEX_READS = /^eth_getTransaction(ByHash|Receipt)$/;
+const HASH_LENGTH = 66;
 
 /**
  * Starts a proxy that enforces a hosted endpoint's limits in front of an unlimited node.
@@ -76,6 +106,7 @@ export async function startLimitedNode(
 ): Promise<LimitedNode> {
   let rules = first;
   const counts = { calls: 0, credits: 0, refused: 0 };
+  const methods = new Map<string, number>();
   /** Calls and credits of the second that began at `since`. */
   let second = { since: 0, calls: 0, credits: 0 };
   /** The requests in the rolling window. */
@@ -100,7 +131,56 @@ export async function startLimitedNode(
     recent = [...recent, { at: now, credits }];
     counts.calls += calls.length;
     counts.credits += credits;
+    for (const { method } of calls) methods.set(method, (methods.get(method) ?? 0) + 1);
     return undefined;
+  };
+
+  /** Resolves a block parameter. Tags other than `earliest`, and unknown hashes, give NaN, which is never pruned. */
+  const getNumber = async (block: unknown): Promise<number> => {
+    const { blockHash, blockNumber } = Object(block);
+    const reference = String(blockHash ?? blockNumber ?? block);
+    if (reference.length !== HASH_LENGTH) return parseBlock(reference, Number.NaN);
+
+    const found = (await ask("eth_getBlockByHash", [reference, false])) as { readonly number: string } | null;
+    return Number(found?.number);
+  };
+
+  /** Returns the oldest block of which it has each thing. */
+  const getOldest = (head: number): Record<"block" | "logs" | "index" | "state", number> => {
+    const since = (kept: number | undefined): number =>
+      head - Math.min(kept ?? Number.POSITIVE_INFINITY, rules.keeps ?? Number.POSITIVE_INFINITY);
+    return {
+      block: since(rules.keeps),
+      logs: since(rules.keepsLogs),
+      index: since(rules.keepsIndex),
+      state: head - (rules.keepsState ?? Number.POSITIVE_INFINITY),
+    };
+  };
+
+  const answerPruned = <Empty>(empty: Empty): Empty => {
+    if (rules.prunesSilently === true) return empty;
+    throw refusal("pruned");
+  };
+
+  const answerLogs = async (filter: LogFilter, head: number): Promise<unknown> => {
+    const oldest = getOldest(head).logs;
+    const isEmpty = random() < (rules.empty ?? 0);
+    if (filter.blockHash !== undefined) {
+      const number = await getNumber(filter.blockHash);
+      if (number > head) throw { code: -32_000, message: "unknown block" };
+      if (number < oldest) return answerPruned([]);
+      return isEmpty ? [] : await ask("eth_getLogs", [filter]);
+    }
+
+    const [from, to] = [parseBlock(filter.fromBlock, head), parseBlock(filter.toBlock, head)];
+    if (from < oldest && rules.prunesSilently !== true) throw refusal("pruned");
+    if (to - from + 1 > (rules.logRange ?? Number.POSITIVE_INFINITY)) throw refusal("range");
+    if (isEmpty || from > head || to < oldest) return [];
+
+    const range = { fromBlock: hex(Math.max(from, oldest)), toBlock: hex(Math.min(to, head)) };
+    const logs = (await ask("eth_getLogs", [{ ...filter, ...range }])) as readonly unknown[];
+    if (logs.length > (rules.mostLogs ?? Number.POSITIVE_INFINITY)) throw refusal("logs");
+    return logs;
   };
 
   const answer = async ({ method, params = [] }: Call): Promise<unknown> => {
@@ -108,33 +188,38 @@ export async function startLimitedNode(
       throw { code: -32_601, message: `the method ${method} does not exist/is not available` };
     if (method === "eth_chainId" && rules.chainId !== undefined) return `0x${rules.chainId.toString(16)}`;
     const head = Number(await ask("eth_blockNumber", [])) - (random() < 0.5 ? (rules.late ?? 0) : 0);
-    const oldest = head - (rules.keeps ?? Number.POSITIVE_INFINITY);
+    if (method === "eth_getLogs") return await answerLogs(params[0] as LogFilter, head);
+
+    const oldest = getOldest(head);
+    const isBefore = async (block: unknown, first: number): Promise<boolean> =>
+      first > 0 && (await getNumber(block)) < first;
+    const statePosition = STATE_READS[method];
+    if (statePosition !== undefined && (await isBefore(params[statePosition], oldest.state))) throw refusal("state");
+    if (BLOCK_READS.test(method) && (await isBefore(params[0], oldest.block))) throw refusal("pruned");
+    if (RECEIPT_READS.test(method) && (await isBefore(params[0], oldest.logs))) return answerPruned(null);
+
     if (method === "eth_getBlockByNumber") {
       const number = params[0] === "latest" ? head : Number(params[0]);
-      if (number < oldest) throw refusal("pruned");
       // This includes tags other than `latest`.
       return number > head
         ? null
         : await ask(method, Number.isNaN(number) ? params : [hex(number), ...params.slice(1)]);
     }
-    if (method !== "eth_getLogs") return await ask(method, params);
-    const filter = params[0] as { readonly fromBlock?: string; readonly toBlock?: string; readonly blockHash?: string };
-    const isEmpty = random() < (rules.empty ?? 0);
-    if (filter.blockHash !== undefined) {
-      const block = (await ask("eth_getBlockByHash", [filter.blockHash, false])) as { readonly number: string } | null;
-      if (Number(block?.number) > head) throw { code: -32_000, message: "unknown block" };
-      return isEmpty ? [] : await ask(method, params);
-    }
-    const [from, to] = [Number(filter.fromBlock), Number(filter.toBlock)];
-    if (from < oldest) throw refusal("pruned");
-    if (to - from + 1 > (rules.logRange ?? Number.POSITIVE_INFINITY)) throw refusal("range");
-    if (isEmpty || from > head) return [];
-    const logs = (await ask(method, [{ ...filter, toBlock: hex(Math.min(to, head)) }])) as readonly unknown[];
-    if (logs.length > (rules.mostLogs ?? Number.POSITIVE_INFINITY)) throw refusal("logs");
-    return logs;
+
+    const result = await ask(method, params);
+    if (!INDEX_READS.test(method)) return result;
+
+    const minedIn = Object(result).blockNumber ?? "pending";
+    if (await isBefore(minedIn, oldest.index)) return null;
+    const isReceipt = method === "eth_getTransactionReceipt";
+    return isReceipt && (await isBefore(minedIn, oldest.logs)) ? answerPruned(null) : result;
   };
 
   const server = createServer(async (request, response) => {
+    // Browsers call it too.
+    response.setHeader("access-control-allow-origin", "*").setHeader("access-control-allow-headers", "*");
+    if (request.method === "OPTIONS") return void response.end();
+
     let text = "";
     for await (const chunk of request) text += chunk;
     const body = JSON.parse(text) as Call | readonly Call[];
@@ -172,6 +257,7 @@ export async function startLimitedNode(
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     counts,
+    methods,
     change(next) {
       rules = next;
     },
@@ -183,3 +269,9 @@ export async function startLimitedNode(
 }
 
 const hex = (number: number): string => `0x${number.toString(16)}`;
+
+/** @param recent - Stands for all tags but `earliest`. */
+function parseBlock(block: string | undefined, recent: number): number {
+  if (block === "earliest") return 0;
+  return block?.startsWith("0x") === true ? Number(block) : recent;
+}
