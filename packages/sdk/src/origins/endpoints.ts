@@ -2,6 +2,7 @@ import { errorText, type KnownLogRange, logRangeOf, parseRpcLimitError, rpcEndpo
 import { type Hex, numberToHex, type Transport } from "viem";
 import * as z from "zod";
 import type { AnyPublicClient } from "../client/viem-clients.ts";
+import { isPruned, type Send } from "../internal/reading/probe-history.ts";
 
 /** Your own RPC endpoints. Those of other chains are skipped, so one list can serve several origins. */
 export type OriginEndpoints = {
@@ -36,8 +37,7 @@ export class RangeTooLong extends NoAnswer {
   }
 }
 
-/** Sends a JSON-RPC request to one endpoint. */
-export type Send = (method: string, ...params: readonly unknown[]) => Promise<unknown>;
+export type { Send };
 
 type Endpoint = Pick<ReturnType<Transport>, "request" | "value">;
 type Request = (call: { method: string; params: unknown }, options: { signal: AbortSignal }) => Promise<unknown>;
@@ -46,8 +46,6 @@ type Request = (call: { method: string; params: unknown }, options: { signal: Ab
 export const MAX_REQUESTS = 20_000;
 /** Old state takes an endpoint longer to find. */
 const ARCHIVE_TIMEOUT_MS = 30_000;
-/** How clients word missing history, besides what `parseRpcLimitError` knows. */
-const HISTORY_MISSING = /header not found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
 
 /**
  * Asks a chain's endpoints until two have answered, or none is left.
@@ -87,11 +85,6 @@ export async function askEndpoints<T>(
   if (answers.length > 0) return answers as [T, ...T[]];
   failures.sort((a, b) => OBSTACLES.indexOf(a.obstacle) - OBSTACLES.indexOf(b.obstacle));
   throw failures[0] ?? new NoAnswer("noEndpoint");
-}
-
-/** Whether an error means that the endpoint no longer has old blocks, logs or state. */
-export function isPruned(error: unknown): boolean {
-  return parseRpcLimitError(error)?.kind === "pruned" || HISTORY_MISSING.test(errorText(error));
 }
 
 function listEndpoints({ rpc = [], client }: OriginEndpoints, chainId: number): Endpoint[] {

@@ -1,16 +1,7 @@
 import { createLogReader, type KnownLogRange, type LogSearch } from "@quorate/chain";
 import { type Address, type Hex, numberToHex } from "viem";
 import * as z from "zod";
-import {
-  hexData,
-  isPruned,
-  MAX_REQUESTS,
-  NoAnswer,
-  quantity,
-  RangeTooLong,
-  readHeader,
-  type Send,
-} from "./endpoints.ts";
+import { hexData, MAX_REQUESTS, NoAnswer, quantity, RangeTooLong, type Send } from "./endpoints.ts";
 
 /** A contract's logs with one first topic, in a range of blocks that includes both ends. */
 export type LogQuery = { readonly address: Address; readonly topic: Hex; readonly from: number; readonly to: number };
@@ -41,14 +32,12 @@ const receiptsSchema = z.array(z.object({ logs: logsSchema }));
 
 const MAX_LOGS = 1_000_000;
 const PAGES_AT_ONCE = 4;
-/** Blocks at the start of a range that are inspected one by one for a sign of its history. */
-const CONSECUTIVE_BLOCKS = 16;
 /** After this many pages in a row with few logs, pages have grown as wide as the endpoint allows. */
 const SPARSE = { pages: 1_000, logs: 100 } as const;
 
 /**
  * Yields all logs of a query in chain order, in pages of a size that the endpoint answers in full. They only count once
- * {@link requireHistory} has passed.
+ * `keepsHistory` has passed.
  *
  * @throws RangeTooLong as soon as the endpoint's limit is known, which usually takes one request.
  */
@@ -129,33 +118,4 @@ function sortLogs(logs: readonly Log[], least = 0): readonly Log[] {
   if (sorted.length < least || sorted.some((log, index) => index > 0 && compare(sorted[index - 1] as Log, log) === 0))
     throw new NoAnswer("silent");
   return sorted;
-}
-
-/**
- * Checks that a range is empty on chain, and not just at this endpoint: many answer `[]` for blocks that they've pruned.
- * Pruning drops the oldest logs first, so serving any log from the start of the range vouches for the rest.
- *
- * @param range - From the start of a query up to the block before its first log.
- * @throws NoAnswer `archive`; the endpoint's error.
- */
-export async function requireHistory(send: Send, { address, from, to }: LogQuery): Promise<void> {
-  let offset = 0;
-  for (; from + offset <= to; offset = offset < CONSECUTIVE_BLOCKS ? offset + 1 : 2 * offset) {
-    if (/^0x0*$/.test((await readHeader(send, from + offset)).logsBloom)) continue;
-    if (!(await hasAnyLog(send, from + offset))) throw new NoAnswer("archive");
-    break;
-  }
-  // Some blocks were skipped. An endpoint with state that old is an archive.
-  if (offset > CONSECUTIVE_BLOCKS) await send("eth_getCode", address, numberToHex(from));
-}
-
-async function hasAnyLog(send: Send, block: number): Promise<boolean> {
-  try {
-    const range = { fromBlock: numberToHex(block), toBlock: numberToHex(block) };
-    return logsSchema.parse(await send("eth_getLogs", range)).length > 0;
-  } catch (error) {
-    if (isPruned(error)) throw error;
-    // Some endpoints only search the logs of named contracts.
-    return (await readReceiptLogs(send, block)).length > 0;
-  }
 }

@@ -1,17 +1,17 @@
 import { errorText, type KnownLogRange, revertData } from "@quorate/chain";
 import { utf8 } from "@quorate/core";
 import { concat, type Hex, numberToHex, slice, zeroAddress } from "viem";
+import { isPruned, keepsHistory } from "../internal/reading/probe-history.ts";
 import {
   askEndpoints,
   hexData,
-  isPruned,
   NoAnswer,
   type OriginEndpoints,
   readFinalBlock,
   readHeader,
   type Send,
 } from "./endpoints.ts";
-import { type Log, readLogs, requireHistory } from "./read-logs.ts";
+import { type Log, readLogs } from "./read-logs.ts";
 import type { ChainOrigin } from "./recipe.ts";
 import { decodeCells, decodeTopic, encodeCells, parseSignature, type Signature } from "./signature.ts";
 
@@ -93,7 +93,7 @@ async function readEvents(
     if (text.length > maxLength) break;
   }
 
-  await requireHistory(send, { ...query, to: firstBlock - 1 });
+  if (!(await keepsHistory(send, { ...query, to: firstBlock - 1 }))) throw new NoAnswer("archive");
   if (rows === 0 && others > 0) return "lookAlike";
   // Only an archive endpoint can tell.
   const isFromCreation =

@@ -17,20 +17,33 @@ type Node = {
   readonly logsAt?: readonly number[];
   /** The error for a rejected range. */
   readonly refuses?: (length: number, from: number) => object | false;
+  /** It answers `[]` for older blocks. */
+  readonly keepsFrom?: number;
+  /** Whether no other contract has logs. */
+  readonly isQuiet?: boolean;
   readonly call?: (block: number) => string;
 };
 
-function createEndpoint({ logsAt = [], refuses, call }: Node) {
+function createEndpoint({ logsAt = [], refuses, keepsFrom = 0, isQuiet = false, call }: Node) {
   const ranges: [from: number, to: number][] = [];
   const answer = (method: string, params: readonly unknown[]): unknown => {
-    if (method === "eth_getBlockByNumber") return { number: numberToHex(HEAD), timestamp: "0x1" };
+    if (method === "eth_getBlockByNumber") {
+      const block = params[0] === "latest" ? HEAD : Number(params[0]);
+      const logsBloom = isQuiet && !logsAt.includes(block) ? "0x00" : "0x01";
+      return { number: numberToHex(block), timestamp: "0x1", logsBloom };
+    }
+    if (method === "eth_getCode") throw { code: -32_000, message: "missing trie node" };
     if (method === "eth_call") return call?.(params[1] === "latest" ? HEAD : Number(params[1]));
-    const { fromBlock, toBlock } = params[0] as Record<string, string>;
+    const { address, fromBlock, toBlock } = params[0] as Record<string, string>;
     const [from, to] = [Number(fromBlock), Number(toBlock)];
+    if (address === undefined) return from < keepsFrom ? [] : [{}];
+
     ranges.push([from, to]);
     const refusal = refuses?.(to - from + 1, from);
     if (refusal) throw refusal;
-    return logsAt.filter((at) => at >= from && at <= to).map((at) => ({ blockNumber: numberToHex(at) }));
+    return logsAt
+      .filter((at) => at >= Math.max(from, keepsFrom) && at <= to)
+      .map((at) => ({ blockNumber: numberToHex(at) }));
   };
   const transport = custom({ request: async ({ method, params }) => answer(method, params) }, { retryCount: 0 });
   const client = { public: createPublicClient({ transport }) as PublicClient, chainId: 1, market: testAddress(1) };
@@ -83,6 +96,23 @@ test("searches all that a pruned endpoint has, from either end", async () => {
     message: /left out blocks 1 to 15799399. Your RPC endpoint doesn't keep them/,
   });
   assert.equal((await findLog(client, [], 1, { isOldestFirst: true }))?.blockNumber, HEAD - 600);
+});
+
+test("doesn't take an empty answer for pruned blocks as proof that nothing happened", async () => {
+  const logsAt = [5_000, HEAD - 600];
+  for (const isQuiet of [false, true]) {
+    const { client } = createEndpoint({ logsAt, keepsFrom: HEAD - 20_000, isQuiet });
+    const found: number[] = [];
+    await assert.rejects(search(client, 1, {}, found), {
+      code: "SEARCH_INCOMPLETE",
+      details: { fromBlock: 1, toBlock: HEAD - 601 },
+    });
+    assert.deepEqual(found, [HEAD - 600]);
+    assert.deepEqual(await search(client, HEAD - 9_000), [HEAD - 600]);
+  }
+
+  assert.deepEqual(await search(createEndpoint({ logsAt }).client, 1), logsAt.toReversed());
+  assert.deepEqual(await search(createEndpoint({ logsAt, isQuiet: true }).client, 4_990), logsAt.toReversed());
 });
 
 test("uses the configured range limit, or else that of a known RPC provider", async () => {

@@ -4,6 +4,8 @@ import { type Hex, numberToHex, type RpcLog } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { toContractError } from "../../errors/errors.ts";
 import { getBlockHead } from "./head.ts";
+import type { Send } from "./probe-history.ts";
+import { read } from "./read.ts";
 
 /** A log as the RPC endpoint returns it. */
 export type FoundLog = {
@@ -31,6 +33,9 @@ export type SearchOptions = {
 /** Request budgets: for a search that can finish (about ten minutes on a free plan), and for one that can't. */
 const MAX_REQUESTS = { whole: 5_000, hopeless: 500 } as const;
 
+/** Endpoints that prune without saying so keep at least this many blocks. */
+const ALWAYS_KEPT_BLOCKS = 10_000;
+
 /**
  * Finds the first of the market's logs with these topics, in search order. It's for one-off lookups: use a follower to
  * react to events over time.
@@ -49,7 +54,8 @@ export async function findLog(
 }
 
 /**
- * Yields all of the market's logs with these topics. If it ends without an error, it has searched every block.
+ * Yields all of the market's logs with these topics. If it ends without an error, it has searched every block, and
+ * the endpoint has shown that it still keeps the oldest.
  *
  * @param topics The event selector, then indexed values. Null matches anything, and a list any of its values.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
@@ -65,6 +71,7 @@ export async function* findLogs(
   const reader = createLogReader(logRangeOf(client.public.transport));
   // The remaining range.
   let [first, last] = [fromBlock, head];
+  let oldestFound = head + 1;
 
   const incomplete = (why: string, cause?: unknown): FatalError =>
     new FatalError(
@@ -88,19 +95,43 @@ export async function* findLogs(
   for (const isNewestFirst of isOldestFirst ? [false, true] : [true]) {
     try {
       for await (const page of reader.read({ from: first, to: last, fetchPage, beforeRound, isNewestFirst, signal })) {
-        yield* (isNewestFirst ? page.logs.toReversed() : page.logs).map(toFoundLog);
+        for (const log of (isNewestFirst ? page.logs.toReversed() : page.logs).map(toFoundLog)) {
+          oldestFound = Math.min(oldestFound, log.blockNumber);
+          yield log;
+        }
 
         if (isNewestFirst) last = page.from - 1;
         else first = page.to + 1;
         if (first <= last) onProgress?.(1 - (last - first + 1) / all);
       }
-      return;
+      break;
     } catch (error) {
       signal?.throwIfAborted();
       if (parseRpcLimitError(error)?.kind !== "pruned") throw toContractError(error);
       if (isNewestFirst) throw incomplete("Your RPC endpoint doesn't keep them.", error);
     }
   }
+
+  [first, last] = [fromBlock, oldestFound - 1];
+  if (!(await isRangeKept(client, { from: first, to: last }, head)))
+    throw incomplete("Your RPC endpoint has no events there, and can't show that it still keeps them.");
+}
+
+/**
+ * Whether an endpoint's empty answer for a range of blocks means that nothing happened there.
+ *
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ */
+export async function isRangeKept(
+  client: Pick<MarketClient, "public" | "market">,
+  { from, to }: { readonly from: number; readonly to: number },
+  head: number,
+): Promise<boolean> {
+  if (from > to || head - from < ALWAYS_KEPT_BLOCKS) return true;
+
+  const { keepsHistory } = await import("./probe-history.ts");
+  const send: Send = (method, ...params) => client.public.request({ method, params } as never);
+  return await read(keepsHistory(send, { address: client.market, from, to }));
 }
 
 function toFoundLog({ topics, data, blockNumber, blockHash, transactionHash }: RpcLog): FoundLog {

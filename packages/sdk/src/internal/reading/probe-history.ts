@@ -1,0 +1,71 @@
+import { errorText, parseRpcLimitError } from "@quorate/chain";
+import { type Address, numberToHex } from "viem";
+
+/** Sends a JSON-RPC request. */
+export type Send = (method: string, ...params: readonly unknown[]) => Promise<unknown>;
+
+/** A contract, and a range of blocks that includes both ends. */
+type Range = { readonly address: Address; readonly from: number; readonly to: number };
+
+/** Blocks at the start of a range that are inspected one by one for a sign of its history. */
+const CONSECUTIVE_BLOCKS = 16;
+/** How clients word missing history, besides what `parseRpcLimitError` knows. */
+const HISTORY_MISSING = /header not found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
+
+/** Whether an error means that the endpoint no longer has old blocks, logs or state. */
+export function isPruned(error: unknown): boolean {
+  return parseRpcLimitError(error)?.kind === "pruned" || HISTORY_MISSING.test(errorText(error));
+}
+
+/**
+ * Checks that a range is empty on chain, and not just at this endpoint: many answer `[]` for blocks that they've pruned.
+ * Pruning drops the oldest logs first, so serving any log from the start of the range vouches for the rest.
+ *
+ * @param range From the start of a search up to the block before its first log.
+ * @returns False if the endpoint has pruned the range, or can't show that it hasn't.
+ * @throws The endpoint's other errors.
+ */
+export async function keepsHistory(send: Send, { address, from, to }: Range): Promise<boolean> {
+  try {
+    let offset = 0;
+    for (; from + offset <= to; offset = offset < CONSECUTIVE_BLOCKS ? offset + 1 : 2 * offset) {
+      const bloom = await readBloom(send, from + offset);
+      if (bloom === undefined) return false;
+      if (/^0x0*$/.test(bloom)) continue;
+
+      if (!(await hasAnyLog(send, from + offset))) return false;
+      break;
+    }
+
+    // Some blocks were skipped. An endpoint with state that old is an archive.
+    if (offset > CONSECUTIVE_BLOCKS) await send("eth_getCode", address, numberToHex(from));
+    return true;
+  } catch (error) {
+    if (isPruned(error)) return false;
+    throw error;
+  }
+}
+
+async function readBloom(send: Send, block: number): Promise<string | undefined> {
+  const header = await send("eth_getBlockByNumber", numberToHex(block), false);
+  if (header === null) return undefined;
+
+  const { number, logsBloom } = Object(header);
+  if (Number(number) !== block || typeof logsBloom !== "string")
+    throw new Error(`The RPC endpoint sent an invalid header for block ${block}.`);
+  return logsBloom;
+}
+
+async function hasAnyLog(send: Send, block: number): Promise<boolean> {
+  const isFilled = (logs: unknown): boolean => Array.isArray(logs) && logs.length > 0;
+  const tag = numberToHex(block);
+
+  try {
+    return isFilled(await send("eth_getLogs", { fromBlock: tag, toBlock: tag }));
+  } catch (error) {
+    if (isPruned(error)) throw error;
+    // Some endpoints only search the logs of named contracts.
+    const receipts = await send("eth_getBlockReceipts", tag);
+    return Array.isArray(receipts) && receipts.some((receipt) => isFilled(receipt?.logs));
+  }
+}
