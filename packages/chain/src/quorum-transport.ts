@@ -27,9 +27,12 @@ const blockParameter: Readonly<Record<string, number>> = {
   eth_getTransactionCount: 1,
 };
 
+const HEADER_FIELDS = ["number", "hash", "parentHash", "timestamp", "baseFeePerGas", "logsBloom", "receiptsRoot"];
+
 /** Fields to compare in object results. Clients add fields of their own, and those aren't returned. */
 const comparedFields: Readonly<Record<string, readonly string[]>> = {
-  eth_getBlockByNumber: ["number", "hash", "parentHash", "timestamp", "baseFeePerGas", "logsBloom"],
+  eth_getBlockByNumber: HEADER_FIELDS,
+  eth_getHeaderByNumber: HEADER_FIELDS,
   eth_getLogs: [
     "address",
     "topics",

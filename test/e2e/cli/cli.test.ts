@@ -399,6 +399,7 @@ test("writes only the result to a file or to standard output", async () => {
   assert.match(fetched.resultHash as string, HEX32);
   assert.match(fetched.from as string, ADDRESS);
   assert.deepEqual(JSON.parse(readFileSync(file, "utf8")), RESULT);
+  assert.ok(existsSync(join(user.home, "workflows", `evidence-${jobId}.json`)), "it ends with the evidence saved");
   const piped = await quorate(["job", "result", jobId], user);
   assert.equal(piped.code, 0, piped.stderr);
   assert.deepEqual(piped.stdout, readFileSync(file));
@@ -411,7 +412,8 @@ test("writes only the result to a file or to standard output", async () => {
 test("a third party without a key or state checks a certificate and reruns the program", async () => {
   const { user, jobId } = await settledJob();
   const file = join(files, "median.json");
-  await ok(["job", "certify", jobId, "--show", "everything", "--out", file], user);
+  await ok(["job", "certify", jobId, "--show", "everything", "--evidence", "--out", file], user);
+  assert.equal(JSON.parse(readFileSync(file, "utf8")).version, 3);
   const stranger = { home: newHome().home };
   await fails(["check", file], { code: "CONFIG_NO_NETWORK", exit: 2 }, stranger);
   const trusted = ["--market", market.deployment.market, "--rpc", market.rpc];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, type TestContext, test } from "node:test";
 import {
   deriveResultKey,
   type Hex,
@@ -23,7 +23,10 @@ import {
   type Requester,
   revealJob,
 } from "@quorate/sdk";
-import { assertCode } from "@quorate/testkit";
+import { waitForEvidence } from "@quorate/sdk/internal";
+import { memoryRunStore } from "@quorate/sdk/jobs";
+import { memoryKeyStore } from "@quorate/sdk/steps";
+import { assertCode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, custom, hexToBytes, http, type PublicClient, toHex } from "viem";
 import { buildForgeries } from "../../../packages/sdk/src/testing/forgeries.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
@@ -36,6 +39,8 @@ const SECRET = "Ada,104250";
 
 type JobOptions = { readonly public?: boolean };
 
+type OpenedJob = { readonly jobId: Hex; readonly record: JobRecord; readonly terms: Terms };
+
 type Call = { readonly method: string; readonly params?: unknown };
 
 describe("a result that others can check", { timeout: 120_000 }, () => {
@@ -47,6 +52,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   let program: Certificate;
   let another: Certificate;
   let publicJob: Hex;
+  const keyStore = memoryKeyStore();
 
   before(async () => {
     chain = await startChain();
@@ -60,14 +66,14 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     program = await requester.certify(jobId, { shows: "program" });
     // The one at fault has no seat any more.
     providers = [...providers.slice(0, 2), ...(await scriptedProviders(chain, relays, [5]))];
-    requester = requesterOf(chain, relays, [...trusted, (providers[2] as ScriptedProvider).address]);
+    requester = requesterOf(chain, relays, [...trusted, (providers[2] as ScriptedProvider).address], { keyStore });
     publicJob = await settledJob([RESULT, RESULT, RESULT], { public: true });
     another = await requester.certify(publicJob, { shows: "everything" });
   });
   after(() => chain?.stop());
 
   /** A job that all providers have a seat in. */
-  async function openJob(options: JobOptions): Promise<{ jobId: Hex; record: JobRecord; terms: Terms }> {
+  async function openJob(options: JobOptions): Promise<OpenedJob> {
     const { manifest, files } = smallPackage(undefined, { "people.csv": SECRET }).package;
     const { jobId, request } = await requester.requestJob({
       // What anybody may read is shared, too.
@@ -84,7 +90,10 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
 
   /** A job that was settled with these results, and delivered by the first provider. */
   async function settledJob(results: readonly Uint8Array[], options: JobOptions = {}): Promise<Hex> {
-    const { jobId, record, terms } = await openJob(options);
+    return await settle(await openJob(options), results);
+  }
+
+  async function settle({ jobId, record, terms }: OpenedJob, results: readonly Uint8Array[]): Promise<Hex> {
     const votes: [number, Vote][] = [];
     for (const [index, provider] of providers.entries()) {
       const place = getPlace(record, provider.address);
@@ -286,6 +295,68 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.match((await check(undone)).sentence, /The market has no such job/);
   });
 
+  /** An endpoint that prunes the chain, and a requester with the same keys that reads and saves through it. */
+  async function startPruning(t: TestContext) {
+    const node = await startLimitedNode({}, (method, params) => chain.public.request({ method, params } as never));
+    t.after(() => node.close());
+
+    const client = { ...chain.client(1), public: createPublicClient({ transport: http(node.url, { retryCount: 0 }) }) };
+    const open = (runStore = memoryRunStore()): Requester => {
+      const options = { client, keyStore, runStore };
+      return requesterOf(chain, relays, [], options);
+    };
+    return { node, open };
+  }
+
+  test("evidence that was saved with the result names the providers after endpoints have dropped the logs", async (t) => {
+    const snapshot = await chain.test.snapshot();
+    t.after(() => chain.test.revert({ id: snapshot }));
+    const { node, open } = await startPruning(t);
+    const { settlement } = await check(another);
+    const accepts = { ...chain.domain, providers: providers.map(({ address }) => address) };
+
+    const saver = open();
+    await saver.fetchResult(publicJob);
+    await waitForEvidence(undefined);
+    node.change({ missing: ["eth_getBlockReceipts"] });
+    const late = await open().certify(publicJob, { evidence: true });
+    await chain.test.mine({ blocks: 100, interval: 3_600 });
+
+    const pruned: readonly NodeRules[] = [{ keepsLogs: 10 }, { keepsLogs: 10, prunesSilently: true }];
+    for (const rules of pruned) {
+      node.change({ ...rules, keepsIndex: 10, keepsState: 10 });
+      assert.deepEqual(await saver.certify(publicJob, { evidence: true }), late);
+      assert.deepEqual(await saver.certify(publicJob, { shows: "everything" }), another);
+      await assertCode(() => open().certify(publicJob, { evidence: true }), "EVIDENCE_UNAVAILABLE");
+
+      const lasting = await check(`#/certificate/${certificateLinkPart(late)}`, { accepts, rpc: [node.url] });
+      assert.deepEqual([lasting.verdict, lasting.settlement?.providers?.length], ["accepted", 3]);
+      assert.equal(lasting.settlement?.settledAt, settlement?.settledAt);
+
+      const older = await check(another, { accepts, rpc: [node.url] });
+      assert.equal(older.verdict, "unknown");
+    }
+  });
+
+  test("evidence that a reorg has outdated is refused, and replaced by the next certificate", async (t) => {
+    const snapshot = await chain.test.snapshot();
+    t.after(() => chain.test.revert({ id: snapshot }));
+    const saver = (await startPruning(t)).open();
+
+    const job = await openJob({});
+    const beforeVotes = await chain.test.snapshot();
+    await settle(job, [RESULT, RESULT, RESULT]);
+    const outdated = await saver.certify(job.jobId, { evidence: true });
+
+    await chain.test.revert({ id: beforeVotes });
+    await settle(job, [RESULT, RESULT, utf8("43\n")]);
+    assert.match((await check(outdated)).sentence, /^Not accepted\. Its evidence doesn't match the chain/);
+    assert.match(
+      (await check(await saver.certify(job.jobId, { evidence: true }))).sentence,
+      /^Accepted by 2 of 3 .* on /,
+    );
+  });
+
   test("reports invalid settings without blaming the certificate", async () => {
     const wrong = [
       undefined,
@@ -309,7 +380,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
       ["", /isn't a certificate file or a link/],
       ["null", /something else/],
       [JSON.stringify({ ...json, type: "receipt" }), /something else/],
-      [JSON.stringify({ ...json, version: 3 }), /Update/],
+      [JSON.stringify({ ...json, version: 4 }), /Update/],
       [JSON.stringify({ ...json, result: "§" }), /result/],
       [JSON.stringify({ ...json, request: {} }), /request/],
       [JSON.stringify({ ...json, "more\nAccepted": 1 }), /^[^\n]*an unknown field\.$/],

@@ -8,6 +8,10 @@ const steps = () => import("../job/actions.ts");
 const starts = () => import("../job/run/start.ts");
 const runs = () => import("../job/run/run.ts");
 
+const EVIDENCE = [
+  "--evidence",
+  "add proof of who agreed and when, which lasts after RPC endpoints drop their old logs",
+] as const;
 const WAIT = ["--wait <duration>", "how long to wait for offers (default: 2m, or more on a slow chain)"] as const;
 const VERBOSE = ["--verbose", "show every offer, address and transaction"] as const;
 
@@ -94,6 +98,7 @@ export function jobCommand(command: Command): void {
     .description("create a certificate that others can verify with quorate check")
     .option("--show <what>", "what others see: result, program or everything (default: result; a terminal asks)")
     .option("--title <text>", "what the result is about. Verifiers show it as your unverified claim")
+    .option(...EVIDENCE)
     .option("--out <file>", "file for the certificate")
     .action(lazyAction(async () => (await runs()).certifyJob));
 
@@ -104,6 +109,7 @@ export function jobCommand(command: Command): void {
     .option("--every <period>", "month, week or day", "month")
     .option("--from <day>", "a day in the first period (default: today)")
     .option("--show <what>", "what others see: result, program or everything (default: result)")
+    .option(...EVIDENCE)
     .option(...WAIT)
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)

@@ -5,6 +5,7 @@ import { abortRpcCalls } from "../chain/rpc-signal.ts";
 import { checkNumericOptions, useDecimalPoint } from "../input/numeric-options.ts";
 import { createOutput, type Output } from "../output/output.ts";
 import { findWalletError } from "../signer/wallet-failure.ts";
+import { finishWaits } from "./before-end.ts";
 import type { Context, GlobalOptions } from "./context.ts";
 import { Interrupted } from "./exit-codes.ts";
 
@@ -83,6 +84,7 @@ export function action<Arguments extends readonly unknown[]>(
       if (context === undefined || !isQuorateError(error) || !error.code.includes("BALANCE")) throw error;
       throw await (await import("../chain/token.ts")).formatBalanceError(context, error, options.token, command.name());
     } finally {
+      await finishWaits(controller.signal);
       abortRpcCalls(controller.signal);
       if (controller.signal.aborted) ignoreRepeatedSignals();
       process.removeListener("SIGINT", stop);

@@ -1,5 +1,5 @@
 import type { Hex } from "@quorate/core";
-import { openJobClient, readHistory } from "@quorate/sdk/internal";
+import { openJobClient, readHistory, waitForEvidence } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
@@ -9,6 +9,7 @@ import { openCommandConnection, withMarket } from "../chain/command-connection.t
 import type { Token } from "../chain/token.ts";
 import { openMarket } from "../directory/market.ts";
 import { findMembers } from "../directory/store.ts";
+import { waitBeforeEnd } from "../framework/before-end.ts";
 import type { Context } from "../framework/context.ts";
 import { encryptLegacyJobs } from "../legacy/encrypt-jobs.ts";
 import { requireRelays } from "../network/relay-client.ts";
@@ -72,6 +73,7 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   // A job that the same key requested on another machine opens here too, if its keys can be derived again.
   const canDerive = await shouldDeriveSecrets(context, options);
 
+  waitBeforeEnd(context.signal, waitForEvidence);
   return openJobClient(clients, {
     ...stores,
     trustPolicy,
@@ -100,6 +102,8 @@ export async function connectForJobs(
     context.address(),
     context.signal,
   );
+
+  waitBeforeEnd(context.signal, waitForEvidence);
   return openCommandConnection(context, { token, jobs: { ...getRunners(context), history, ...(via && { via }) } });
 }
 

@@ -41,7 +41,7 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
   fromBlock: number,
 ): Promise<JobLog<Name> | undefined> {
   const log = await findLog(context.client, [getSelector(name), jobId], fromBlock, { isOldestFirst: true });
-  return log === undefined ? undefined : decode(context.client, log, name);
+  return log === undefined ? undefined : decodeJobLog(context.client, log, name);
 }
 
 /**
@@ -69,7 +69,7 @@ export async function searchOpening(
     if (opening !== undefined) return opening;
     log = await findLog(client, topics, fromBlock);
   }
-  return log === undefined ? undefined : decode(client, log, "JobOpened");
+  return log === undefined ? undefined : decodeJobLog(client, log, "JobOpened");
 }
 
 /**
@@ -92,7 +92,7 @@ export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
 
     try {
       const log = await findLog(client, [getSelector(name), jobId], fromBlock, search);
-      return log === undefined ? undefined : decode(client, log, name);
+      return log === undefined ? undefined : decodeJobLog(client, log, name);
     } catch {
       return await bisectPhase(client, jobId, name, fromBlock, signal);
     }
@@ -141,7 +141,7 @@ export async function findJobLogInBlock<Name extends "JobOpened" | "JobSettled">
     method: "eth_getLogs",
     params: [{ address: client.market, topics: [getSelector(name), jobId], fromBlock: block, toBlock: block }],
   });
-  return log === undefined ? undefined : decode(client, { ...log, blockNumber } as FoundLog, name);
+  return log === undefined ? undefined : decodeJobLog(client, { ...log, blockNumber } as FoundLog, name);
 }
 
 /**
@@ -156,7 +156,7 @@ export async function* findOpenings(
 ): AsyncGenerator<JobLog<"JobOpened">> {
   const topics = [getSelector("JobOpened"), null, pad(requester, { size: 32 })];
   for await (const log of findLogs(context.client, topics, context.fromBlock, { signal })) {
-    const opening = decode(context.client, log, "JobOpened");
+    const opening = decodeJobLog(context.client, log, "JobOpened");
     if (opening !== undefined) yield opening;
   }
 }
@@ -165,13 +165,17 @@ function getSelector(name: "JobOpened" | "JobSettled"): Hex {
   return toEventSelector(getAbiItem({ abi: jobMarketAbi, name: name as "JobOpened" }));
 }
 
-function decode<Name extends "JobOpened" | "JobSettled">(
+/** Decoding doesn't read these. */
+const NO_POSITION = { blockHash: "0x", transactionHash: "0x", transactionIndex: 0, logIndex: 0 } as const;
+
+/** Decodes a log of the market. Undefined if it's another event. */
+export function decodeJobLog<Name extends "JobOpened" | "JobSettled">(
   { market }: Pick<MarketClient, "market">,
-  log: FoundLog,
+  log: Pick<FoundLog, "topics" | "data" | "blockNumber">,
   name: Name,
 ): JobLog<Name> | undefined {
   const topics = log.topics as [Hex, ...Hex[]];
-  const event = decodeMarketLog({ ...log, topics, address: market, transactionIndex: 0, logIndex: 0 });
+  const event = decodeMarketLog({ ...log, topics, address: market, ...NO_POSITION });
   if (event?.name !== name) return undefined;
   return { blockNumber: log.blockNumber, args: event.args as JobLog<Name>["args"] };
 }

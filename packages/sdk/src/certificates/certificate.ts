@@ -12,6 +12,7 @@ import {
 import { requestSchema } from "@quorate/wire";
 import type { Hex } from "viem";
 import * as z from "zod";
+import { blocksSchema, type CertificateEvidence, evidenceSchema } from "../evidence/evidence.ts";
 import { addressSchema, hexSchema } from "../internal/schemas.ts";
 import { packLink, unpackLink } from "./link.ts";
 
@@ -21,8 +22,8 @@ import { packLink, unpackLink } from "./link.ts";
  */
 export type Certificate = MarketDomain & {
   /**
-   * The version of this object. Files and links have their own, which is 2 if they have a title or refer to a ready
-   * program by hash.
+   * The version of this object. Files and links have their own, which is 3 if they have `evidence`, and else 2 if
+   * they have a title or refer to a ready program by hash.
    */
   readonly version: 1;
   /** Text that nothing checks, and that anyone who passes the certificate on can change. */
@@ -34,8 +35,10 @@ export type Certificate = MarketDomain & {
   readonly result: Uint8Array;
   /** The program, and possibly the data, if the owner chose to show them. */
   readonly package?: ShownPackage | undefined;
-  /** Where to look first for the job's events. A check searches for them if they aren't there. */
+  /** The blocks of `evidence`. Without it, they're only where a check looks first for the job's events. */
   readonly blocks: { readonly opened: number; readonly settled: number };
+  /** Tells readers who agreed and when, after their RPC endpoints have dropped the job's events. */
+  readonly evidence?: CertificateEvidence | undefined;
 };
 
 /** What a certificate shows: the result alone, the program and its options too, or also the data. */
@@ -101,7 +104,7 @@ export function parseCertificateTitle(title: string): string {
 
 const certificateSchema = z.strictObject({
   type: z.literal("quorate-certificate"),
-  version: z.literal([1, 2]),
+  version: z.literal([1, 2, 3]),
   title: z.string().refine(isTitle).optional(),
   chainId: z.int().min(1),
   market: addressSchema,
@@ -121,7 +124,8 @@ const certificateSchema = z.strictObject({
       }),
     ])
     .optional(),
-  blocks: z.strictObject({ opened: z.int().min(0), settled: z.int().min(0) }),
+  blocks: blocksSchema,
+  evidence: evidenceSchema.optional(),
 });
 
 /**
@@ -134,9 +138,10 @@ export function encodeCertificate(certificate: Certificate): string {
 }
 
 /**
- * The lowest file and link version that supports everything the certificate uses. Earlier releases only read version 1.
+ * The lowest file and link version that supports everything the certificate uses. Earlier releases can't read later ones.
  */
-function formatVersion({ title, package: shown }: Pick<Certificate, "title" | "package">): 1 | 2 {
+function formatVersion({ title, package: shown, evidence }: Certificate): 1 | 2 | 3 {
+  if (evidence !== undefined) return 3;
   return title === undefined && shown?.ready === undefined ? 1 : 2;
 }
 
@@ -178,12 +183,14 @@ export function parseCertificate(text: string): Certificate {
 
   const { type, version } = (json ?? {}) as { readonly type?: unknown; readonly version?: unknown };
   if (type !== "quorate-certificate") throw invalid("it is something else");
-  if (version !== 1 && version !== 2) throw invalid("this program doesn't know its version. Update, and try again");
+  if (version !== 1 && version !== 2 && version !== 3)
+    throw invalid("this program doesn't know its version. Update, and try again");
 
   const parsed = certificateSchema.safeParse(json);
   if (!parsed.success) throw invalid(listInvalidFields(parsed.error));
   const { type: _type, ...fields } = parsed.data;
   const certificate: Certificate = { ...fields, version: 1 };
+  if (version < 3 && certificate.evidence !== undefined) throw invalid(`version ${version} has no evidence`);
   if (version < formatVersion(certificate)) throw invalid("version 1 has neither a title nor a program by hash");
 
   try {

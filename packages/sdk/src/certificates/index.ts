@@ -1,5 +1,6 @@
 // Certificates of results.
 
+export type { CertificateEvidence } from "../evidence/evidence.ts";
 export type { CertifyOptions } from "../requester/results/certify-job.ts";
 export { type AnnouncedDraw, type HashedRules, hashRules } from "../rules/hash-rules.ts";
 export type { CertificateAccepts } from "./accepts.ts";

@@ -1,6 +1,6 @@
 import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core";
 
-/** The prefix of version 2 links. */
+/** The prefix of links since version 2. */
 const PREFIX = "2";
 
 /**
@@ -26,7 +26,7 @@ const DICTIONARY = utf8(
 );
 
 /**
- * Packs a certificate's JSON for a link. Version 2 turns base64 back into text first, since deflate finds no
+ * Packs a certificate's JSON for a link. Since version 2, base64 is turned back into text first, because deflate finds no
  * repetitions in base64.
  */
 export function packLink(json: unknown, version: number): string {

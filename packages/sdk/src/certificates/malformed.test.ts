@@ -13,7 +13,7 @@ const [account, url] = [testAddress(1), "https://rpc.example"];
 test("a certificate with one thing wrong says which", () => {
   for (const [change, reason] of [
     [{ type: "receipt" }, /something else\.$/],
-    [{ version: 3 }, /doesn't know its version/],
+    [{ version: 4 }, /doesn't know its version/],
     [{ title: "Totals" }, /version 1 has neither/],
     [{ chainId: 0 }, /: chainId\.$/],
     [{ Accepted: true }, /: an unknown field\.$/],

@@ -1,8 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { quorumRead } from "@quorate/chain";
+import { type QuorumReadResult, quorumRead } from "@quorate/chain";
 import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core";
 import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
-import { findJobLogNear } from "../actions/job-logs.ts";
+import { findJobLogNear, type JobLog } from "../actions/job-logs.ts";
 import type { MarketClient } from "../client/market-client.ts";
 import type { Certificate } from "./certificate.ts";
 import type { CertificateWording } from "./wording.ts";
@@ -21,13 +21,19 @@ export type Settlement = {
   /** How many of the `seats` returned this result. */
   readonly agreeing: number;
   readonly seats: number;
-  /** Unix seconds. Like `providers`, it's undefined if the RPC endpoints can't find the job's events. */
+  /** Unix seconds. Like `providers`, it's undefined if the RPC endpoints have dropped that part of history. */
   readonly settledAt?: number | undefined;
   readonly providers?: readonly CertificateProvider[] | undefined;
   /** False while a reorg could undo it. Undefined if the RPC endpoint can't tell. */
   readonly isFinal?: boolean | undefined;
   /** Whether more than one RPC endpoint confirms it. */
   readonly confirmed: boolean;
+};
+
+type JobEvents = {
+  readonly opened: JobLog<"JobOpened">;
+  readonly settled: JobLog<"JobSettled">;
+  readonly settledAt: number;
 };
 
 /** Phase of a job that ended with an accepted answer. */
@@ -49,11 +55,14 @@ export async function readSettlement(
   wording: Required<CertificateWording>,
 ): Promise<Settlement> {
   const { value, sure } = await quorumRead(client, (reader) => readState(reader, certificate, jobId, wording));
+
   // Acceptance doesn't depend on events, because RPC endpoints prune them.
-  const panel = await quorumRead(client, (reader) => readPanel(reader, certificate, jobId, known)).catch(
-    () => undefined,
-  );
-  return { ...value, ...panel?.value, confirmed: sure && panel?.sure !== false };
+  const events =
+    (await readEvidence(client, certificate, jobId)) ??
+    (await quorumRead(client, (reader) => searchEvents(reader, certificate, jobId)).catch(() => undefined));
+
+  const panel = events?.value && toPanel(events.value, certificate.request.seats, known);
+  return { ...value, ...panel, confirmed: sure && events?.sure !== false };
 }
 
 async function readState(
@@ -87,13 +96,41 @@ function contradiction(words: string): FatalError {
   return new FatalError("CERTIFICATE_INVALID", words);
 }
 
-/** Who took part, and when. The certificate's blocks are only hints: its owner can write anything there. */
-async function readPanel(
-  reader: PublicClient,
-  { chainId, market, request, blocks }: Certificate,
+/**
+ * Undefined if the certificate has no evidence, or the RPC endpoints can't confirm it.
+ *
+ * @throws FatalError if the evidence is false.
+ */
+async function readEvidence(
+  client: PublicClient,
+  { market, blocks, evidence }: Certificate,
   jobId: Hex,
-  known: readonly Address[],
-): Promise<Pick<Settlement, "settledAt" | "providers">> {
+): Promise<QuorumReadResult<JobEvents> | undefined> {
+  if (evidence === undefined) return undefined;
+
+  const { compareWithHeaders, openEvidence } = await import("../evidence/verify-evidence.ts");
+  const events = openEvidence({ blocks, evidence }, { market, jobId });
+  if (events === undefined) throw contradiction("Its evidence doesn't prove that this job was opened and settled.");
+
+  const compared = await quorumRead(client, (reader) => compareWithHeaders(reader, events)).catch(() => undefined);
+  if (compared === undefined) return undefined;
+
+  const { value: headers, sure } = compared;
+  if (headers.state === "contradicted") {
+    throw contradiction(
+      "Its evidence doesn't match the chain's blocks. A reorg can cause that, so ask for a new certificate. " +
+        "If it's only minutes old, try another RPC endpoint.",
+    );
+  }
+  return headers.state === "confirmed" ? { value: { ...events, settledAt: headers.settledAt }, sure } : undefined;
+}
+
+/** Without evidence, the certificate's blocks are only hints: its owner can write anything there. */
+async function searchEvents(
+  reader: PublicClient,
+  { chainId, market, blocks }: Certificate,
+  jobId: Hex,
+): Promise<JobEvents | undefined> {
   const client: MarketClient = { public: reader, chainId, market };
   const signal = AbortSignal.timeout(SEARCH_TIMEOUT_MS);
 
@@ -103,20 +140,28 @@ async function readPanel(
     });
 
   const opened = await find("JobOpened", blocks.opened, 0);
-  if (opened === undefined) return {};
+  if (opened === undefined) return undefined;
 
   const settled = await find("JobSettled", blocks.settled, opened.blockNumber);
-  if (settled === undefined) return {};
+  if (settled === undefined) return undefined;
 
   const { timestamp } = await reader.getBlock({ blockNumber: BigInt(settled.blockNumber) });
+  return { opened, settled, settledAt: Number(timestamp) };
+}
+
+function toPanel(
+  { opened, settled, settledAt }: JobEvents,
+  seats: number,
+  known: readonly Address[],
+): Pick<Settlement, "settledAt" | "providers"> {
   const { places, spares } = opened.args;
   const getRole = (place: number): PlaceRole => {
-    if (place < request.seats) return "seat";
-    return place < request.seats + spares ? "spare" : "shadow";
+    if (place < seats) return "seat";
+    return place < seats + spares ? "spare" : "shadow";
   };
 
   return {
-    settledAt: Number(timestamp),
+    settledAt,
     providers: places.map(({ provider }, place) => ({
       provider,
       role: getRole(place),

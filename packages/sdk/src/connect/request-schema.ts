@@ -106,6 +106,7 @@ export const seriesSchema: z.ZodType = z.strictObject({
   from: text.optional(),
   budget: amount,
   shows: z.enum(["result", "program", "everything"]).optional(),
+  evidence: z.boolean().optional(),
   getJob: z.function(),
 });
 

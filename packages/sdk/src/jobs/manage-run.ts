@@ -3,6 +3,7 @@ import { FatalError, isQuorateError, RetryableError, systemClock } from "@quorat
 import { type Hex, zeroHash } from "viem";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
+import { getEvidenceKey } from "../requester/results/saved-evidence.ts";
 import { getResultKey } from "../requester/results/saved-result.ts";
 import { endCanceledRun } from "./cancel-job.ts";
 import type { JobClient } from "./client.ts";
@@ -111,6 +112,7 @@ export async function eraseRun(client: JobClient, id: string, signal?: AbortSign
     for (const jobId of jobs) {
       await keyStore.delete(jobId);
       await runStore.delete(getResultKey(jobId));
+      await runStore.delete(getEvidenceKey(jobId));
       await unindexJob(runStore, jobId);
     }
     await eraseReservation(runStore, key);

@@ -63,7 +63,15 @@ export async function showResult(
   }
 }
 
-export type CertifyOptions = Pick<OutOptions, "out"> & { readonly show?: string; readonly title?: string };
+export type CertifyOptions = Pick<OutOptions, "out"> & {
+  readonly show?: string;
+  readonly title?: string;
+  readonly evidence?: boolean;
+};
+
+/** For whoever makes certificates without `--evidence`. */
+export const NO_EVIDENCE_NOTE =
+  "Readers can only tell who agreed while their RPC endpoints keep old logs. To make that last, add --evidence.";
 
 /**
  * Writes a certificate for a job's result.
@@ -74,7 +82,7 @@ export async function certify(
   context: Context,
   requester: Requester,
   jobId: Hex,
-  { show, title, out }: CertifyOptions,
+  { show, title, evidence, out }: CertifyOptions,
   requireResult: () => Promise<unknown>,
 ): Promise<void> {
   const { output, signal } = context;
@@ -85,11 +93,13 @@ export async function certify(
 
   await requireResult();
   const shows = isAsking ? await proposeShows(context, requester, jobId) : typed;
-  const certificate = await requester.certify(jobId, { shows, title, signal });
+  const certificate = await requester.certify(jobId, { shows, title, evidence, signal });
   const text = encodeCertificate(certificate);
 
   const warning = shows !== "result" && findTableWarning(await requester.fetchPackage(jobId, { signal }), shows);
   if (warning) output.warn(warning);
+
+  if (!evidence) output.step(NO_EVIDENCE_NOTE);
 
   const { network } = context.network();
   if (out === undefined) {

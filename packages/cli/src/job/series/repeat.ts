@@ -19,7 +19,7 @@ import { type OpenOptions, offerTrust } from "../request/panel.ts";
 import { pinProgram } from "../request/pin-program.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
-import { type CertifyOptions, howToCheck, parseShows } from "../result/result.ts";
+import { type CertifyOptions, howToCheck, NO_EVIDENCE_NOTE, parseShows } from "../result/result.ts";
 import { advise, getRunOptions } from "../run/run.ts";
 import { PERIOD, requireFolder, resolveFiles } from "./period-files.ts";
 import { publishSeries, readSeries, type Series } from "./series.ts";
@@ -27,7 +27,7 @@ import { publishSeries, readSeries, type Series } from "./series.ts";
 export type RepeatOptions = RequestOptions &
   OpenOptions &
   SecondPanelOptions &
-  Pick<CertifyOptions, "show"> & {
+  Pick<CertifyOptions, "show" | "evidence"> & {
     readonly every: string;
     readonly from?: string;
     readonly budget: string;
@@ -52,6 +52,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
     );
   else if (options.show === undefined && findProgram(program) !== undefined)
     output.step("Readers can't tell that a ready program made these results. To let them, add --show program.");
+  if (!options.evidence) output.step(NO_EVIDENCE_NOTE);
 
   listFiles(options).forEach(requireFolder);
   const folder = resolve(options.publish);
@@ -99,7 +100,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
     const quorate = await connectForJobs(context, token);
     const { done } = await quorate
       .runSeries(
-        { id: folder, every, budget, shows, getJob },
+        { id: folder, every, budget, shows, evidence: options.evidence, getJob },
         {
           ...call,
           ...publishSeries(folder, series, now, howToCheck(network, "FILE")),

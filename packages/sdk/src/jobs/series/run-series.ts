@@ -36,6 +36,8 @@ export type SeriesParameters = {
   readonly budget: bigint;
   /** What certificates show. Default `result`. */
   readonly shows?: CertificateShows | undefined;
+  /** Whether certificates carry evidence, which makes them last. Default false. */
+  readonly evidence?: boolean | undefined;
   /** Returns a period's job, or undefined if it has no data. It's only called when a new job is needed. */
   readonly getJob: (period: string, budgetLeft: bigint) => Promise<Omit<RunParameters, "id"> | undefined>;
 };
@@ -80,6 +82,7 @@ const PARAMETERS: OptionNames<SeriesParameters> = {
   from: true,
   budget: true,
   shows: true,
+  evidence: true,
   getJob: true,
 };
 
@@ -187,7 +190,7 @@ async function runPeriods(series: SeriesCall, periods: Iterable<string>): Promis
 function createPorts(series: SeriesCall, period: string): PeriodPorts {
   const { client, parameters, options, store } = series;
   const { client: market, runStore, requester } = client;
-  const { budget, shows = "result" } = parameters;
+  const { budget, shows = "result", evidence } = parameters;
   const { onCertificate, signal } = options;
   const call = {
     ...pickOptions(options, RUN_OPTIONS),
@@ -215,7 +218,7 @@ function createPorts(series: SeriesCall, period: string): PeriodPorts {
 
     async certify(jobId) {
       await getJobResult(client, jobId, call);
-      const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
+      const certificate = await requester.certify(jobId, { shows, evidence, ...(signal && { signal }) });
 
       const check = { accepts: getMarketDomain(market), client: market.public, ...(signal && { signal }) };
       const checked = await checkCertificate(certificate, check);

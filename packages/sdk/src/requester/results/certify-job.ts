@@ -1,18 +1,20 @@
-import { derivePackageKeys, deriveResultKey, FatalError, hex, RetryableError, readSharedFile } from "@quorate/core";
+import { derivePackageKeys, deriveResultKey, FatalError, hex, isQuorateError, readSharedFile } from "@quorate/core";
 import { getAddress, type Hex, hexToBytes } from "viem";
-import { findJobLog } from "../../actions/job-logs.ts";
 import {
   type Certificate,
   type CertificateShows,
   parseCertificateTitle,
   type ShownPackage,
 } from "../../certificates/certificate.ts";
-import { awaitEvent } from "../../internal/reading/await-event.ts";
+import type { JobBlocks, JobEvidence } from "../../evidence/evidence.ts";
+import { evidenceUnavailable } from "../../evidence/fetch-evidence.ts";
 import type { RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
 import { fetchRecordPackage, packageGone } from "./fetch-package.ts";
 import { fetchResult } from "./fetch-result.ts";
+import { findJobBlocks } from "./find-job-blocks.ts";
+import { fetchAndSaveEvidence, readSavedEvidence, waitForEvidence } from "./saved-evidence.ts";
 
 // Loaded on demand, because it imports every ready program.
 const loadShowPackage = () => import("../../certificates/show-package.ts");
@@ -23,6 +25,11 @@ export type CertifyOptions = {
   readonly shows?: CertificateShows;
   /** One line of up to 100 characters. Checkers show it as unchecked text. */
   readonly title?: string | undefined;
+  /**
+   * Makes the certificate last: readers learn who agreed and when, even after their RPC endpoints have dropped the
+   * job's events. Default false, which gives a format that earlier releases can read.
+   */
+  readonly evidence?: boolean | undefined;
   readonly signal?: AbortSignal;
 };
 
@@ -31,27 +38,20 @@ export type CertifyOptions = {
  *
  * @throws Errors of `fetchResult`; RetryableError `PACKAGE_NOT_ON_RELAYS` if the program or data to show are gone;
  *   FatalError `PACKAGE_IN_ONE_PIECE` if the package is from an earlier version, whose program can't be shown without
- *   its data; `CERTIFICATE_TITLE_INVALID`.
+ *   its data; `CERTIFICATE_TITLE_INVALID`; with `evidence`, `EVIDENCE_UNAVAILABLE` and `EVIDENCE_UNSUPPORTED`.
  */
 export async function certifyJob(
   context: RequesterContext,
   jobId: Hex,
-  { shows = "result", title, signal }: CertifyOptions = {},
+  { shows = "result", title, evidence = false, signal }: CertifyOptions = {},
 ): Promise<Certificate> {
   const titled = title === undefined ? {} : { title: parseCertificateTitle(title) };
   const record = await requireRecord(context, jobId);
   const { bytes } = await fetchResult(context, jobId, { ...(signal && { signal }), needsFinality: true });
 
-  const findBlock = async (name: "JobOpened" | "JobSettled", byTime?: number): Promise<number> => {
-    const find = () => findJobLog(context, jobId, name, record.createdAtBlock);
-    const log = await awaitEvent(context.client, find, { byTime, signal });
-    if (log !== undefined) return log.blockNumber;
-    throw new RetryableError("NODE_REFUSED", `The RPC endpoint has no events of job ${jobId}. Ask another one.`);
-  };
-  const blocks = {
-    opened: await findBlock("JobOpened", record.request.expiry),
-    settled: await findBlock("JobSettled"),
-  };
+  const history = evidence
+    ? await getEvidence(context, record, signal)
+    : { blocks: await getBlocks(context, record, signal) };
 
   const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {
@@ -63,8 +63,34 @@ export async function certifyJob(
     resultKey: hex(deriveResultKey(hexToBytes(record.packageKey), jobId)),
     result: bytes,
     ...shown,
-    blocks,
+    ...history,
   };
+}
+
+async function getEvidence(
+  context: RequesterContext,
+  record: JobRecord,
+  signal: AbortSignal | undefined,
+): Promise<JobEvidence> {
+  const { jobId } = record;
+  await waitForEvidence(signal, jobId);
+  const saved = await readSavedEvidence(context, jobId);
+  if (saved !== undefined) return { blocks: saved.blocks, evidence: saved.evidence };
+
+  const blocks = await findJobBlocks(context, record, { signal }).catch((cause: unknown) => {
+    signal?.throwIfAborted();
+    throw isQuorateError(cause, "NODE_UNREACHABLE") ? cause : evidenceUnavailable(jobId, cause);
+  });
+  return await fetchAndSaveEvidence(context, jobId, blocks, signal);
+}
+
+async function getBlocks(
+  context: RequesterContext,
+  record: JobRecord,
+  signal: AbortSignal | undefined,
+): Promise<JobBlocks> {
+  const saved = await readSavedEvidence(context, record.jobId);
+  return saved?.blocks ?? (await findJobBlocks(context, record, { signal }));
 }
 
 async function fetchShown(

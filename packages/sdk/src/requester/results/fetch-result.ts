@@ -15,6 +15,7 @@ import { agreedReport } from "./agreed-report.ts";
 import { type DeliveryProblem, type Expected, type JobResult, recoverSenders, tryDeliveries } from "./deliveries.ts";
 import { startDeliveryTimer } from "./delivery-timer.ts";
 import { hashResult } from "./result-hash.ts";
+import { saveEvidenceInBackground } from "./saved-evidence.ts";
 import { readPanel } from "./settled-panel.ts";
 import type { ChainWait } from "./wait-for-finality.ts";
 
@@ -125,6 +126,10 @@ export async function fetchResult(
   if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
 
   const panel = await readPanel(context, record, job.resultHashPrefix);
+  // A certificate fetches its own evidence, if it wants any.
+  if (panel !== undefined && !panel.isSaved && !options.needsFinality)
+    saveEvidenceInBackground(context, record, { opened: panel.openedAt, settled: panel.settledAt });
+
   const expected = { ...settled, panel };
   const atHand = options.needsFinality ? undefined : (matchKnown(options.known, expected) ?? saved);
   const result = atHand ?? (await awaitDelivery(context, record, expected, panel?.settledAt, { ...options, saved }));

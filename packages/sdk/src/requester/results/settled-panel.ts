@@ -5,9 +5,16 @@ import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
 import type { JobUpdate } from "../tracking/job-feed.ts";
 import type { SettledPanel } from "./deliveries.ts";
+import { readSavedEvidence } from "./saved-evidence.ts";
 
-/** `settledAt` is the block of the settlement. */
-type Panel = SettledPanel & { readonly settledAt: number };
+type Panel = SettledPanel & {
+  /** The block of the settlement. */
+  readonly settledAt: number;
+  /** The block of the opening, if it had to be searched. */
+  readonly openedAt?: number;
+  /** Whether it was read from the job's saved evidence. */
+  readonly isSaved?: true;
+};
 
 const MAX_REMEMBERED = 1_024;
 
@@ -38,11 +45,18 @@ export async function readPanel(
   if (seen?.resultHash.startsWith(hashPrefix)) return seen;
 
   try {
+    const saved = await readSavedEvidence(context, jobId);
+    if (saved !== undefined) {
+      const { opened, settled } = saved.events;
+      return { ...buildPanel(opened.args.places, settled.args, settled.blockNumber), isSaved: true };
+    }
+
     const [opened, settled] = await Promise.all([
       findJobLog(context, jobId, "JobOpened", createdAtBlock),
       findJobLog(context, jobId, "JobSettled", createdAtBlock),
     ]);
-    return opened && settled && buildPanel(opened.args.places, settled.args, settled.blockNumber);
+    if (opened === undefined || settled === undefined) return undefined;
+    return { ...buildPanel(opened.args.places, settled.args, settled.blockNumber), openedAt: opened.blockNumber };
   } catch (error) {
     context.logger.warn("result.panel-failed", { jobId, ...explain(error) });
     return undefined;
