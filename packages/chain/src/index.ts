@@ -20,16 +20,12 @@ export {
   isTestnet,
   TEST_CHAINS,
 } from "./chains.ts";
+export { type CheckedJob, foldCheckedJob, matchesCheckedJob, readCheckedJob } from "./checked-job.ts";
 export { type DecodedEvent, decodeLog, decodeMarketLog, jobEventOf, type MarketEvent, marketEvents } from "./decode.ts";
 export * from "./errors.ts";
 export { areFeesSufficient, type FeeInput, type Fees, isEnough, planFees } from "./fees.ts";
-export {
-  type BlockRef,
-  createFollower,
-  type Follower,
-  type FollowerCounters,
-  type FollowerStatus,
-} from "./follower/follower.ts";
+export { createFollower, type Follower, type FollowerCounters, type FollowerStatus } from "./follower/follower.ts";
+export type { Gap, GapPlan } from "./follower/gap.ts";
 export type { FollowerOptions, FollowerPace } from "./follower/options.ts";
 export * from "./follower/step.ts";
 export { addGasMargin, estimateGasLimit, type GasRules, getEstimateCeiling, getGasRules } from "./gas-limit.ts";

@@ -99,6 +99,9 @@ export type FollowedBlock = {
   readonly logs: readonly RawLog[];
 };
 
+/** Identifies a block. */
+export type BlockRef = { readonly number: number; readonly hash: Hex; readonly timestamp: number };
+
 /** Delivered blocks that are no longer canonical: everything after `toBlock`. */
 export type Rollback = {
   /** The newest delivered block that stays; `fromBlock - 1` when nothing stays. */
@@ -115,6 +118,8 @@ export type Rollback = {
  */
 export type Batch = {
   readonly rollback?: Rollback;
+  /** Blocks whose logs weren't read, inclusive. The last one is the batch's only block. */
+  readonly skipped?: { readonly from: number; readonly to: number };
   /**
    * Consecutive blocks in ascending order, possibly none. A sparse follower skips final blocks without logs, except the
    * last one of a range.

@@ -1,8 +1,9 @@
 import { isQuorateError } from "@quorate/core";
 import type { Hex } from "viem";
-import { SourceUnavailableError } from "../errors.ts";
+import { HistoryPrunedError, SourceUnavailableError } from "../errors.ts";
 import type { BlockHeader, FollowedBlock, RawLog } from "../types.ts";
 import { type BlockFetcherOptions, type FetchContext, type FetcherCounters, penalizeLie } from "./fetch-context.ts";
+import { RECENT_BLOCKS } from "./gap.ts";
 import { isUnanimous, resolveConflict } from "./log-conflicts.ts";
 import { isRangeLimit, type PoolEntry } from "./pool.ts";
 import { checkLogs, fetchLogs, fetchRangeLogs, isAnnouncedByBloom } from "./source-logs.ts";
@@ -55,6 +56,7 @@ async function fetchFromAny(
 
   const what = `blocks ${request.from} to ${request.to}`;
   let lastError: unknown = new SourceUnavailableError("every endpoint", what, undefined);
+  let hasOtherFailure = false;
   for (const entry of available) {
     const witnesses = available.filter((other) => other !== entry);
     try {
@@ -66,7 +68,10 @@ async function fetchFromAny(
 
       const isExpected = error instanceof ChainMovedError || isQuorateError(error);
       if (!isExpected) throw error;
-      lastError = error;
+
+      // Blocks only count as pruned if no other source might still serve them.
+      if (!hasOtherFailure) lastError = error;
+      hasOtherFailure ||= !isQuorateError(error, "HISTORY_PRUNED");
     }
   }
   throw lastError;
@@ -189,15 +194,17 @@ async function fetchSparse(
   context: FetchContext,
   entry: PoolEntry,
   others: readonly PoolEntry[],
-  { from, to, isAnchor = false }: BlockRequest,
+  { from, to, head, isAnchor = false }: BlockRequest,
   signal: AbortSignal,
 ): Promise<FollowedBlock[]> {
   const fetchHeader = async (source: PoolEntry, number: number): Promise<BlockHeader> => {
     const found = await context.pool.ask(source, `block ${number}`, signal, (node, inner) =>
       node.header(number, inner),
     );
-    if (found === undefined) throw new ChainMovedError(`${source.source.name} does not have block ${number}`);
-    return found;
+    if (found !== undefined) return found;
+    if (head.number - number > RECENT_BLOCKS)
+      throw new HistoryPrunedError(source.source.name, `block ${number}`, undefined);
+    throw new ChainMovedError(`${source.source.name} does not have block ${number}`);
   };
   const read = async (
     source: PoolEntry,
@@ -211,6 +218,7 @@ async function fetchSparse(
 
   const own = await read(entry);
   const answers = new Map([[entry, own.logs]]);
+  const failures: unknown[] = [];
   // Bloom filters aren't checked here, so always query a second source if there is one.
   for (const other of isAnchor && context.agreement === 1 ? [] : others) {
     if (answers.size >= Math.max(2, context.agreement)) break;
@@ -220,11 +228,14 @@ async function fetchSparse(
       answers.set(other, logs);
     } catch (error) {
       signal.throwIfAborted();
+      failures.push(error);
       context.logger.debug("evidence.no-witness", { source: other.source.name, error });
     }
   }
-  if (answers.size < context.agreement)
+  if (answers.size < context.agreement) {
+    if (failures.length > 0 && failures.every((error) => isQuorateError(error, "HISTORY_PRUNED"))) throw failures[0];
     throw new SourceUnavailableError(`a witness beside ${entry.source.name}`, `blocks ${from} to ${to}`, undefined);
+  }
 
   const numbers = new Set([...answers.values()].flatMap((logs) => [...logs.keys()]));
   numbers.delete(to);

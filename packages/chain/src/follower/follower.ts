@@ -1,10 +1,11 @@
 import { getBackoffMs, isQuorateError, QuorateError } from "@quorate/core";
-import type { Hex } from "viem";
+import { ChainResetError, SourceUnavailableError } from "../errors.ts";
 import { MAX_CONCURRENT_REQUESTS } from "../sources/limits.ts";
-import type { BlockHeader, ChainWarning } from "../types.ts";
+import type { Batch, BlockHeader, BlockRef, ChainWarning } from "../types.ts";
 import { type BlockFetcher, ChainMovedError, createBlockFetcher } from "./block-fetcher.ts";
 import { Cadence } from "./cadence.ts";
 import { ChainWatch } from "./chain-watch.ts";
+import { GapCrossing, RECENT_BLOCKS } from "./gap.ts";
 import { configError, type FollowerOptions, type ResolvedFollowerOptions, resolveOptions } from "./options.ts";
 import { type Agreed, isRangeLimit, SourcePool } from "./pool.ts";
 import {
@@ -33,9 +34,6 @@ export type FollowerCounters = {
   readonly sourceLies: number;
   readonly disagreements: number;
 };
-
-/** Identifies a block in a {@link FollowerStatus}. */
-export type BlockRef = { readonly number: number; readonly hash: Hex; readonly timestamp: number };
 
 /** A follower's progress, for readiness checks and metrics. */
 export type FollowerStatus = {
@@ -101,6 +99,7 @@ class ChainFollower<T> implements Follower {
   readonly #fetcher: BlockFetcher;
   readonly #cadence = new Cadence();
   readonly #watch: ChainWatch;
+  readonly #gaps: GapCrossing | undefined;
   #state: FollowState | undefined;
   #busy = false;
   #caughtUp = false;
@@ -114,6 +113,7 @@ class ChainFollower<T> implements Follower {
     this.#watch = new ChainWatch(options, isWaitInBlocks);
     this.#pool = new SourcePool({ ...options, maxCooldownMs: options.maxPollIntervalMs });
     this.#fetcher = createBlockFetcher({ ...options, pool: this.#pool });
+    this.#gaps = options.sparse && options.resync !== undefined ? new GapCrossing(options.resync) : undefined;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -268,25 +268,43 @@ class ChainFollower<T> implements Follower {
     const { sparse, isCalm, readFrom } = this.#options;
     this.#watch.observe(agreed.head);
     const pace = this.#watch.getPace();
+    await this.#checkGap(this.#state, agreed, signal);
+
+    const fixedReadFrom = sparse ? await readFrom(agreed.head.number, getLogRange(agreed), pace) : 0;
+    // What a gap's plan needs can change with every batch.
+    const getReadFrom = (): number => Math.max(fixedReadFrom, this.#gaps?.getReadFrom(this.#state?.tail.at(-1)) ?? 0);
     let input: FollowInput = {
       type: "head",
       head: agreed.head,
       finalized,
-      ...(sparse ? { readFrom: await readFrom(agreed.head.number, getLogRange(agreed), pace), isCalm: isCalm() } : {}),
+      ...(sparse ? { readFrom: getReadFrom(), isCalm: isCalm() } : {}),
     };
 
     for (;;) {
       const config = { ...this.#state.config, tipBlocks: pace.tipBlocks, maxRange: this.#getMaxRange(agreed) };
-      const { state, output }: FollowResult = followStep({ ...this.#state, config }, input);
-      if (output.type === "deliver") await this.#deliver(output, this.#state);
+      const before: FollowState = { ...this.#state, config, readFrom: getReadFrom() };
+      const { state, output }: FollowResult = followStep(before, input);
+      const batch = output.type === "deliver" ? await this.#deliver(output, before) : undefined;
       this.#state = state;
 
+      const isCheckVoid = batch !== undefined && this.#gaps?.noteBatch(batch.rollback?.toBlock) === true;
+      if (isCheckVoid) return await this.#poll(signal);
       if (output.type === "halt") throw output.error;
       if (output.type === "wait") {
         if (output.because === "moved") throw new ChainMovedError("the chain moved while it was read");
         return output.because === "caught-up";
       }
       input = await this.#execute(output, agreed, signal);
+    }
+  }
+
+  async #checkGap({ tail, config }: FollowState, agreed: Agreed, signal: AbortSignal): Promise<void> {
+    const from = (tail.at(-1)?.number ?? config.fromBlock - 1) + 1;
+    const view = { ...this.#watch.getPace(), from, head: agreed.head.number, logRange: getLogRange(agreed) };
+    try {
+      await this.#gaps?.begin({ ...view, isCalm: this.#state?.isCalm === true }, signal);
+    } catch (error) {
+      throw new SourceUnavailableError("Every endpoint", "a read of the contracts' state", error);
     }
   }
 
@@ -305,7 +323,7 @@ class ChainFollower<T> implements Follower {
   ): Promise<FollowInput> {
     switch (output.type) {
       case "need-header":
-        return { type: "header", header: await this.#header(output.number, agreed, signal) };
+        return { type: "header", header: await this.#readDeliveredHeader(output.number, agreed, signal) };
       case "need-identity":
         return {
           type: "identity",
@@ -323,6 +341,13 @@ class ChainFollower<T> implements Follower {
             this.#options.logger.info("follower.range-halved", { from: output.from, to: output.to });
             return { type: "failed", tooLarge: output.deep };
           }
+
+          const isPruned = isQuorateError(error, "HISTORY_PRUNED");
+          if (this.#gaps?.noteFailure(output.from, agreed.head.number, isPruned) === true) {
+            this.#options.logger.warn("follower.logs-pruned", { from: output.from, to: output.to, error });
+            return { type: "delivered" };
+          }
+
           if (this.#state !== undefined)
             this.#state = followStep(this.#state, { type: "failed", tooLarge: false }).state;
           throw error;
@@ -332,6 +357,24 @@ class ChainFollower<T> implements Follower {
       default:
         return output satisfies never;
     }
+  }
+
+  /** Reads the chain's header at a delivered block's height. One that is pruned is too old for a reorg. */
+  async #readDeliveredHeader(
+    number: number,
+    agreed: Agreed,
+    signal: AbortSignal,
+  ): Promise<Pick<BlockHeader, "number" | "hash"> | undefined> {
+    const mayBePruned = this.#gaps !== undefined && agreed.head.number - number > RECENT_BLOCKS;
+    const header = await this.#header(number, agreed, signal).catch((error: unknown) => {
+      if (!mayBePruned || !isQuorateError(error, "HISTORY_PRUNED")) throw error;
+    });
+    if (header !== undefined || !mayBePruned) return header ?? undefined;
+
+    const stored = this.#state?.genesisHash;
+    const genesisHash = await this.#pool.identity(agreed.supporters, stored, signal);
+    if (stored !== undefined && genesisHash !== stored) throw new ChainResetError(stored, genesisHash);
+    return this.#state?.tail.find((delivered) => delivered.number === number);
   }
 
   async #header(number: number, agreed: Agreed, signal: AbortSignal): Promise<BlockHeader | undefined> {
@@ -363,7 +406,7 @@ class ChainFollower<T> implements Follower {
     return numbers.length === 0 ? (this.#state?.finalTo ?? this.#options.fromBlock - 1) : Math.min(...numbers);
   }
 
-  async #deliver(output: Extract<FollowOutput, { type: "deliver" }>, before: FollowState): Promise<void> {
+  async #deliver(output: Extract<FollowOutput, { type: "deliver" }>, before: FollowState): Promise<Batch> {
     const { batch, update } = output;
     await this.#options.store.commit(update, (tx) => this.#options.onBatch(batch, tx));
     // Progress resets the failure count, so a long catch-up doesn't have to succeed in one go.
@@ -371,7 +414,7 @@ class ChainFollower<T> implements Follower {
     this.#counters.batches += 1;
     this.#counters.blocks += batch.blocks.length;
     this.#counters.logs += batch.blocks.reduce((sum, block) => sum + block.logs.length, 0);
-    if (batch.rollback === undefined) return;
+    if (batch.rollback === undefined) return batch;
     this.#counters.rollbacks += 1;
     this.#counters.blocksRemoved += batch.rollback.removed;
     const broken = before.finalTo !== undefined && batch.rollback.toBlock < before.finalTo;
@@ -379,6 +422,7 @@ class ChainFollower<T> implements Follower {
     this.#options.logger[broken ? "error" : "info"](broken ? "follower.finality-broken" : "follower.rollback", {
       ...batch.rollback,
     });
+    return batch;
   }
 }
 

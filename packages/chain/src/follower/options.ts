@@ -3,6 +3,7 @@ import { chainOf } from "../chains.ts";
 import type { Sleep } from "../sleep.ts";
 import type { BatchHandler, BlockSource, FollowerStore, LogFilter } from "../types.ts";
 import { getWait } from "../waits.ts";
+import type { Resync } from "./gap.ts";
 
 /** How fast a follower takes the chain to be right now. */
 export type FollowerPace = {
@@ -73,8 +74,15 @@ export type FollowerOptions<T> = {
   /** Returns the polling interval while `isCalm` is true. Default: 60000. */
   readonly calmPollIntervalMs?: () => number;
   /**
+   * Lets a sparse follower come back after a gap, whose logs the endpoints may have pruned. It's called before any of
+   * the gap is delivered, and the follower then skips whatever its plan doesn't ask for or can't be read.
+   */
+  readonly resync?: Resync | undefined;
+  /**
    * Called and awaited on each poll in sparse mode, with the head's number and the block range of one log request.
    * Returns the first block whose logs are needed. Unread blocks before it are skipped.
+   *
+   * @deprecated Use `resync`, which also handles pruned logs.
    */
   readonly readFrom?: (head: number, logRange: number, pace: FollowerPace) => number | Promise<number>;
   /** On how many polls sources without receipts must report "no logs" for a matching bloom filter. Default: 5. */
@@ -118,6 +126,7 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
     ),
     isCalm: () => false,
     calmPollIntervalMs: () => 60_000,
+    resync: undefined,
     readFrom: () => 0,
     patience: 5,
     clock: systemClock,

@@ -55,7 +55,7 @@ export type FollowPhase =
   /** Waiting for the genesis hash, before the first delivery or a rollback. */
   | { readonly name: "identifying"; readonly next: "search" | "extend" | "wait" }
   /** Fetching the blocks after the tail index `base`. Everything above `base` is rolled back with the first batch. */
-  | { readonly name: "extending"; readonly base: number };
+  | { readonly name: "extending"; readonly base: number; readonly skipped?: Batch["skipped"] };
 
 /** The follower's durable state and current phase. */
 export type FollowState = {
@@ -298,7 +298,8 @@ function requestBlocks(state: FollowState, base: number): FollowResult {
   const anchor = Math.min(state.readFrom ?? 0, head.number) - 1;
   if (anchor > from) {
     const output = { from: anchor, to: anchor, parentHash: undefined, deep: true, isAnchor: true };
-    return { state: extending, output: { type: "need-blocks", ...output } };
+    const phase = { name: "extending", base, skipped: { from, to: anchor } } as const;
+    return { state: { ...state, phase }, output: { type: "need-blocks", ...output } };
   }
   const deepTo = head.number - getTipBlocks(state.config);
   const deep = from <= deepTo;
@@ -380,8 +381,10 @@ function deliver(
   const tail = all.filter((header) => header.number >= pruneBelow);
 
   const finalTo = getFinalBlock(state, tail);
+  const skipped = state.phase.name === "extending" ? state.phase.skipped : undefined;
   const batch: Batch = {
     ...(rollback === undefined ? {} : { rollback }),
+    ...(skipped === undefined ? {} : { skipped }),
     blocks,
     head: { number: head.number, hash: head.hash, timestamp: head.timestamp },
     finalTo,

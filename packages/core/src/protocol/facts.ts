@@ -1,7 +1,7 @@
 import type { Address, Hex } from "viem";
 import { FatalError } from "../errors.ts";
-import { JobStatus, type Place, type PlaceResult, type Request, ZERO_HASH } from "./job.ts";
-import type { JobFacts } from "./job-facts.ts";
+import { JobStatus, Outcome, type Place, type PlaceResult, type Request, Verdict, ZERO_HASH } from "./job.ts";
+import type { JobFacts, RevealedOpening } from "./job-facts.ts";
 import { statusAt } from "./status.ts";
 import { roleOfPlace, termsOf } from "./terms.ts";
 
@@ -204,6 +204,7 @@ function foldOpenJob(
       const { status, outcome, resultHash, carrier, refunded, burnt, results } = event.args;
       return {
         ...facts,
+        openings: completeOpenings(facts.openings, event.args),
         settled: {
           status: status as JobStatus,
           outcome,
@@ -223,6 +224,22 @@ function foldOpenJob(
     default:
       return event satisfies never;
   }
+}
+
+/** A settlement shows who cast the accepted vote, which restores the reveals whose events were pruned. */
+function completeOpenings(
+  openings: readonly RevealedOpening[],
+  { outcome, resultHash, results }: Extract<JobEvent, { eventName: "JobSettled" }>["args"],
+): readonly RevealedOpening[] {
+  const acceptedVerdict = outcome === Outcome.Report ? Verdict.Reported : Verdict.Aligned;
+  const restored = results.flatMap(({ verdict }, place) => {
+    const known = openings.find((opening) => opening.place === place);
+    const isMissing = known === undefined || (known.resultHash === ZERO_HASH && resultHash !== ZERO_HASH);
+    return verdict === acceptedVerdict && isMissing ? [{ place, outcome, resultHash }] : [];
+  });
+
+  const kept = openings.filter(({ place }) => !restored.some((opening) => opening.place === place));
+  return [...kept, ...restored];
 }
 
 function outOfOrder(event: JobEvent, why: string): never {
