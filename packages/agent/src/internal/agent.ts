@@ -33,6 +33,7 @@ import { type AgentStatus, JobStats } from "./runtime/agent-status.ts";
 import { type AgentEvent, decodeAgentEvent } from "./runtime/chain-reader.ts";
 import { createHorizonTracker, type HorizonTracker, KEEP } from "./runtime/horizons.ts";
 import { FINALITY_POLL_MS, PollingPolicy } from "./runtime/polling-policy.ts";
+import { resyncAgent } from "./runtime/resync.ts";
 import { createTreasury } from "./runtime/treasury.ts";
 
 /** The provider's agent. */
@@ -194,6 +195,7 @@ class ProviderAgent implements Agent {
       blockMs: follower?.blockMs,
       warnings: [...(follower?.warnings ?? []), ...this.#listWaitWarnings()],
       foreignJobs: this.#stats.foreign.size,
+      unknownJobs: this.#stats.listUnknown(),
       ...(this.#stallReason === undefined ? {} : { standstill: this.#stallReason }),
       ...(this.#keeper && { keeper: this.#keeper.status() }),
     };
@@ -227,6 +229,17 @@ class ProviderAgent implements Agent {
       confirmations: Math.max(policy.finality.depth, policy.confirmations),
       confirmationSeconds: Math.max(waits.finality.seconds, waits.confirmation.seconds),
       ...(this.#ports.chain === undefined ? {} : this.#polling.getFollowerOptions(this.#ports.chain)),
+      resync: (gap) =>
+        resyncAgent(
+          this.#ports,
+          {
+            keeper: this.#keeper,
+            getState: () => this.#state,
+            record: (entry) => this.#record(entry),
+            mayHaveBondsLocked: () => this.#polling.mayHaveBondsLocked(),
+          },
+          gap,
+        ),
       keepSeconds: KEEP.seconds,
       alignPolls: true,
       onBatch: (batch) => this.#handleBatch(batch),
@@ -331,7 +344,8 @@ class ProviderAgent implements Agent {
 
     if (rollback !== undefined) {
       for (const [jobId, job] of this.#state.jobs) {
-        if (job.chain.some(({ block }) => block.number > rollback.toBlock))
+        const lastBlock = Math.max(job.chain.at(-1)?.block.number ?? -1, job.checked?.block ?? -1);
+        if (lastBlock > rollback.toBlock)
           entries.push({ kind: "chain-rolled-back", jobId, at, toBlock: rollback.toBlock });
       }
     }
@@ -411,6 +425,7 @@ class ProviderAgent implements Agent {
     // This comes first, because the dispatch may close a finished job immediately.
     this.#stats.trackForeignJobs(horizons.head.timestamp);
     this.#dispatch({ type: "chain", horizons });
+    for (const job of this.#stats.takeNewUnknown()) this.#ports.logger.warn("job_terms_unknown", job);
     this.#archiveAndRestore(horizons.head.timestamp);
   }
 

@@ -1,3 +1,4 @@
+import type { CheckedJob } from "@quorate/chain";
 import type {
   Address,
   Hex,
@@ -71,6 +72,8 @@ export type JournalEntry =
   | EntryOf<"chain-fact", { readonly fact: ChainFact }>
   /** A reorg removed the blocks above `toBlock`. */
   | EntryOf<"chain-rolled-back", { readonly toBlock: number }>
+  /** After a gap, the contract's state showed more than the journal. Its events follow, unless they're pruned. */
+  | EntryOf<"job-checked", { readonly checked: CheckedJob }>
   /** The panel was checked. */
   | EntryOf<"panel-judged", { readonly stays: boolean; readonly reasons: readonly Reason[] }>
   /** The vote guard recorded a vote. `reportCode` and `detail` are informational: all reports are the same vote. */
@@ -120,8 +123,8 @@ export type JournalEntry =
   /** The job is finished, and any result was deleted. */
   | EntryOf<"job-closed", { readonly why: CloseReason }>;
 
-/** Why a job was closed. */
-export type CloseReason = "offer-expired" | "not-chosen" | "settled";
+/** Why a job was closed. With `history-pruned`, it was opened and settled unseen, with or without this provider. */
+export type CloseReason = "offer-expired" | "not-chosen" | "settled" | "history-pruned";
 
 /** Kind of a journal entry. */
 export type EntryKind = JournalEntry["kind"];
@@ -159,6 +162,7 @@ const entryKinds: readonly EntryKind[] = every<EntryKind>({
   "offer-published": true,
   "chain-fact": true,
   "chain-rolled-back": true,
+  "job-checked": true,
   "panel-judged": true,
   "vote-fixed": true,
   "commitment-published": true,
@@ -196,6 +200,7 @@ export function getJournalStep(entry: JournalEntry): string {
     case "offer-fixed":
     case "offer-published":
     case "chain-rolled-back":
+    case "job-checked":
     case "panel-judged":
     case "vote-fixed":
     case "commitment-published":

@@ -1,4 +1,11 @@
-import { type CarriedCommitment, type Hex, hashTerms, type Opening, type PlacedCommitment } from "@quorate/core";
+import {
+  type CarriedCommitment,
+  type Hex,
+  hashTerms,
+  JobStatus,
+  type Opening,
+  type PlacedCommitment,
+} from "@quorate/core";
 import type { Effect } from "../planning/effect.ts";
 import { wantedEffects } from "../planning/effects.ts";
 import { isSameSet } from "../planning/set-voting.ts";
@@ -8,6 +15,7 @@ import {
   emptyJob,
   getJobFacts,
   type Horizons,
+  hasUnknownTerms,
   type JobState,
   noPeers,
   type ReducerSettings,
@@ -162,9 +170,12 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
     case "offer-published":
       return { ...job, offerPublishedAt: at };
     case "chain-fact":
-      return { ...job, chain: insertFact(job.chain, entry.fact) };
+      return { ...job, chain: insertFact(job.chain, entry.fact), ...settleUnknown(job, entry.fact) };
+    case "job-checked":
+      // Facts are cached by the list of events.
+      return { ...job, chain: [...job.chain], checked: entry.checked };
     case "chain-rolled-back":
-      return rollBack(job, entry.toBlock);
+      return rollBack(entry.toBlock < (job.checked?.block ?? 0) ? { ...job, checked: undefined } : job, entry.toBlock);
     case "panel-judged":
       return { ...job, panel: { stays: entry.stays, reasons: entry.reasons, at } };
     case "vote-fixed": {
@@ -216,6 +227,15 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
     default:
       return entry satisfies never;
   }
+}
+
+/** A job whose terms are unknown has no facts that its settlement could end. */
+function settleUnknown(job: JobState, { event, block }: ChainFact): Pick<JobState, "checked"> {
+  if (event.eventName !== "JobSettled" || job.checked === undefined || !hasUnknownTerms(job)) return {};
+
+  const { progress: _, ...checked } = job.checked;
+  const phase = event.args.status === JobStatus.Accepted ? "accepted" : "inconclusive";
+  return { checked: { ...checked, phase, block: Math.max(checked.block, block.number) } };
 }
 
 function insertFact(chain: readonly ChainFact[], fact: ChainFact): readonly ChainFact[] {

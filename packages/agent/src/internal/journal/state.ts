@@ -1,3 +1,4 @@
+import { type CheckedJob, foldCheckedJob } from "@quorate/chain";
 import type {
   Address,
   CarriedCommitment,
@@ -11,7 +12,7 @@ import type {
   Request,
   Requirements,
 } from "@quorate/core";
-import { foldJobEvent } from "@quorate/core";
+import { foldJobEvent, JobStatus, longestLock, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
 import type { Reason } from "../planning/judge-panel.ts";
 import type { ChainFact, OfferRecord, OrderOrigin, TransactionDuty } from "./journal-entry.ts";
 
@@ -95,6 +96,8 @@ export type JobState = {
   readonly offerPublishedAt?: number;
   /** In chain order. */
   readonly chain: readonly ChainFact[];
+  /** The contract's state after the latest gap in which the job changed. */
+  readonly checked?: CheckedJob | undefined;
   readonly panel?: { readonly stays: boolean; readonly reasons: readonly Reason[]; readonly at: number };
   readonly vote?: VoteRecord;
   readonly commitmentPublishedAt?: number;
@@ -140,25 +143,66 @@ export function emptyJob(jobId: Hex): JobState {
   return { jobId, chain: [], transactions: {}, redeliveries: 0, peers: noPeers };
 }
 
-const folds = new WeakMap<readonly ChainFact[], Map<number, JobFacts | undefined>>();
+const folds = new WeakMap<readonly ChainFact[], Map<string, JobFacts | undefined>>();
 
 /**
- * Folds a job's on-chain events into its facts. Returns undefined if the job wasn't open yet.
+ * Folds a job's on-chain events into its facts, with what the contract's state showed after a gap. Returns undefined if
+ * the job wasn't open yet, or its terms are unknown.
  *
  * @param upTo The last block to include. All by default.
  */
 export function getJobFacts(
-  job: Pick<JobState, "chain">,
+  job: Pick<JobState, "chain" | "checked">,
   upTo: number = Number.MAX_SAFE_INTEGER,
 ): JobFacts | undefined {
   const counted = job.chain.filter(({ block }) => block.number <= upTo);
-  const known = folds.get(job.chain) ?? new Map<number, JobFacts | undefined>();
+  const checked = job.checked !== undefined && job.checked.block <= upTo ? job.checked : undefined;
+  const key = `${counted.length}/${checked?.block}`;
+
+  const known = folds.get(job.chain) ?? new Map<string, JobFacts | undefined>();
   folds.set(job.chain, known);
-  if (!known.has(counted.length)) {
-    const facts = counted.reduce<JobFacts | undefined>((before, { event }) => foldJobEvent(before, event), undefined);
-    known.set(counted.length, facts);
-  }
-  return known.get(counted.length);
+  if (!known.has(key))
+    known.set(key, checked === undefined ? foldChainFacts(counted) : foldAroundGap(counted, checked));
+  return known.get(key);
+}
+
+/** Folds events alone. Those before a job's opening are ignored. */
+export function foldChainFacts(chain: readonly ChainFact[], before?: JobFacts): JobFacts | undefined {
+  return chain.reduce<JobFacts | undefined>((facts, { event }) => {
+    return facts === undefined && event.eventName !== "JobOpened" ? undefined : foldJobEvent(facts, event);
+  }, before);
+}
+
+function foldAroundGap(chain: readonly ChainFact[], checked: CheckedJob): JobFacts | undefined {
+  const seen = foldChainFacts(chain.filter(({ block }) => block.number <= checked.block));
+  const later = chain.filter(({ block }) => block.number > checked.block);
+
+  const isSettled = checked.phase === "accepted" || checked.phase === "inconclusive";
+  if (seen === undefined || seen.settled !== undefined || !isSettled)
+    return foldChainFacts(later, foldCheckedJob(seen, checked));
+
+  // The verdicts and amounts were only in the event, so `results` stays empty. The time is the latest deadline.
+  const settled = {
+    status: checked.phase === "accepted" ? JobStatus.Accepted : JobStatus.Inconclusive,
+    outcome: checked.outcome,
+    resultHash: ZERO_HASH,
+    carrier: ZERO_ADDRESS,
+    refunded: 0n,
+    burnt: 0n,
+    results: [],
+    settledAt: seen.openedAt + longestLock(seen.terms),
+  };
+  return { ...seen, settled };
+}
+
+/** Whether a job was opened, but the event with its panel hasn't been read, or is pruned. */
+export function hasUnknownTerms(job: Pick<JobState, "chain" | "checked">): boolean {
+  return job.checked !== undefined && job.checked.phase !== "none" && getJobFacts(job) === undefined;
+}
+
+/** Whether a job is settled, but its event is pruned. It's then unknown what this provider was paid. */
+export function isPaymentUnknown(job: Pick<JobState, "chain" | "checked">): boolean {
+  return hasUnknownTerms(job) ? job.checked?.phase !== "open" : getJobFacts(job)?.settled?.results.length === 0;
 }
 
 /** Returns a provider's index on an open job's panel, or undefined if it isn't on it. */

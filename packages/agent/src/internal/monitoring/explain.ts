@@ -10,7 +10,14 @@ import {
 } from "@quorate/core";
 import type { ChainFact, JournalEntry, TransactionDuty } from "../journal/journal-entry.ts";
 import { applyMessage } from "../journal/reduce.ts";
-import { type AgentState, emptyState, findPlace, getJobFacts, type JobState } from "../journal/state.ts";
+import {
+  type AgentState,
+  emptyState,
+  findPlace,
+  getJobFacts,
+  hasUnknownTerms,
+  type JobState,
+} from "../journal/state.ts";
 
 /** Formats an amount of the job's token. */
 type Format = (amount: bigint) => string;
@@ -64,6 +71,16 @@ const endingLabels: Readonly<Record<number, string>> = {
   [Outcome.Report]: "The job has no result: providers agreed that they couldn't run the program",
 };
 
+const UNKNOWN_PAYMENT =
+  "It was settled while the agent was away, and that event couldn't be read, so this provider's verdict and payment " +
+  "are unknown. Your balance in the market includes any payment.";
+const UNKNOWN_OPEN_JOB =
+  "The job was opened while the agent was away, and that event couldn't be read, so its panel is unknown. " +
+  "If this provider is on it, its bond is locked until the requester or another provider settles the job.";
+const UNKNOWN_SETTLED_JOB =
+  "The job was opened and settled while the agent was away, and those events couldn't be read. " +
+  "It's unknown whether this provider was on its panel. If it was, it didn't vote, and may have lost its bond.";
+
 /**
  * Explains what happened in a job, and why it was or wasn't paid.
  *
@@ -105,6 +122,8 @@ export function explainJob(
 }
 
 function summarize(job: JobState, provider: Address, at: number, closed: string | undefined, format: Format): string {
+  if (hasUnknownTerms(job)) return closed === undefined ? UNKNOWN_OPEN_JOB : UNKNOWN_SETTLED_JOB;
+
   const facts = getJobFacts(job);
   if (facts === undefined)
     return closed === "offer-expired"
@@ -118,8 +137,9 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
   const { terms, settled } = facts;
   if (settled !== undefined) {
     const result = settled.results[own];
-    if (result === undefined) return "The job is finished, but has no verdict for this provider.";
     const ending = settled.status === JobStatus.Accepted ? endingLabels[settled.outcome] : "The job is inconclusive";
+    if (result === undefined) return `${ending}. ${UNKNOWN_PAYMENT}`;
+
     const detail = job.vote?.detail === undefined ? "" : ` (${job.vote.detail})`;
     return (
       `${ending}. This provider, at place ${own}, ${verdictLabels[result.verdict]}${detail}. It was paid ` +
@@ -156,6 +176,10 @@ function describe(
       return describeFact(entry.fact, provider, before, format);
     case "chain-rolled-back":
       return `The chain rolled back everything after block ${entry.toBlock}.`;
+    case "job-checked": {
+      const { block, phase } = entry.checked;
+      return `After a gap, the contract's state at block ${block} showed the job as ${phase === "none" ? "not opened" : phase}.`;
+    }
     case "panel-judged":
       return entry.stays
         ? "The panel fits the policy."

@@ -1,6 +1,6 @@
 import { withTimeout } from "@quorate/chain";
 import type { Hex } from "@quorate/core";
-import type { AgentState, JobState } from "../journal/state.ts";
+import { type AgentState, hasUnknownTerms, type JobState } from "../journal/state.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 
 /** Most jobs are opened this soon after their first offer. */
@@ -100,5 +100,5 @@ export class OfferWatch {
 }
 
 function isUnopened(job: JobState | undefined): boolean {
-  return job?.offer !== undefined && job.chain.length === 0;
+  return job?.offer !== undefined && job.chain.length === 0 && !hasUnknownTerms(job);
 }

@@ -53,7 +53,7 @@ type Task = {
   readonly pulse: Pulse;
   /** The block of its latest event. */
   changedIn: number;
-  /** Set after a reorg, which can change an order without an event. */
+  /** Set after a reorg or a gap, which can change an order without an event. */
   isStale: boolean;
 };
 
@@ -93,7 +93,7 @@ export class OrderKeeper {
   }
 
   /** Runs inside the follower's transaction, so that no order is lost in a crash. */
-  handleBatch({ rollback, blocks, caughtUp }: Batch, events: readonly SeenOrderEvent[]): void {
+  handleBatch({ rollback, skipped, blocks, caughtUp }: Batch, events: readonly SeenOrderEvent[]): void {
     const undone = rollback === undefined ? [] : this.#store.rollBack(rollback.toBlock);
     const added = events.flatMap(({ event, log, at }) => {
       this.#store.updateRisk(event, at);
@@ -115,11 +115,16 @@ export class OrderKeeper {
         if (task !== undefined) task.changedIn = log.blockNumber;
       }
       for (const task of this.#tasks.values()) {
-        if (rollback !== undefined) [task.isStale, task.changedIn] = [true, 0];
+        if (rollback !== undefined || skipped !== undefined) [task.isStale, task.changedIn] = [true, 0];
         task.pulse.fire();
       }
       for (const kept of added) this.#start(kept);
     });
+  }
+
+  /** Until when the orders under way have events that count toward the day's losses, in Unix seconds. */
+  getLastDeadline(): number {
+    return Math.max(0, ...this.#store.list().map(({ deadline }) => deadline));
   }
 
   /** Runs until aborted. Call it once the agent has caught up with the chain. */

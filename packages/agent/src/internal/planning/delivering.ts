@@ -44,6 +44,10 @@ export const REDELIVERY_PAUSE_SECONDS = 10;
 function mayDeliver({ job, final, own }: JobView): boolean {
   if (final === undefined || job.vote === undefined || job.vote.outcome === Outcome.Report) return false;
   const { facts, status } = final;
+  const isAcceptedUnseen = facts.settled?.results.length === 0 && job.checked?.phase === "accepted";
+  if (isAcceptedUnseen)
+    return job.vote.outcome === job.checked.outcome && job.vote.resultHash.startsWith(job.checked.resultHashPrefix);
+
   const mine = facts.openings.find(({ place }) => place === own);
   if (mine === undefined || mine.resultHash !== job.vote.resultHash || mine.outcome !== job.vote.outcome) return false;
   const openingClass = classOfOpening(mine);

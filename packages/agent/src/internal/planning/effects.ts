@@ -5,6 +5,7 @@ import {
   findPlace,
   getJobFacts,
   type Horizons,
+  hasUnknownTerms,
   type JobState,
   type ReducerSettings,
 } from "../journal/state.ts";
@@ -58,7 +59,7 @@ function planJobEffects(job: JobState, horizons: Horizons, settings: ReducerSett
   const { jobId } = job;
   const now = horizons.head.timestamp;
   const facts = getJobFacts(job);
-  if (facts === undefined) return planOffer(job, horizons);
+  if (facts === undefined) return hasUnknownTerms(job) ? planUnknownJob(job, horizons) : planOffer(job, horizons);
 
   const own = findPlace(facts, settings.provider);
   const final = at(job, horizons.final);
@@ -121,6 +122,12 @@ function pickRevealHorizon(
 
 function isAfterCommitting({ status }: StatusView): boolean {
   return status !== JobStatus.None && status !== JobStatus.Committing;
+}
+
+/** Every call needs a job's terms, so only others can end it. It's kept until they have, because it may lock a bond. */
+function planUnknownJob({ jobId, checked }: JobState, { final }: Horizons): Effect[] {
+  const isOver = checked !== undefined && checked.phase !== "open" && checked.block <= (final?.number ?? -1);
+  return isOver ? [{ type: "close", jobId, key: `${jobId}/close`, why: "history-pruned" }] : [];
 }
 
 /** Plans an offer whose job hasn't been opened yet. */

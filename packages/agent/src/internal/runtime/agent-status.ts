@@ -1,7 +1,14 @@
 import type { ChainWarning } from "@quorate/chain";
 import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core";
 import { ARCHIVE_AFTER_S } from "../journal/archiving.ts";
-import { type AgentState, findPlace, getJobFacts, type JobState, wentToOthers } from "../journal/state.ts";
+import {
+  type AgentState,
+  findPlace,
+  getJobFacts,
+  hasUnknownTerms,
+  type JobState,
+  wentToOthers,
+} from "../journal/state.ts";
 import type { Refusals } from "../offers/refusals.ts";
 
 /** A snapshot of what the agent is doing. */
@@ -30,6 +37,8 @@ export type AgentStatus = {
    * folder.
    */
   readonly foreignJobs: number;
+  /** Open jobs that it offered for, whose panel is unknown because the RPC endpoints have pruned their events. */
+  readonly unknownJobs?: readonly UnknownJob[];
   /** Why finality has stalled, if it has. */
   readonly standstill?: string;
   /** The chain's block time in milliseconds, unless it's a local chain. */
@@ -46,6 +55,9 @@ export type AgentStatus = {
 
 /** A job that has opened and isn't settled. */
 export type RunningJob = { readonly jobId: Hex; readonly phase: JobPhase };
+
+/** A job that may lock this bond, in base units, until its requester or another provider settles it. */
+export type UnknownJob = { readonly jobId: Hex; readonly token: Address; readonly bond: bigint };
 
 /** What the agent is doing as a keeper. */
 export type KeeperStatus = {
@@ -75,6 +87,7 @@ export class JobStats {
   readonly foreign: Map<Hex, number> = new Map();
   readonly income: Record<Address, bigint> = {};
   readonly seats: { taken: number; declined: number } = { taken: 0, declined: 0 };
+  #reportedUnknown: ReadonlySet<Hex> = new Set();
 
   constructor(provider: Address, getState: () => AgentState) {
     this.#provider = provider;
@@ -96,7 +109,26 @@ export class JobStats {
   }
 
   #listOwn(): readonly JobState[] {
-    return [...this.#getState().jobs.values()].filter((job) => !wentToOthers(job, this.#provider));
+    const jobs = [...this.#getState().jobs.values()];
+    return jobs.filter((job) => !wentToOthers(job, this.#provider) && !hasUnknownTerms(job));
+  }
+
+  listUnknown(): readonly UnknownJob[] {
+    const { jobs, horizons } = this.#getState();
+    return [...jobs.values()].flatMap((job) => {
+      const { jobId, request, checked } = job;
+      // Until the follower has passed the checked block, the job's opening may still come.
+      const isLost =
+        checked?.phase === "open" && checked.block <= (horizons?.head.number ?? -1) && hasUnknownTerms(job);
+      return isLost && request !== undefined ? [{ jobId, token: request.token, bond: request.bond }] : [];
+    });
+  }
+
+  /** Lists the unknown jobs that the last call didn't. */
+  takeNewUnknown(): readonly UnknownJob[] {
+    const [unknown, reported] = [this.listUnknown(), this.#reportedUnknown];
+    this.#reportedUnknown = new Set(unknown.map(({ jobId }) => jobId));
+    return unknown.filter(({ jobId }) => !reported.has(jobId));
   }
 
   countIncome(jobId: Hex): void {

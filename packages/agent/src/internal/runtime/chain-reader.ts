@@ -1,14 +1,16 @@
 import { jobMarketAbi } from "@quorate/abi";
 import {
   agreeing,
+  type CheckedJob,
   decodeMarketLog,
   getFailoverClient,
   jobEventOf,
   type MarketEvent,
   type RawLog,
+  readCheckedJob,
   readDataFeePerGas,
 } from "@quorate/chain";
-import type { Address, Hex, JobEvent, MarketDomain, Request } from "@quorate/core";
+import type { Address, Hex, JobEvent, MarketDomain, Request, Terms } from "@quorate/core";
 import { createPublicClient, custom, erc20Abi, type PublicClient } from "viem";
 import { findOfferKey } from "./find-offer-key.ts";
 
@@ -27,6 +29,8 @@ export type ChainReader = {
    * `anyEndpoint`, one endpoint's word is enough, so that a lagging one can't hide an opening.
    */
   wasOpened?(jobId: Hex, options?: { readonly anyEndpoint?: boolean }): Promise<boolean>;
+  /** A job's state at a block. Only an agent on a local chain, which replays every block, does without it. */
+  job?(jobId: Hex, block: number, terms: Terms | undefined): Promise<CheckedJob>;
   /** The part of the provider's balance that an agent's signatures can't lock, in base units. Zero if omitted. */
   reserve?(provider: Address, agent: Address, token: Address): Promise<bigint>;
   /** The encryption key of the offer that a transaction opened a job with, if the transaction shows it. */
@@ -128,6 +132,7 @@ export function createChainReader(
       };
       return anyEndpoint ? preferTruthy(clients.map(read)) : ask(read);
     },
+    job: (jobId, block, terms) => ask((client) => readCheckedJob(client, { ...domain, jobId, block, terms })),
     reserve: (provider, agent, token) =>
       ask((client) => client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] })),
     offerKey: async (hash, jobId, provider) =>

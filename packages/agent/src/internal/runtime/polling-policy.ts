@@ -6,6 +6,7 @@ import {
   type BlockRef,
   getJobFacts,
   type Horizons,
+  hasUnknownTerms,
   type JobState,
   wentToOthers,
 } from "../journal/state.ts";
@@ -28,12 +29,6 @@ const MIN_REFRESH_INTERVAL_MS = 2_000;
 const MAX_FINAL_AGE_S = 180;
 /** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
 const COSTLY_LOG_RANGE = 100;
-/** Maximum number of log queries per idle poll. */
-const MAX_IDLE_LOG_QUERIES = 8;
-/** How far back a new or returning agent looks for on-chain requests. */
-const LOOKBACK_MS = 900_000;
-/** Orders wait for a keeper much longer. */
-const KEEPER_LOOKBACK_MS = 86_400_000;
 /** How long the agent follows every block when it expects an event. */
 const STAY_ACTIVE_MS = 60_000;
 /** How often to recheck bonds that are still locked although this data folder has no work. */
@@ -62,7 +57,7 @@ export type PollingHost = {
   applyHorizons(): void;
 };
 
-/** Decides how much of the chain the agent reads, and how often. An idle agent polls rarely and skips blocks. */
+/** Decides how much of the chain the agent reads, and how often. An idle agent polls rarely. */
 export class PollingPolicy {
   readonly #ports: AgentPorts;
   readonly #host: PollingHost;
@@ -85,11 +80,10 @@ export class PollingPolicy {
     this.#offers = new OfferWatch(ports, () => host.getState());
   }
 
-  /** Follower options that save RPC calls: a new agent starts near the head, and an idle one polls rarely. */
+  /** Follower options that save RPC calls: an idle agent reads only final blocks, and polls rarely. */
   getFollowerOptions(chain: ChainProfile): Partial<Parameters<typeof createFollower>[0]> {
     const { sources, policy } = this.#ports;
     const range = (): number => Math.min(...sources.map((source) => source.logRange?.() ?? Number.POSITIVE_INFINITY));
-    const lookbackMs = policy.keeper?.enabled ? KEEPER_LOOKBACK_MS : LOOKBACK_MS;
     return {
       sparse: true,
       blockMs: chain.blockMs,
@@ -109,18 +103,16 @@ export class PollingPolicy {
         return range() < COSTLY_LOG_RANGE ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual;
       },
       sleep: (ms, signal) => pauseUnlessAborted(Math.max(ms, this.getMinPollMs()), signal),
-      readFrom: (head, logRange, { blockMs = chain.blockMs }) => {
-        if (!this.hasWork() && !this.#hasBondsLocked)
-          return head - Math.min(Math.ceil(lookbackMs / blockMs), MAX_IDLE_LOG_QUERIES * logRange);
-        // No job can hold a bond for longer.
-        return this.hasWork() ? 0 : head - Math.ceil((policy.windows.longestLockSeconds * 1_000) / blockMs);
-      },
     };
   }
 
   /** Whether missing an event could cost money, because of a live offer, an active job or a pending transaction. */
   hasWork(): boolean {
     return this.#offers.hasOffers() || this.#isBusy();
+  }
+
+  mayHaveBondsLocked(): boolean {
+    return this.#hasBondsLocked;
   }
 
   #isBusy(): boolean {
@@ -251,7 +243,7 @@ export class PollingPolicy {
     }
   }
 
-  /** Work may lock bonds. Afterward, blocks are only skipped again once the market reports none locked. */
+  /** Work may lock bonds. Afterward, the agent is only dormant again once the market reports none locked. */
   async watchBonds(signal: AbortSignal): Promise<void> {
     const { clock, pollIntervalMs = FINALITY_POLL_MS } = this.#ports;
     let checkedAt = Number.NEGATIVE_INFINITY;
@@ -300,7 +292,8 @@ export class PollingPolicy {
 
 /** Whether an opened job still depends on new blocks. Uploading and retaining a result don't. */
 function isActive(job: JobState, horizons: Horizons | undefined): boolean {
-  if (job.chain.length === 0) return false;
+  if (job.checked !== undefined && job.checked.block > (horizons?.final?.number ?? -1)) return true;
+  if (job.chain.length === 0 || hasUnknownTerms(job)) return false;
   if (horizons?.final === undefined || getJobFacts(job, horizons.final.number)?.settled === undefined) return true;
 
   const nextUploadAt = (job.lastUploadAt ?? 0) + REDELIVERY_PAUSE_SECONDS;
@@ -320,7 +313,8 @@ function isFarFromFinal(job: JobState, now: number, finalityS: number): boolean 
 /** Whether a job has an event, or passes a deadline that changes its status, after one block and up to another. */
 function changesBetween(job: JobState, from: BlockRef | undefined, to: BlockRef): boolean {
   if (from === undefined) return true;
-  if (job.chain.some(({ block }) => block.number > from.number && block.number <= to.number)) return true;
+  const blocks = [...job.chain.map(({ block }) => block.number), job.checked?.block ?? -1];
+  if (blocks.some((block) => block > from.number && block <= to.number)) return true;
 
   const facts = getJobFacts(job, from.number);
   return facts !== undefined && statusAt(facts, from.timestamp).status !== statusAt(facts, to.timestamp).status;

@@ -1,0 +1,94 @@
+import { type BlockRef, type CheckedJob, type Gap, type GapPlan, matchesCheckedJob } from "@quorate/chain";
+import { type Address, type Hex, longestLock } from "@quorate/core";
+import { type AgentState, findPlace, foldChainFacts, getJobFacts, type JobState } from "../journal/state.ts";
+import type { OrderKeeper } from "../orders/order-keeper.ts";
+import type { Unstamped } from "../performing/perform-ports.ts";
+import type { AgentPorts } from "./agent-ports.ts";
+
+/** How far back a new or returning agent looks for on-chain requests. */
+const LOOKBACK_MS = 900_000;
+/** Orders wait for a keeper much longer. */
+const KEEPER_LOOKBACK_MS = 86_400_000;
+/** How long after a job's last possible deadline its settlement is still looked for. */
+const SETTLEMENT_GRACE_S = 3_600;
+
+/** What {@link resyncAgent} needs from the running agent. */
+export type ResyncHost = {
+  readonly keeper: OrderKeeper | undefined;
+  getState(): AgentState;
+  record(entry: Unstamped): void;
+  /** False if the market has reported none, and the agent has had no work since. */
+  mayHaveBondsLocked(): boolean;
+};
+
+/** After a gap, journals what the contract says about each job that has changed, and plans which events to read. */
+export async function resyncAgent(ports: AgentPorts, host: ResyncHost, gap: Gap): Promise<GapPlan> {
+  const { policy, chain } = ports;
+  const { jobs, horizons } = host.getState();
+
+  const unsettled = [...jobs.values()].filter((job) => !isSettled(job, horizons?.final?.number ?? gap.from - 1));
+  const found = await Promise.all(unsettled.map((job) => checkJob(ports, job, gap.block)));
+  const changed = found.filter(({ job, checked }) => !matchesCheckedJob(getJobFacts(job), checked));
+  for (const { job, checked } of changed) host.record({ kind: "job-checked", jobId: job.jobId, checked });
+
+  const blockMs = gap.blockMs ?? chain?.blockMs ?? 1_000;
+  const usualMs = policy.keeper?.enabled ? KEEPER_LOOKBACK_MS : LOOKBACK_MS;
+  const hasForeignJobs = host.mayHaveBondsLocked() && (await hasUnexplainedBonds(ports, found));
+  // No job can hold a bond for longer.
+  const lookbackBlocks = hasForeignJobs
+    ? Math.ceil((policy.windows.longestLockSeconds * 1_000) / blockMs)
+    : Math.min(Math.ceil(usualMs / blockMs), gap.cheapBlocks);
+
+  const ordersEndBy = host.keeper?.getLastDeadline() ?? 0;
+  const needsEvents = (cursor: BlockRef | undefined): boolean => {
+    if (cursor === undefined) return false;
+    const lacks = ({ job, checked }: Found): boolean => lacksEvents(ports, host, job.jobId, checked, cursor.timestamp);
+    return cursor.timestamp < ordersEndBy || changed.some(lacks);
+  };
+  return { lookbackBlocks, needsEvents };
+}
+
+type Found = { readonly job: JobState; readonly checked: CheckedJob };
+
+function isSettled(job: JobState, block: number): boolean {
+  return getJobFacts(job, block)?.settled !== undefined;
+}
+
+async function checkJob({ reader }: AgentPorts, job: JobState, block: number): Promise<Found> {
+  if (reader.job === undefined) throw new TypeError("the chain reader can't read jobs");
+  return { job, checked: await reader.job(job.jobId, block, foldChainFacts(job.chain)?.terms) };
+}
+
+/** Whether the market locks more of the provider's bonds than these jobs can account for, as after a lost data folder. */
+async function hasUnexplainedBonds(
+  { reader, policy, provider }: AgentPorts,
+  found: readonly Found[],
+): Promise<boolean> {
+  const requests = found
+    .filter(({ checked }) => checked.phase === "open")
+    .flatMap(({ job }) => job.request ?? foldChainFacts(job.chain)?.request ?? []);
+
+  const isUnexplained = async (token: Address): Promise<boolean> => {
+    const inToken = requests.filter((request) => request.token.toLowerCase() === token.toLowerCase());
+    const locked = (await reader.locked?.(token, provider)) ?? 0n;
+    return locked > inToken.reduce((sum, { bond }) => sum + bond, 0n);
+  };
+  return (await Promise.all((Object.keys(policy.tokens) as Address[]).map(isUnexplained))).includes(true);
+}
+
+/** Whether a job's events so far fall short of its state, and more of them could follow this time. */
+function lacksEvents(
+  { provider }: AgentPorts,
+  host: ResyncHost,
+  jobId: Hex,
+  checked: CheckedJob,
+  time: number,
+): boolean {
+  const job = host.getState().jobs.get(jobId);
+  if (job === undefined) return false;
+
+  const facts = foldChainFacts(job.chain);
+  if (facts === undefined) return checked.phase !== "none" && time < (job.offer?.expiry ?? 0);
+  if (findPlace(facts, provider) === undefined || matchesCheckedJob(facts, checked)) return false;
+  return time < facts.openedAt + longestLock(facts.terms) + SETTLEMENT_GRACE_S;
+}
