@@ -28,7 +28,7 @@ const SDK_LAYERS = [
   ["client", "errors"],
   ["internal"],
   ["actions"],
-  ["programs", "queries", "trust"],
+  ["evidence", "programs", "queries", "trust"],
   ["certificates|draws|origins|rules|tables", "checks", "directory", "tasks"],
   ["requester", "page", "rewards"],
   ["jobs", "mock"],

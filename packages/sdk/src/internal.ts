@@ -66,7 +66,7 @@ export { hasOrigins } from "./origins/variables.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
 export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
-export { waitForEvidence } from "./requester/results/saved-evidence.ts";
+export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./requester/results/saved-evidence.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
 export { readHistory } from "./requester/tracking/read-history.ts";
 export {

@@ -333,8 +333,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
       assert.deepEqual([lasting.verdict, lasting.settlement?.providers?.length], ["accepted", 3]);
       assert.equal(lasting.settlement?.settledAt, settlement?.settledAt);
 
-      const older = await check(another, { accepts, rpc: [node.url] });
-      assert.equal(older.verdict, "unknown");
+      assert.equal((await check(another, { accepts, rpc: [node.url] })).verdict, "unknown");
     }
   });
 

@@ -112,7 +112,10 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
       rmSync(options.badge);
     throw new FatalError("CERTIFICATE_REFUSED", checked.sentence);
   }
-  if (checked.verdict === "unknown") throw new RetryableError("NODE_UNREACHABLE", checked.sentence);
+  if (checked.verdict === "unknown") {
+    const lacksProviders = required.providers !== undefined && checked.settlement?.isPruned === true;
+    throw new RetryableError(lacksProviders ? "HISTORY_PRUNED" : "NODE_UNREACHABLE", checked.sentence);
+  }
 
   await writeRequestedFiles(certificate, checked, options);
 

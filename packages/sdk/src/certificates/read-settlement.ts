@@ -2,9 +2,8 @@ import { jobMarketAbi } from "@quorate/abi";
 import { type QuorumReadResult, quorumRead } from "@quorate/chain";
 import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core";
 import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
-import { findJobLogNear, type JobLog } from "../actions/job-logs.ts";
-import type { MarketClient } from "../client/market-client.ts";
 import type { Certificate } from "./certificate.ts";
+import { type JobEvents, searchEvents } from "./search-events.ts";
 import type { CertificateWording } from "./wording.ts";
 
 /** A provider that took part in a job. */
@@ -21,26 +20,19 @@ export type Settlement = {
   /** How many of the `seats` returned this result. */
   readonly agreeing: number;
   readonly seats: number;
-  /** Unix seconds. Like `providers`, it's undefined if the RPC endpoints have dropped that part of history. */
+  /** Unix seconds. Like `providers`, it's undefined if the RPC endpoints can't tell. */
   readonly settledAt?: number | undefined;
   readonly providers?: readonly CertificateProvider[] | undefined;
+  /** Set if `providers` is undefined because the RPC endpoints have dropped that part of the chain's history. */
+  readonly isPruned?: true;
   /** False while a reorg could undo it. Undefined if the RPC endpoint can't tell. */
   readonly isFinal?: boolean | undefined;
   /** Whether more than one RPC endpoint confirms it. */
   readonly confirmed: boolean;
 };
 
-type JobEvents = {
-  readonly opened: JobLog<"JobOpened">;
-  readonly settled: JobLog<"JobSettled">;
-  readonly settledAt: number;
-};
-
 /** Phase of a job that ended with an accepted answer. */
 export const ACCEPTED = 2;
-
-/** Leaves enough time for the rest of the check. */
-const SEARCH_TIMEOUT_MS = 15_000;
 
 /**
  * Reads the settlement of a certificate's job. The caller has checked that its chain and market are trusted.
@@ -57,12 +49,10 @@ export async function readSettlement(
   const { value, sure } = await quorumRead(client, (reader) => readState(reader, certificate, jobId, wording));
 
   // Acceptance doesn't depend on events, because RPC endpoints prune them.
-  const events =
-    (await readEvidence(client, certificate, jobId)) ??
-    (await quorumRead(client, (reader) => searchEvents(reader, certificate, jobId)).catch(() => undefined));
-
-  const panel = events?.value && toPanel(events.value, certificate.request.seats, known);
-  return { ...value, ...panel, confirmed: sure && events?.sure !== false };
+  const events = (await readEvidence(client, certificate, jobId)) ?? (await searchEvents(client, certificate, jobId));
+  const confirmed = sure && events.sure;
+  if (events.value === "pruned") return { ...value, isPruned: true, confirmed };
+  return { ...value, ...(events.value && toPanel(events.value, certificate.request.seats, known)), confirmed };
 }
 
 async function readState(
@@ -123,30 +113,6 @@ async function readEvidence(
     );
   }
   return headers.state === "confirmed" ? { value: { ...events, settledAt: headers.settledAt }, sure } : undefined;
-}
-
-/** Without evidence, the certificate's blocks are only hints: its owner can write anything there. */
-async function searchEvents(
-  reader: PublicClient,
-  { chainId, market, blocks }: Certificate,
-  jobId: Hex,
-): Promise<JobEvents | undefined> {
-  const client: MarketClient = { public: reader, chainId, market };
-  const signal = AbortSignal.timeout(SEARCH_TIMEOUT_MS);
-
-  const find = <Name extends "JobOpened" | "JobSettled">(name: Name, hint: number, fromBlock: number) =>
-    findJobLogNear(client, jobId, name, { hint, fromBlock, signal }).catch((error: unknown) => {
-      if (!signal.aborted) throw error;
-    });
-
-  const opened = await find("JobOpened", blocks.opened, 0);
-  if (opened === undefined) return undefined;
-
-  const settled = await find("JobSettled", blocks.settled, opened.blockNumber);
-  if (settled === undefined) return undefined;
-
-  const { timestamp } = await reader.getBlock({ blockNumber: BigInt(settled.blockNumber) });
-  return { opened, settled, settledAt: Number(timestamp) };
 }
 
 function toPanel(

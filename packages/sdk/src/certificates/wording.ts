@@ -200,7 +200,7 @@ export const certificateWording: Required<CertificateWording> = {
       label: "providers unknown",
       clause: "the providers couldn't be looked up",
       words:
-        "Either the certificate names the wrong blocks, or the RPC endpoints have dropped the job's events. The providers could all be the requester's own accounts. Ask an endpoint that keeps old events.",
+        "Either the RPC endpoints have dropped the job's history, or the certificate names the wrong blocks. The providers could all be the requester's own accounts. A full node that keeps all history would tell more.",
     },
     providersUnknown: (known) => ({
       label: "providers unknown",
