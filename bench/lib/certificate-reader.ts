@@ -25,7 +25,7 @@ export type Reader = {
 
 const TIMEOUT_MS = 120_000;
 /** The web app also knows the founding providers, so it adds this to the caveat about strangers. */
-const FOUNDERS = " or a founding provider";
+const FOUNDERS = " or a current founding provider";
 
 /** Gives a new reader the same trust list in every checker. */
 export async function startReader(local: WebMarket, browser: Browser): Promise<Reader> {

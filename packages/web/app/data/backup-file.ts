@@ -88,6 +88,7 @@ function readContent(plain: Uint8Array): Records {
   return {
     jobs: getStore("jobs"),
     runs: getStore("runs"),
+    evidence: getStore("evidence"),
     queries: getStore("queries"),
     subjects: getStore("subjects"),
     purses: getStore("purses"),

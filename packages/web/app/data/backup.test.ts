@@ -28,10 +28,11 @@ const records: Records = {
   recoveryKeys: {},
   jobs: {},
   runs: {},
+  evidence: {},
   queries: {},
   subjects: { [state.stateId]: encodeSubjectState(state) },
 };
-const nothing: Records = { purses: {}, recoveryKeys: {}, jobs: {}, runs: {}, queries: {}, subjects: {} };
+const nothing: Records = { purses: {}, recoveryKeys: {}, jobs: {}, runs: {}, evidence: {}, queries: {}, subjects: {} };
 
 test("a damaged backup either opens intact or is rejected with an error code", async () => {
   const sample = await buildBackup(JSON.stringify(records));
@@ -47,7 +48,7 @@ test("a damaged backup either opens intact or is rejected with an error code", a
 });
 
 test("a backup from before there were runs still opens", async () => {
-  const { runs: _, purses: __, recoveryKeys: ___, ...released } = records;
+  const { runs: _, purses: __, recoveryKeys: ___, evidence: ____, ...released } = records;
   assert.deepEqual(await open(await buildBackup(JSON.stringify(released))), records);
 });
 

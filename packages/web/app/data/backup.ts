@@ -1,4 +1,4 @@
-import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/internal";
+import { checkRunKey, EVIDENCE_PREFIX, parseRun, parseSavedEvidence, RUN_PREFIX } from "@quorate/sdk/internal";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
 import { decodeJobRecord } from "@quorate/sdk/steps";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
@@ -7,7 +7,7 @@ import { decodeRecoveryRecord, readRecoveryRecords, writeRecoveryRecord } from "
 import { runStore } from "./stores.ts";
 
 /** The stores that a backup includes. */
-export const backedUp = ["jobs", "runs", "queries", "subjects", "purses", "recoveryKeys"] as const;
+export const backedUp = ["jobs", "runs", "evidence", "queries", "subjects", "purses", "recoveryKeys"] as const;
 
 /** One of {@link backedUp}. */
 export type BackedUp = (typeof backedUp)[number];
@@ -21,6 +21,7 @@ export const MIN_PASSPHRASE_LENGTH = 10;
 /** Parses a record, and returns its storage key. */
 const getId: Readonly<Record<BackedUp, (text: string, key: string) => string | undefined>> = {
   runs: (text, key) => (key.startsWith(RUN_PREFIX) ? parseRun(text, checkRunKey(key))?.key : undefined),
+  evidence: (text, key) => (key.startsWith(EVIDENCE_PREFIX) && parseSavedEvidence(text) ? checkRunKey(key) : undefined),
   jobs: (text) => decodeJobRecord(text).jobId,
   queries: (text) => decodeQueryRecord(text).queryId,
   subjects: (text) => decodeSubjectState(text).stateId,
@@ -36,11 +37,15 @@ export async function readRecords(): Promise<Records> {
     const [keys, values] = await Promise.all([transaction.store.getAllKeys(), transaction.store.getAll()]);
     return Object.fromEntries(keys.map((key, index) => [key, values[index] ?? ""]));
   };
-  const runs: Record<string, string> = {};
-  for (const key of await runStore.keys(RUN_PREFIX)) runs[key] = (await runStore.get(key)) ?? "";
+  const readRunStore = async (prefix: string): Promise<Record<string, string>> => {
+    const texts: Record<string, string> = {};
+    for (const key of await runStore.keys(prefix)) texts[key] = (await runStore.get(key)) ?? "";
+    return texts;
+  };
   return {
     jobs: await read("jobs"),
-    runs,
+    runs: await readRunStore(RUN_PREFIX),
+    evidence: await readRunStore(EVIDENCE_PREFIX),
     queries: await read("queries"),
     subjects: await read("subjects"),
     purses: await readPayingKeyRecords(),
@@ -55,6 +60,7 @@ export function damagedRecords(records: Records): Readonly<Record<BackedUp, read
   return {
     jobs: damaged("jobs"),
     runs: damaged("runs"),
+    evidence: damaged("evidence"),
     queries: damaged("queries"),
     subjects: damaged("subjects"),
     purses: damaged("purses"),
@@ -132,7 +138,7 @@ export async function importRecords(entries: readonly ImportEntry[]): Promise<vo
     throw unavailable(cause);
   }
   for (const { store, key, text } of entries) {
-    if (store === "runs") await runStore.put(key, text);
+    if (store === "runs" || store === "evidence") await runStore.put(key, text);
     else if (store === "purses") await writePayingKeyRecord(key, text);
     else if (store === "recoveryKeys") await writeRecoveryRecord(text);
     else notify(store, key);

@@ -114,6 +114,7 @@ function buildRecords(...states: readonly SubjectState[]): Records {
   return {
     jobs: {},
     runs: {},
+    evidence: {},
     purses: {},
     recoveryKeys: {},
     queries: {},
@@ -176,6 +177,17 @@ test("a backup carries the account of a batch that a release started", async () 
   await writeSetting(`tasks/${KEY}`, undefined);
   await importRecords(planImport(backup, await readRecords()).add);
   assert.deepEqual(await readPayingKeys(owner), [purse]);
+});
+
+test("a backup carries evidence, and can't pass anything else off as that", async () => {
+  const proofs = { opened: ["0xc0"], settled: ["0xc0"] };
+  const text = JSON.stringify({ version: 1, blocks: { opened: 1, settled: 2 }, evidence: proofs });
+  const evidence = { [`evidence-${testHash(1)}`]: text };
+  const backup = { ...buildRecords(), evidence: { ...evidence, "job-a": text, [`evidence-${testHash(2)}`]: "{}" } };
+
+  const { add, damaged } = planImport(backup, await readRecords());
+  await importRecords(add);
+  assert.deepEqual([(await readRecords()).evidence, damaged.length], [evidence, 2]);
 });
 
 test("a backup carries runs, and never takes one back to before its second panel", async () => {

@@ -12,6 +12,7 @@ import { routes } from "../routes.ts";
 import { Button, Disclosure, ErrorNote, Note, Wait } from "../ui/index.ts";
 import type { Requirements } from "./announcement-form.tsx";
 import { CertificateDocument } from "./certificate-document.tsx";
+import { fitLink } from "./certificate-link.ts";
 import { CertificateVerdict } from "./certificate-verdict.tsx";
 import { wording } from "./certificate-wording.ts";
 import { MAX_QR_LENGTH } from "./shared-link.tsx";
@@ -77,6 +78,11 @@ function CheckedView({
     ...(extra.endpoint === "" ? [] : [extra.endpoint]),
     ...networks.all.flatMap((other) => (other.chainId === chain && chain !== chainId ? other.rpc : [])),
   ];
+  const isLink = /^\S*#\/certificate\/\S*$/.test(text.trim());
+  const code = useMemo(
+    () => (isLink && typeof given !== "string" ? fitLink(given, MAX_QR_LENGTH) : undefined),
+    [isLink, given],
+  );
   // The text may be too long for a cache key.
   const id = useId();
   const required = useMemo(() => ({ ...announced, table: announced?.table && sha256(announced.table) }), [announced]);
@@ -98,8 +104,7 @@ function CheckedView({
   if (query.data === undefined) return <Wait>Comparing it with the chain of {name}</Wait>;
   const checked = query.data;
   const { verdict, sentence, certificate } = checked;
-  const [, part] = /^\S*#\/certificate\/(\S*)$/.exec(text.trim()) ?? [];
-  if (certificate === undefined && part !== undefined) {
+  if (certificate === undefined && isLink) {
     return (
       <Note tone="warn">
         <p>This link can't be read. It was probably cut off. Ask the sender for the whole link, or for the file.</p>
@@ -136,7 +141,7 @@ function CheckedView({
       verdict={banner}
       networkName={name}
       known={{ trusted, founders }}
-      link={part !== undefined && part.length <= MAX_QR_LENGTH ? toAppUrl(routes.certificate(part)) : undefined}
+      link={code && toAppUrl(routes.certificate(code.part))}
       isRunning={query.isFetching}
       onRunAgain={() => setRuns(runs + 1)}
     >

@@ -9,7 +9,10 @@ function nameProgram({ sha256, title, version }: Record<"sha256" | "title" | "ve
   return `${programOfHash(sha256)?.title ?? title} ${version}`;
 }
 
-/** The SDK's wording, for a reader who knows the founding providers as well as those they trust. */
+/**
+ * The SDK's wording, for a reader who knows the founding providers as well as those they trust. Only the current
+ * founders count, because earlier rosters are only in logs, which RPC endpoints drop.
+ */
 export const wording: CertificateWording = {
   ...certificateWording,
   locale,
@@ -21,8 +24,10 @@ export const wording: CertificateWording = {
       ...caveats.providersUnknown(known),
       clause:
         known === 0
-          ? "none of the providers that agreed is on your trust list or a founding provider"
-          : `founding providers and those on your trust list make up only ${known} of the providers that agreed`,
+          ? "none of the providers that agreed is on your trust list or a current founding provider"
+          : `current founding providers and those on your trust list make up only ${known} of the providers that agreed`,
+      words:
+        "Anyone can create provider accounts and give them any name. Providers that you don't know could be the requester's own, and could have agreed on anything. Founding providers that have since been replaced don't count as known.",
     }),
     knownDissent: {
       ...caveats.knownDissent,

@@ -31,6 +31,8 @@ export function SharedLink({
   label,
   copyLabel,
   codeLabel,
+  codeFragment = fragment,
+  codeNote,
   children,
 }: {
   /** As `#/consent/…`. */
@@ -39,6 +41,10 @@ export function SharedLink({
   readonly copyLabel: string;
   /** Offers a QR code with this alternative text. For short links only. */
   readonly codeLabel?: string;
+  /** A shorter link for the QR code. */
+  readonly codeFragment?: string;
+  /** Shown below the QR code. */
+  readonly codeNote?: string | undefined;
   /** Other ways to share it. */
   readonly children?: ReactNode;
 }): ReactNode {
@@ -57,7 +63,10 @@ export function SharedLink({
         )}
         {children}
       </div>
-      {codeLabel !== undefined && isCodeShown ? <LinkCode text={address} label={codeLabel} /> : undefined}
+      {codeLabel !== undefined && isCodeShown ? (
+        <LinkCode text={toAppUrl(codeFragment)} label={codeLabel} />
+      ) : undefined}
+      {codeNote !== undefined && isCodeShown ? <p className="small soft">{codeNote}</p> : undefined}
     </>
   );
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
+import { parseCertificate } from "@quorate/sdk";
 import { realDraw } from "../../../integration/sdk/unfair-jobs.ts";
 import { chooseFile } from "../support/files.ts";
 import { assertAccessible, checkPage, savePicture, sizes } from "../support/looks.ts";
@@ -29,7 +30,11 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   assert.ok(link);
   await owner.page.getByRole("button", { name: "Show a QR code" }).click();
   const code = await readCode(owner.page.getByRole("img", { name: "QR code of the link" }));
-  expect(code).toBe(new URL(link, market.url).href);
+  const { evidence, ...rest } = parseCertificate(link);
+  expect(evidence).toBeDefined();
+  expect(parseCertificate(code)).toEqual(rest);
+  await expect(owner.page.getByText(/^The code has no room for the proof/)).toBeVisible();
+  await savePicture(owner.page, "certificate-share");
 
   const stranger = await visit();
   await stranger.open(link);
@@ -149,7 +154,7 @@ test("a draw leads with who agreed and who won, can hide its list, and prints as
   await elsewhere.context.route("**/config.json", (route) => route.fulfill({ json: { version: 1, networks } }));
   await elsewhere.open(new URL(link).hash);
   await expect(getVerdict(elsewhere.page)).toContainText(
-    "none of the providers that agreed is on your trust list or a founding provider",
+    "none of the providers that agreed is on your trust list or a current founding provider",
   );
   await expect(elsewhere.page.getByText("Not on your list")).toHaveCount(3);
 });

@@ -21,6 +21,7 @@ import { Button, Card, Disclosure, ErrorNote, Facts, FileDrop, Note, TextField, 
 const titles: Readonly<Record<BackedUp, string>> = {
   jobs: "Jobs you requested",
   runs: "Their budgets and rounds",
+  evidence: "Proof of who agreed on their results",
   queries: "Questions you asked",
   subjects: "What you consented to",
   purses: "Accounts that pay for runs",

@@ -1,19 +1,16 @@
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
-import {
-  certificateLinkPart,
-  type IdentifiedProgram,
-  MAX_CERTIFICATE_TITLE,
-  parseCertificateTitle,
-} from "@quorate/sdk/certificates";
+import { type IdentifiedProgram, MAX_CERTIFICATE_TITLE, parseCertificateTitle } from "@quorate/sdk/certificates";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
 import { useRequester } from "../../../connection/index.ts";
 import { explain } from "../../../lib/explain.ts";
 import { saveText } from "../../../lib/save.ts";
+import { fitLink } from "../../../parts/certificate-link.ts";
 import { MAX_QR_LENGTH, SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Choices, Dialog, ErrorNote, Note, TextField, Wait } from "../../../ui/index.ts";
+import { certify, NoEvidenceNote } from "./certify.tsx";
 import { adviseSharing, type SharingAdvice } from "./choose-shown.ts";
 import { listCodeFiles, revealsRecipes } from "./words.ts";
 
@@ -31,8 +28,8 @@ const choices = [
   { id: "everything", title: "Everything", note: "Includes your data files, so readers can fully verify it." },
 ] as const;
 
-/** Mail programs and messengers cut off links above 8,000 characters. This leaves room for a title. */
-const MAX_LINK_LENGTH = 7_400;
+/** Mail programs and messengers cut off links above 8,000 characters. This leaves room for the app's address. */
+const MAX_LINK_LENGTH = 7_800;
 
 /** Builds a certificate as a link and a file. Nothing is published until the user sends one. */
 export default function ShareDialog({
@@ -77,9 +74,9 @@ export default function ShareDialog({
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
     async queryFn({ signal }) {
-      const untitled = await requester.certify(jobId, { shows: shows ?? "result", signal });
+      const untitled = await certify(requester, jobId, { shows: shows ?? "result", signal });
       // Measured once, since compressing large data on each keystroke would freeze the page.
-      return { untitled, fitsLink: certificateLinkPart(untitled).length <= MAX_LINK_LENGTH };
+      return { untitled, fitsLink: fitLink(untitled, MAX_LINK_LENGTH) !== undefined };
     },
   });
   const codeFiles = data === undefined ? [] : listCodeFiles(data.untitled);
@@ -112,6 +109,7 @@ export default function ShareDialog({
           </p>
         </Note>
       ) : undefined}
+      {data !== undefined && data.untitled.evidence === undefined ? <NoEvidenceNote /> : undefined}
       <TextField label="Title (optional)" value={title} onChange={setTitle} />
       {renderCertificate()}
     </Dialog>
@@ -140,20 +138,35 @@ function CertificateLink({
       Download the file
     </Button>
   );
-  const part = fitsLink ? certificateLinkPart(certificate) : undefined;
-  return part === undefined ? (
-    <Note>
-      <p>It's too long for a link. Send the file.</p>
-      {download}
-    </Note>
-  ) : (
-    <SharedLink
-      fragment={routes.certificate(part)}
-      label="Open the certificate"
-      copyLabel="Copy the link"
-      {...(part.length <= MAX_QR_LENGTH && { codeLabel: "QR code of the link" })}
-    >
-      {download}
-    </SharedLink>
+  const link = fitsLink ? fitLink(certificate, MAX_LINK_LENGTH) : undefined;
+  if (link === undefined) {
+    return (
+      <Note>
+        <p>It's too long for a link. Send the file.</p>
+        {download}
+      </Note>
+    );
+  }
+
+  const code = fitLink(certificate, MAX_QR_LENGTH);
+  const codeNote =
+    "The code has no room for the proof of who agreed. To keep that for years, use the link or the file.";
+  return (
+    <>
+      <SharedLink
+        fragment={routes.certificate(link.part)}
+        label="Open the certificate"
+        copyLabel="Copy the link"
+        {...(code && { codeLabel: "QR code of the link", codeFragment: routes.certificate(code.part) })}
+        codeNote={code?.isShortened && !link.isShortened ? codeNote : undefined}
+      >
+        {download}
+      </SharedLink>
+      {link.isShortened ? (
+        <p className="small soft">
+          The link has no room for the proof of who agreed. To keep that for years, send the file.
+        </p>
+      ) : undefined}
+    </>
   );
 }
