@@ -27,7 +27,7 @@ export function createApp(quorate: Jobs, { certificates, maxPrice }: Settings): 
     if ((await certificates.get(jobId)) !== undefined) return;
 
     // It shows the program and its result, but not the data.
-    const certificate = await quorate.certify(jobId, { shows: "program" });
+    const certificate = await quorate.certify(jobId, { shows: "program", evidence: true });
     await certificates.put(jobId, encodeCertificate(certificate));
   }
 

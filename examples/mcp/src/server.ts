@@ -131,7 +131,7 @@ export function createServer(quorate: Connection, { maxPrice, waitMs = 20_000 }:
   }
 
   async function certifyJob({ jobId, shows }: z.infer<typeof certifyInput>, signal: AbortSignal): Promise<object> {
-    return { certificate: encodeCertificate(await quorate.certify(jobId as Hex, { shows, signal })) };
+    return { certificate: encodeCertificate(await quorate.certify(jobId as Hex, { shows, evidence: true, signal })) };
   }
 
   async function check(
