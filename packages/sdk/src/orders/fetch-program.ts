@@ -38,7 +38,10 @@ export async function fetchOrderProgram(
   );
   if (publishedAt === 0) throw unavailable(`Program ${programId} isn't published on this network.`);
 
-  const missing = `The RPC endpoint doesn't have the event that published program ${programId}.`;
+  const day = new Date(publishedAt * 1_000).toISOString().slice(0, 10);
+  const missing =
+    `Program ${programId} was published on ${day}, but the RPC endpoint has pruned that event, or lacks it. ` +
+    "Use an endpoint that keeps all logs, or have it published again.";
   const topics = encodeEventTopics({ ...EVENT, args: { programId } }) as [Hex, Hex];
   const parse = ({ data }: { readonly data: Hex }): OrderProgram | undefined => {
     const files = decodeFiles(topics, data);

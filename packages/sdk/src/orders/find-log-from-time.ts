@@ -1,9 +1,11 @@
+import { FatalError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { awaitEvent } from "../internal/reading/await-event.ts";
 import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";
 import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
 import { getBlockHead } from "../internal/reading/head.ts";
+import { isPruned } from "../internal/reading/probe-history.ts";
 
 /** The event is in one of the few blocks with its timestamp, so a long search means that the endpoint lacks it. */
 const MAX_REQUESTS = 30;
@@ -27,7 +29,13 @@ export function findLogFromTime<T>(client: MarketClient, search: Search<T>): Pro
   const { contract, topics, time, parse, signal } = search;
 
   const find = async (): Promise<T | undefined> => {
-    const block = await findBlockByTime(client.public, time, BigInt((await getBlockHead(client)).number));
+    const head = BigInt((await getBlockHead(client)).number);
+    const block = await findBlockByTime(client.public, time, head).catch((cause: unknown) => {
+      if (!isPruned(cause)) throw cause;
+      const message =
+        "Your RPC endpoint has pruned the block with this event. Use one that keeps all blocks and events.";
+      throw new FatalError("SEARCH_INCOMPLETE", message, { cause });
+    });
     if (block === undefined) return undefined;
 
     const options = { isOldestFirst: true, maxRequests: MAX_REQUESTS, signal };

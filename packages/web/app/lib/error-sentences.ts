@@ -20,7 +20,15 @@ const sentences: readonly Sentence[] = [
     text: "The blockchain can't be reached. Check your connection, or choose another RPC endpoint in the settings.",
   },
   {
-    codes: /^(NODE_REFUSED|SEARCH_INCOMPLETE|HISTORY_PRUNED)$/,
+    codes: /^(SEARCH_INCOMPLETE|HISTORY_PRUNED)$/,
+    text: "The RPC endpoint can't show events this old. Choose one that keeps all history in the settings.",
+  },
+  {
+    codes: /^ORDER_PROGRAM_UNAVAILABLE$/,
+    text: "The RPC endpoint no longer has this program. Choose one that keeps all history in the settings, or ask the author to publish it again.",
+  },
+  {
+    codes: /^NODE_REFUSED$/,
     text: "The RPC endpoint refused a request. Try again, or choose another endpoint in the settings.",
   },
   {

@@ -10,7 +10,8 @@ type Range = { readonly address: Address; readonly from: number; readonly to: nu
 /** Blocks at the start of a range that are inspected one by one for a sign of its history. */
 const CONSECUTIVE_BLOCKS = 16;
 /** How clients word missing history, besides what `parseRpcLimitError` knows. */
-const HISTORY_MISSING = /header not found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
+const HISTORY_MISSING =
+  /header not found|block at number .* could not be found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
 
 /** Whether an error means that the endpoint no longer has old blocks, logs or state. */
 export function isPruned(error: unknown): boolean {
