@@ -12,6 +12,7 @@ export { bindConnection } from "./connect/connect.ts";
 export type { FrontEnd, FrontEndCalls, LoadedWork, WithFrontEnd } from "./connect/front-end.ts";
 export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
+export { openTrackRecordFile } from "./connect/track-record-file.ts";
 export { download } from "./internal/download.ts";
 export { CHANGED_READING } from "./jobs/find/find-batch.ts";
 export { getKeptPackage, matchRuns } from "./jobs/find/match-runs.ts";

@@ -68,7 +68,6 @@ export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
 export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./requester/results/saved-evidence.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
-export { readHistory } from "./requester/tracking/read-history.ts";
 export {
   getFormatOptions,
   hasOriginalHash,

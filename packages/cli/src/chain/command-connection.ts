@@ -11,7 +11,7 @@ import { getRunStore } from "../state/run-store.ts";
 /** What a command adds to the state folder's settings. */
 type CommandSettings = {
   readonly token?: Token | undefined;
-  readonly jobs?: Pick<JobSettings, "run" | "referenceRun" | "history" | "via">;
+  readonly jobs?: Pick<JobSettings, "run" | "referenceRun" | "trackRecords" | "via">;
   /** Default: the state folder's own. */
   readonly queries?: QueryStores;
   readonly checks?: CheckHooks;

@@ -1,6 +1,7 @@
 import type { Hex } from "@quorate/core";
-import { openJobClient, readHistory, waitForEvidence } from "@quorate/sdk/internal";
+import { openJobClient, waitForEvidence } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
+import { openTrackRecordFile } from "@quorate/sdk/internal/node";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
 import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk/steps";
@@ -8,7 +9,6 @@ import { readExternalAccount } from "../account/external-accounts.ts";
 import { openCommandConnection, withMarket } from "../chain/command-connection.ts";
 import type { Token } from "../chain/token.ts";
 import { openMarket } from "../directory/market.ts";
-import { findMembers } from "../directory/store.ts";
 import { waitBeforeEnd } from "../framework/before-end.ts";
 import type { Context } from "../framework/context.ts";
 import { encryptLegacyJobs } from "../legacy/encrypt-jobs.ts";
@@ -24,7 +24,7 @@ import { findSdkFolder, hasSavedJob, readSavedJob } from "./store/saved-jobs.ts"
 export type ClientNeeds = {
   /** Whether it signs with the selected key. */
   readonly signs: boolean;
-  /** Whether it evaluates offers, which may need the market's history. */
+  /** Whether it evaluates offers, which takes the market's current roster. */
   readonly judges?: boolean;
   /** A job that is only watched, which needs neither its keys nor a passphrase. */
   readonly watches?: Hex;
@@ -64,8 +64,6 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   const { trustPolicy } = market;
   const clients = withMarket(saved, market);
 
-  const needsHistory = judges === true && trustPolicy.accept === "history";
-  const history = needsHistory && (await readHistory(clients, trustPolicy, context.address(), context.signal));
   const watched = watches && (await readSavedJob(home, watches));
 
   const stores = await openStores(context, options);
@@ -77,7 +75,7 @@ export async function getJobClient(context: Context, options: ClientNeeds): Prom
   return openJobClient(clients, {
     ...stores,
     trustPolicy,
-    ...(history && { history }),
+    trackRecords: openTrackRecords(context, clients.jobs),
     fromBlock: watched?.createdAtBlock ?? network.fromBlock,
     earlierSecrets: canDerive ? await deriveRequesterSecrets(clients.jobs) : [],
     ...getRunners(context),
@@ -95,16 +93,15 @@ export async function connectForJobs(
   requireRelays(context);
   await encryptLegacyJobs(context);
 
-  const network = { ...clients.network, members: findMembers(context) };
-  const history = await readHistory(
-    { ...clients, network },
-    readTrust(context.home),
-    context.address(),
-    context.signal,
-  );
-
   waitBeforeEnd(context.signal, waitForEvidence);
-  return openCommandConnection(context, { token, jobs: { ...getRunners(context), history, ...(via && { via }) } });
+  const jobs = { ...getRunners(context), trackRecords: openTrackRecords(context, clients.jobs), ...(via && { via }) };
+  return openCommandConnection(context, { token, jobs });
+}
+
+function openTrackRecords({ home, output }: Context, client: JobClient["client"]): JobClient["trackRecords"] {
+  return openTrackRecordFile(home, client, (share) =>
+    output.progress(`searching the chain for track records: ${Math.floor(share * 100)} %. If stopped, it resumes`),
+  );
 }
 
 function getRunners(context: Context): Pick<JobClient, "run" | "referenceRun"> {

@@ -6,13 +6,13 @@ import type { Paymaster } from "../client/market-client.ts";
 import { createNetworkClients, type NetworkClients, withSigner } from "../client/network-clients.ts";
 import { checkOptions } from "../internal/check-options.ts";
 import type { JobSettings } from "../jobs/open-job-client.ts";
-import { readHistory } from "../requester/tracking/read-history.ts";
 import { type Amount, loadToken, requireToken, type Token, toBaseUnits, withTokenFormat } from "./amounts.ts";
 import { getDefaultHome } from "./find-network.ts";
 import { findMarket, type Market } from "./market.ts";
 import { referenceRun, run } from "./runners.ts";
 import { isStore } from "./shared/section.ts";
 import { type AccountStores, openStores } from "./stores.ts";
+import { openTrackRecordFile } from "./track-record-file.ts";
 import type { Trust } from "./trust.ts";
 import { connectWallet, type Wallet } from "./wallet.ts";
 
@@ -63,8 +63,8 @@ export type ConnectionContext = {
   /** Undefined if neither the network nor the caller names one. */
   readonly token: Token | undefined;
   readonly stores: AccountStores;
-  /** How programs run on this machine, and the providers' track records. */
-  readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "history" | "via" | "dailyJobBudget">;
+  /** How programs run on this machine, and where the search for track records is saved. */
+  readonly jobs: Pick<JobSettings, "run" | "referenceRun" | "trackRecords" | "via" | "dailyJobBudget">;
   readonly checks?: CheckHooks | undefined;
   warn(message: string): void;
 };
@@ -87,6 +87,15 @@ const schema = z.strictObject({
   logger: z.unknown().optional(),
 });
 
+function warnByTenths(warn: (message: string) => void): (share: number) => void {
+  let shown = -1;
+  return (share) => {
+    const percent = 10 * Math.floor(10 * share);
+    if (percent !== shown) warn(`Searching the chain for track records: ${percent}%. An interrupted search resumes.`);
+    shown = percent;
+  };
+}
+
 /** Finds the network, checks the wallet, and opens the stores. */
 export async function createConnectionContext(options: ConnectOptions): Promise<ConnectionContext> {
   checkOptions("connect", schema, options);
@@ -108,6 +117,6 @@ export async function createConnectionContext(options: ConnectOptions): Promise<
   const jobs = withTokenFormat(reader.jobs, token);
   const clients = withSigner({ ...reader, jobs }, { wallet, sending, paymaster, maxFeePerGas });
 
-  const history = await readHistory(clients, market.trustPolicy, wallet.account.address);
-  return { market, clients, token, stores, jobs: { run, referenceRun, history, dailyJobBudget }, warn };
+  const trackRecords = openTrackRecordFile(storeOptions.home, jobs, warnByTenths(warn));
+  return { market, clients, token, stores, jobs: { run, referenceRun, trackRecords, dailyJobBudget }, warn };
 }

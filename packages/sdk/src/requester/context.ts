@@ -8,6 +8,7 @@ import type { RunStore } from "../internal/storage/run-store.ts";
 import type { PackageMaker } from "../programs/make-package.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
+import type { TrackRecordStore } from "../trust/read-track-record.ts";
 import type { OpenedResult, SealedResult } from "./results/open-result.ts";
 import type { RequesterKeyStore } from "./storage/key-store.ts";
 import type { StoredSelection } from "./storage/record.ts";
@@ -40,6 +41,8 @@ export type RequesterContext = {
   readonly runStore?: RunStore | undefined;
   readonly policy: TrustPolicy;
   readonly history: TrustedHistory;
+  /** If set, track records are read from the chain as needed, and `history` is unused. */
+  readonly trackRecords?: TrackRecordStore | undefined;
   readonly roster?: Pick<Network, "foundingProviders" | "members"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;

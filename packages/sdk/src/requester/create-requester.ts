@@ -44,6 +44,8 @@ export type RequesterOptions = {
   readonly trustPolicy: TrustPolicy;
   /** The providers' track records, from `buildHistory`. Default: none. */
   readonly history?: TrustedHistory;
+  /** Reads track records from the chain as offers need them, instead of `history`, and saves its search there. */
+  readonly trackRecords?: RequesterContext["trackRecords"];
   /** The market's founders and admitted accounts, such as its `Network`. Default: none. */
   readonly roster?: RequesterContext["roster"];
   readonly clock?: Clock;
@@ -169,6 +171,7 @@ export function createRequesterContext(
     runStore: options.runStore,
     policy: options.trustPolicy,
     history: options.history ?? new Map(),
+    trackRecords: options.trackRecords,
     roster: options.roster,
     clock: options.clock ?? systemClock,
     logger: options.logger ?? silentLogger,

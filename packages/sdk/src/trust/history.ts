@@ -1,7 +1,10 @@
-import { type JobFacts, Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { TrustPolicy } from "./policy.ts";
-import { findCreditedNewcomer, getKnownAccounts } from "./track-record.ts";
+import { findCreditedNewcomer, getKnownAccounts, type RecordedJob } from "./track-record.ts";
+
+/** How often a provider's answer was accepted, it was at fault, and it was late or declined. */
+export type VerdictCounts = { readonly aligned: number; readonly faults: number; readonly missed: number };
 
 /** A provider's track record in the jobs that count. */
 export type ProviderHistory = {
@@ -14,6 +17,10 @@ export type ProviderHistory = {
   readonly missed: number;
   /** The IDs of the counted jobs, oldest first. */
   readonly counted: readonly Hex[];
+  /** Its verdicts in all jobs that were read, whether they count or not. */
+  readonly read?: VerdictCounts | undefined;
+  /** The most that other jobs can add, and why they weren't read. A trust policy assumes the worst of them. */
+  readonly unread?: (VerdictCounts & { readonly doubt: string }) | undefined;
 };
 
 /** Track records by lowercase provider address. */
@@ -36,7 +43,7 @@ export function getProviderHistory(history: TrustedHistory, provider: Address): 
  * @param members The accounts that the market's founders admitted.
  */
 export function buildHistory(
-  jobs: Iterable<JobFacts>,
+  jobs: Iterable<RecordedJob>,
   policy: TrustPolicy,
   requester: Address,
   members: readonly Address[] = [],
@@ -46,7 +53,7 @@ export function buildHistory(
   );
   const known = getKnownAccounts(policy.allow, members);
 
-  const isVouchedFor = (job: JobFacts, provider: Address, verdict: Verdict): boolean => {
+  const isVouchedFor = (job: RecordedJob, provider: Address, verdict: Verdict): boolean => {
     // Anyone can open a panel that a provider has said it will decline.
     if (verdict === Verdict.Declined) return false;
     if (countCoPanelists(job, provider, known.organizations) < policy.history.leastKnownCoPanelists) return false;
@@ -56,6 +63,7 @@ export function buildHistory(
   };
 
   const histories = new Map<string, ProviderHistory>();
+  const read = new Map<string, VerdictCounts>();
   for (const job of jobs) {
     if (job.settled === undefined) continue;
 
@@ -64,25 +72,38 @@ export function buildHistory(
       const provider = job.terms.places[place]?.provider;
       if (provider === undefined || verdict === Verdict.Standby || verdict === Verdict.None) return;
 
+      read.set(provider.toLowerCase(), addVerdict(read.get(provider.toLowerCase()) ?? EMPTY, verdict));
       if (!isOwn && !isVouchedFor(job, provider, verdict)) return;
 
       const before = getProviderHistory(histories, provider);
       histories.set(provider.toLowerCase(), {
         provider,
         jobs: before.jobs + 1,
-        aligned: before.aligned + Number(verdict === Verdict.Aligned),
-        faults: before.faults + Number(verdict === Verdict.Fault),
-        missed: before.missed + Number(verdict === Verdict.Late || verdict === Verdict.Declined),
+        ...addVerdict(before, verdict),
         counted: [...before.counted, job.jobId],
       });
     });
   }
 
-  return histories;
+  return new Map([...histories].map(([provider, history]) => [provider, { ...history, read: read.get(provider) }]));
+}
+
+/** Returns a provider's verdict in one job, as counts. */
+export function readVerdicts({ terms, settled }: RecordedJob, provider: Address): VerdictCounts {
+  const place = terms.places.findIndex((each) => each.provider.toLowerCase() === provider.toLowerCase());
+  return addVerdict(EMPTY, settled?.results[place]?.verdict);
+}
+
+function addVerdict({ aligned, faults, missed }: VerdictCounts, verdict: Verdict | undefined): VerdictCounts {
+  return {
+    aligned: aligned + Number(verdict === Verdict.Aligned),
+    faults: faults + Number(verdict === Verdict.Fault),
+    missed: missed + Number(verdict === Verdict.Late || verdict === Verdict.Declined),
+  };
 }
 
 /** Counts the known organizations that computed the same job, other than the provider's own. */
-function countCoPanelists(job: JobFacts, provider: Address, known: ReadonlyMap<string, string>): number {
+function countCoPanelists(job: RecordedJob, provider: Address, known: ReadonlyMap<string, string>): number {
   const own = known.get(provider.toLowerCase());
   const organizations = new Set<string>();
   job.terms.places.forEach((place, index) => {

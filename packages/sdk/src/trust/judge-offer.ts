@@ -2,7 +2,8 @@ import { Flag, type OfferFault, type Request, Role, type SignedOffer } from "@qu
 import { isAddressEqual } from "viem";
 import type { ProviderSigner } from "../actions/verify-signer.ts";
 import type { ProviderHistory } from "./history.ts";
-import type { TrustPolicy } from "./policy.ts";
+import type { HistoryRule, TrustPolicy } from "./policy.ts";
+import { applyHistoryRule } from "./unread-jobs.ts";
 
 /** The context for judging an offer. */
 export type OfferFacts = {
@@ -15,6 +16,8 @@ export type OfferFacts = {
   readonly history: ProviderHistory;
   /** Set for an unlisted provider if the job welcomes newcomers: whether it has earned its track record. */
   readonly newcomer?: "unproven" | "proven" | undefined;
+  /** Why the jobs that such a newcomer names couldn't be read. */
+  readonly newcomerDoubt?: string | undefined;
   /** In Unix seconds. */
   readonly now: number;
   /** Writes the amounts in reasons. Default: base units. */
@@ -26,6 +29,8 @@ export type OfferBacking = {
   readonly signer: ProviderSigner;
   /** Whether a quorum of RPC endpoints confirms the track record, if the policy requires one. */
   readonly historySure: boolean;
+  /** Why it isn't confirmed, unless that's for lack of endpoints. */
+  readonly historyDoubt?: string | undefined;
 };
 
 /** The trust policy's decision on one offer, with its reasons. */
@@ -113,6 +118,12 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   if (welcome === undefined) against.push(...distrust);
   else inFavor.push(welcome.reason);
 
+  if (welcome !== undefined && facts.newcomerDoubt !== undefined) {
+    // An offer that doesn't accept a shadow's role is refused for it.
+    const reasons = (offer.roles & Role.Shadow) === 0 ? against : inFavor;
+    reasons.push(`its track record can't be confirmed: ${facts.newcomerDoubt}`);
+  }
+
   const roles = getRoles(offer, facts) & (welcome?.roles ?? offer.roles);
   if (roles === 0) {
     const isBarredFromVoting = facts.onProbation && (offer.roles & (Role.Seat | Role.Spare)) !== 0;
@@ -142,8 +153,9 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
 export function findBackingProblem(
   policy: TrustPolicy,
   { provider }: Pick<SignedOffer, "provider">,
-  { signer: { address, standing }, historySure }: OfferBacking,
+  { signer: { address, standing }, historySure, historyDoubt }: OfferBacking,
 ): string | undefined {
+  if (historyDoubt !== undefined) return `its track record can't be confirmed: ${historyDoubt}`;
   if (!historySure) {
     return (
       "only one RPC endpoint or indexer reports its track record. " +
@@ -180,21 +192,33 @@ function judgeUnlisted(policy: TrustPolicy, history: ProviderHistory, inFavor: s
     case "allow-list":
       against.push("the provider is not on the allow list");
       return;
-    case "history": {
-      const { leastAligned, mostFaults, mostMissedShare } = policy.history;
-      const missedShare = history.jobs === 0 ? 0 : history.missed / history.jobs;
-      if (history.aligned < leastAligned) {
-        against.push(`its answer was accepted in ${history.aligned} jobs that count, but ${leastAligned} are needed`);
-      }
-      if (history.faults > mostFaults) against.push(`it was at fault in ${history.faults} jobs that count`);
-      if (missedShare > mostMissedShare) {
-        against.push(`it was late or declined in ${history.missed} of ${history.jobs} jobs that count`);
-      }
-      if (against.length === 0)
-        inFavor.push(`its answer was accepted in ${history.aligned} of ${history.jobs} jobs that count`);
+    case "history":
+      judgeHistory(policy.history, history, inFavor, against);
       return;
-    }
     default:
       policy.accept satisfies never;
   }
+}
+
+function judgeHistory(rule: HistoryRule, history: ProviderHistory, inFavor: string[], against: string[]): void {
+  const { jobs, aligned, faults, missed, unread } = history;
+  const decision = applyHistoryRule(rule, history);
+  if (decision === "passes") {
+    const accepted = unread === undefined ? `${aligned} of ${jobs}` : `at least ${aligned}`;
+    inFavor.push(`its answer was accepted in ${accepted} jobs that count`);
+    return;
+  }
+  if (decision === "open") {
+    against.push(`its track record can't be confirmed: ${unread?.doubt}`);
+    return;
+  }
+
+  const most = aligned + (unread?.aligned ?? 0);
+  if (most < rule.leastAligned) {
+    const accepted = most === aligned ? aligned : `at most ${most}`;
+    against.push(`its answer was accepted in ${accepted} jobs that count, but ${rule.leastAligned} are needed`);
+  }
+  if (faults > rule.mostFaults) against.push(`it was at fault in ${faults} jobs that count`);
+  if (unread === undefined && missed / jobs > rule.mostMissedShare)
+    against.push(`it was late or declined in ${missed} of ${jobs} jobs that count`);
 }

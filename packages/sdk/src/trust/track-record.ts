@@ -1,5 +1,5 @@
 // The one rule by which a newcomer earns a track record, for requesters and providers alike.
-import { type Address, type JobFacts, nameKey, Outcome, Verdict } from "@quorate/core";
+import { type Address, type Hex, nameKey, Outcome, Verdict } from "@quorate/core";
 
 /** How many credited jobs prove a newcomer, unless a trust policy asks for another number. */
 export const PROVING_JOBS: number = 3;
@@ -9,6 +9,21 @@ export type KnownAccounts = {
   /** Each known provider's organization. */
   readonly organizations: ReadonlyMap<string, string>;
   readonly requesters: ReadonlySet<string>;
+};
+
+/** The part of a job's facts that track records are made from. */
+export type RecordedJob = {
+  readonly jobId: Hex;
+  readonly request: { readonly requester: Address };
+  readonly terms: {
+    readonly seats: number;
+    readonly spares: number;
+    readonly quorum: number;
+    readonly places: readonly { readonly provider: Address }[];
+  };
+  readonly settled?:
+    | { readonly outcome: number | undefined; readonly results: readonly { readonly verdict: Verdict }[] }
+    | undefined;
 };
 
 /** A known provider is also a known requester. */
@@ -30,7 +45,10 @@ export function getKnownAccounts(
  *
  * @returns Its lowercase address.
  */
-export function findCreditedNewcomer({ request, terms, settled }: JobFacts, known: KnownAccounts): Address | undefined {
+export function findCreditedNewcomer(
+  { request, terms, settled }: RecordedJob,
+  known: KnownAccounts,
+): Address | undefined {
   // A failure can be guessed without running the program.
   if (settled?.outcome !== Outcome.Ok || !known.requesters.has(request.requester.toLowerCase())) return undefined;
 

@@ -392,6 +392,7 @@ test("counts your own jobs, and admitted accounts' jobs that known organizations
     faults: 0,
     missed: 0,
     counted: [testHash(1), testHash(2)],
+    read: { aligned: 3, faults: 1, missed: 1 },
   });
   assert.equal(getProviderHistory(history, provider(1)).faults, 1);
   assert.equal(getProviderHistory(history, provider(2)).missed, 2);

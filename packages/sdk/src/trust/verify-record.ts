@@ -1,8 +1,11 @@
-import { type Address, foldJobEvent, type JobFacts } from "@quorate/core";
+import { type Address, FatalError, foldJobEvent, type JobFacts } from "@quorate/core";
 import type { JobReference } from "@quorate/wire";
 import { getStanding } from "../actions/get-standing.ts";
 import { findJobLogInBlock } from "../actions/job-logs.ts";
 import type { MarketClient } from "../client/market-client.ts";
+import { isRangeKept } from "../internal/reading/find-log.ts";
+import { getBlockHead } from "../internal/reading/head.ts";
+import { isPruned } from "../internal/reading/probe-history.ts";
 import { quorumRead } from "../internal/reading/quorum-read.ts";
 import type { HistoryRule } from "./policy.ts";
 import { findCreditedNewcomer, type KnownAccounts, PROVING_JOBS } from "./track-record.ts";
@@ -14,7 +17,7 @@ const DEFAULT_RULE = { leastAligned: PROVING_JOBS, mostFaults: 0 };
  * chain. A newcomer wouldn't name its faults, so those are read from its standing.
  *
  * @returns False unless enough RPC endpoints agree.
- * @throws The endpoints' errors.
+ * @throws FatalError `SEARCH_INCOMPLETE` if it depends on jobs that the endpoints have pruned; their other errors.
  */
 export async function verifyRecord(
   client: MarketClient,
@@ -29,27 +32,50 @@ export async function verifyRecord(
     const standing = await getStanding(reader, { provider });
     if (standing.aligned < leastAligned || standing.faults > mostFaults) return false;
 
-    let credited = 0;
+    let [credited, pruned] = [0, 0];
     for (const reference of unique.values()) {
       if (credited >= leastAligned) break;
-      const job = await readSettledJob(reader, reference);
-      if (job !== undefined && findCreditedNewcomer(job, known) === provider.toLowerCase()) credited += 1;
+      const job = await readNamedJob(reader, reference);
+      if (job === "pruned") pruned += 1;
+      else if (job !== undefined && findCreditedNewcomer(job, known) === provider.toLowerCase()) credited += 1;
     }
-    return credited >= leastAligned;
+
+    if (credited >= leastAligned || credited + pruned < leastAligned) return credited >= leastAligned;
+    throw new FatalError(
+      "SEARCH_INCOMPLETE",
+      `The track record of ${provider} can't be verified: your RPC endpoints have pruned ${pruned} of its jobs. ` +
+        "Use endpoints that keep all logs, or list the provider by its address.",
+      { details: { provider, pruned } },
+    );
   });
   return isProven && sure;
 }
 
-async function readSettledJob(
+/**
+ * Reads a settled job from the blocks that a provider names.
+ *
+ * @returns Undefined if they don't have it.
+ * @throws The endpoints' errors, other than for pruned history.
+ */
+export async function readNamedJob(
   client: MarketClient,
   { jobId, openedIn, settledIn }: JobReference,
-): Promise<JobFacts | undefined> {
-  const [opened, settled] = await Promise.all([
-    findJobLogInBlock(client, jobId, "JobOpened", openedIn),
-    findJobLogInBlock(client, jobId, "JobSettled", settledIn),
-  ]);
-  if (opened === undefined || settled === undefined) return undefined;
+): Promise<JobFacts | "pruned" | undefined> {
+  try {
+    const [opened, settled] = await Promise.all([
+      findJobLogInBlock(client, jobId, "JobOpened", openedIn),
+      findJobLogInBlock(client, jobId, "JobSettled", settledIn),
+    ]);
+    if (opened === undefined) {
+      const head = (await getBlockHead(client)).number;
+      return (await isRangeKept(client, { from: openedIn, to: openedIn }, head)) ? undefined : "pruned";
+    }
+    if (settled === undefined) return undefined;
 
-  const facts = foldJobEvent(undefined, { eventName: "JobOpened", args: opened.args, timestamp: 0 });
-  return foldJobEvent(facts, { eventName: "JobSettled", args: settled.args, timestamp: 0 });
+    const facts = foldJobEvent(undefined, { eventName: "JobOpened", args: opened.args, timestamp: 0 });
+    return foldJobEvent(facts, { eventName: "JobSettled", args: settled.args, timestamp: 0 });
+  } catch (error) {
+    if (isPruned(error)) return "pruned";
+    throw error;
+  }
 }

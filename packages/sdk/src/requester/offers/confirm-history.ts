@@ -1,48 +1,68 @@
 import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../../actions/get-job.ts";
+import { getStanding } from "../../actions/get-standing.ts";
 import { findJobLog, searchOpening } from "../../actions/job-logs.ts";
 import type { MarketClient } from "../../client/market-client.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { buildHistory, getProviderHistory } from "../../trust/history.ts";
+import type { OfferBacking } from "../../trust/judge-offer.ts";
+import { applyHistoryRule, countUnread, DOUBTS } from "../../trust/unread-jobs.ts";
 import type { RequesterContext } from "../context.ts";
 
 /** How many of an unknown provider's most recent jobs are looked up. */
 const MAX_JOBS = 16;
 
 /**
- * Confirms an unknown provider's track record. It may come from an untrusted indexer, so its jobs are looked up again
- * with a quorum of RPC endpoints.
+ * Confirms the track record that the caller gave for an unknown provider. It may come from an untrusted indexer, or cover
+ * only recent blocks. So its jobs are looked up again with a quorum of RPC endpoints, and the contract's counters show
+ * what it lacks.
  *
- * @returns Also true if the trust policy requires no track record, or if the claimed one is too short anyway.
+ * @returns Also sure if the trust policy requires no track record, or if the claimed one fails anyway.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
-export async function confirmHistory(context: RequesterContext, request: Request, provider: Address): Promise<boolean> {
+export async function confirmHistory(
+  context: RequesterContext,
+  request: Request,
+  provider: Address,
+): Promise<Pick<OfferBacking, "historySure" | "historyDoubt">> {
   const { client, policy, history } = context;
   const isKnown = policy.allow.some((trusted) => isAddressEqual(trusted.provider, provider));
-  const { aligned, counted } = getProviderHistory(history, provider);
+  const claimed = getProviderHistory(history, provider);
   const { leastAligned: minAligned } = policy.history;
-  const reliesOnHistory = policy.accept === "history" && !isKnown && minAligned > 0;
-  if (!reliesOnHistory || aligned < minAligned) return true;
+  const reliesOnHistory = policy.accept === "history" && !isKnown && context.trackRecords === undefined;
+  if (!reliesOnHistory || claimed.aligned < minAligned) return { historySure: true };
+
+  if (claimed.read !== undefined && applyHistoryRule(policy.history, claimed) === "passes") {
+    const { value: standing } = await quorumRead(client, (reader) => getStanding(reader, { provider }));
+    const unread = { ...countUnread(standing, claimed.read), doubt: DOUBTS.missing };
+    if (applyHistoryRule(policy.history, { ...claimed, unread }) !== "passes")
+      return { historySure: false, historyDoubt: unread.doubt };
+  }
+  if (minAligned === 0) return { historySure: true };
 
   const hasEnough = (found: readonly JobFacts[]): boolean =>
     getProviderHistory(buildHistory(found, policy, request.requester, context.roster?.members), provider).aligned >=
     minAligned;
 
+  let isIncomplete = false;
   const { value: jobs, sure } = await quorumRead(client, async (reader) => {
     const found: JobFacts[] = [];
-    for (const jobId of counted.slice(-MAX_JOBS).toReversed()) {
+    for (const jobId of claimed.counted.slice(-MAX_JOBS).toReversed()) {
       const job = await readSettled(context, reader, jobId).catch((error: unknown) => {
+        if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
         // A job that the endpoints can't confirm doesn't count.
-        if (isQuorateError(error, "SEARCH_INCOMPLETE")) return undefined;
-        throw error;
+        isIncomplete = true;
+        return undefined;
       });
       if (job !== undefined) found.push(job);
       if (hasEnough(found)) break;
     }
     return found;
   });
-  return sure && hasEnough(jobs);
+
+  if (hasEnough(jobs)) return { historySure: sure };
+  return { historySure: false, historyDoubt: isIncomplete ? DOUBTS.missing : undefined };
 }
 
 /** Reads only a job's panel and verdicts. The events in between don't matter here. */

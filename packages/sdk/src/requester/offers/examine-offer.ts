@@ -22,7 +22,7 @@ import { verifySigner } from "../../actions/verify-signer.ts";
 import type { MarketClient } from "../../client/market-client.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { read } from "../../internal/reading/read.ts";
-import { getProviderHistory } from "../../trust/history.ts";
+import { getProviderHistory, type ProviderHistory } from "../../trust/history.ts";
 import { judgeOffer, type OfferBacking, type OfferFacts, type OfferJudgement } from "../../trust/judge-offer.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
@@ -57,6 +57,9 @@ export type ReceivedOffer =
       /** For those, the rule that `provider setup` writes in this market. */
       readonly assumedRule?: PanelRule | undefined;
       readonly newcomer?: OfferFacts["newcomer"];
+      readonly newcomerDoubt?: OfferFacts["newcomerDoubt"];
+      /** The track record that it was judged by. */
+      readonly history?: ProviderHistory | undefined;
     }
   | {
       readonly kind: "unusable";
@@ -119,7 +122,7 @@ async function judgeOpened(
   record: JobRecord,
   opened: Omit<OpenedOffer, "kind">,
 ): Promise<ReceivedOffer> {
-  const { client, policy, history } = context;
+  const { client, policy } = context;
   const { offer } = opened;
   const { request } = record;
 
@@ -127,18 +130,19 @@ async function judgeOpened(
   const faults = check.value;
   const facts = await readProviderFacts(context, request, offer, faults);
   const newcomer = await classifyNewcomer(context, record, offer, faults);
+  const history = await findHistory(context, record, offer, faults);
   const assumedRule = opened.panelRule === undefined ? getSetupRule(context) : undefined;
 
   const known: OfferFacts = {
-    newcomer,
+    ...newcomer,
     request,
     faults,
     onProbation: facts.onProbation,
-    history: getProviderHistory(history, offer.provider),
+    history,
     now: estimateChainTime(context),
   };
 
-  const received = { ...opened, kind: "offer" as const, faults, facts, newcomer, assumedRule };
+  const received = { ...opened, kind: "offer" as const, faults, facts, ...newcomer, history, assumedRule };
   const judgement = judgeOffer(policy, offer, known);
   // Evidence costs RPC calls, which a flood of unwanted offers mustn't trigger.
   if (!judgement.accepted) return { ...received, judgement };
@@ -154,14 +158,31 @@ async function classifyNewcomer(
   { request, welcomeNewcomers }: JobRecord,
   { provider }: SignedOffer,
   faults: Faults,
-): Promise<OfferFacts["newcomer"]> {
-  const { allow, deny } = context.policy;
-  const isListed = [...allow, ...deny].some((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
-  if (welcomeNewcomers !== true || isListed) return undefined;
-  if (faults.length > 0) return "unproven";
+): Promise<Pick<OfferFacts, "newcomer" | "newcomerDoubt">> {
+  if (welcomeNewcomers !== true || isListed(context, provider)) return { newcomer: undefined };
+  if (faults.length > 0) return { newcomer: "unproven" };
 
   const { judgeNewcomer } = await import("./judge-newcomer.ts");
   return judgeNewcomer(context, request, provider);
+}
+
+async function findHistory(
+  context: RequesterContext,
+  { request }: JobRecord,
+  { provider }: SignedOffer,
+  faults: Faults,
+): Promise<ProviderHistory> {
+  const { policy, history, trackRecords } = context;
+  const isUsable = faults.every((fault) => fault === "OnProbation");
+  const isNeeded = policy.accept === "history" && isUsable && !isListed(context, provider);
+  if (trackRecords === undefined || !isNeeded) return getProviderHistory(history, provider);
+
+  const { lookUpHistory } = await import("./look-up-history.ts");
+  return lookUpHistory(context, trackRecords, request.requester, provider);
+}
+
+function isListed({ policy }: RequesterContext, provider: Address): boolean {
+  return [...policy.allow, ...policy.deny].some((entry) => entry.provider.toLowerCase() === provider.toLowerCase());
 }
 
 function getSetupRule({ roster }: RequesterContext): PanelRule | undefined {
@@ -234,7 +255,7 @@ export async function readBacking(
 
   const isSignerAccepted = !check.value.some((fault) => signerFaults.includes(fault));
   const signer = await verifySigner(client, given, { value: isSignerAccepted, sure: check.sure });
-  return { signer, historySure: await confirmHistory(context, request, provider) };
+  return { signer, ...(await confirmHistory(context, request, provider)) };
 }
 
 /**

@@ -1,6 +1,7 @@
-import type { Address, Request } from "@quorate/core";
+import { type Address, isQuorateError, type Request } from "@quorate/core";
 import type { OfferFacts } from "../../trust/judge-offer.ts";
 import { getKnownAccounts } from "../../trust/track-record.ts";
+import { DOUBTS } from "../../trust/unread-jobs.ts";
 import { verifyRecord } from "../../trust/verify-record.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import { shareRead } from "../tracking/shared-reads.ts";
@@ -14,7 +15,7 @@ export async function judgeNewcomer(
   { client, relays, policy, roster, logger }: RequesterContext,
   { requester }: Request,
   provider: Address,
-): Promise<OfferFacts["newcomer"]> {
+): Promise<Pick<OfferFacts, "newcomer" | "newcomerDoubt">> {
   const requesters = [requester, ...policy.history.knownRequesters, ...(roster?.members ?? [])];
   const known = getKnownAccounts(policy.allow, requesters);
 
@@ -26,9 +27,12 @@ export async function judgeNewcomer(
 
     const key = JSON.stringify(["record", provider, references, policy.allow, policy.history, requesters]);
     const verify = () => verifyRecord(client, { provider, references }, known, policy.history);
-    return (await shareRead(client, key, RECORD_MAX_AGE_MS, verify)) ? "proven" : "unproven";
+    return { newcomer: (await shareRead(client, key, RECORD_MAX_AGE_MS, verify)) ? "proven" : "unproven" };
   } catch (error) {
     logger.warn("offers.record-unread", { provider, ...explain(error) });
-    return "unproven";
+    return {
+      newcomer: "unproven",
+      ...(isQuorateError(error, "SEARCH_INCOMPLETE") && { newcomerDoubt: DOUBTS.pruned }),
+    };
   }
 }

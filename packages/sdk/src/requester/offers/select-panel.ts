@@ -34,12 +34,12 @@ export async function selectPanel(
   const now = estimateChainTime(context);
 
   const judge = async (item: (typeof offers)[number]): Promise<ReceivedOffer> => {
-    const { offer, faults, facts, backing, newcomer } = item;
+    const { offer, faults, facts, backing, newcomer, newcomerDoubt } = item;
     const isHopeless = offer.expiry <= now || faults.includes("BadSignature");
     if (recheck && !isHopeless) return judgeReceived(context, record, item);
 
-    const history = getProviderHistory(context.history, offer.provider);
-    const known = { request, faults, onProbation: facts.onProbation, backing, newcomer, history, now };
+    const history = item.history ?? getProviderHistory(context.history, offer.provider);
+    const known = { request, faults, onProbation: facts.onProbation, backing, newcomer, newcomerDoubt, history, now };
     return { ...item, judgement: judgeOffer(policy, offer, known) };
   };
 

@@ -72,6 +72,11 @@ export async function requestJob(
 ): Promise<RequestedJob> {
   const { client, clock, keyStore, domain } = context;
   const requester = (context.contract ?? requireAccount(client)).address;
+  if (context.trackRecords !== undefined && context.policy.accept === "history") {
+    const { prepareHistory } = await import("../offers/look-up-history.ts");
+    await prepareHistory(context, context.trackRecords, requester, options.signal);
+  }
+
   const [head, windowLimits] = await Promise.all([getBlockHead(client), getWindowLimits(context)]);
 
   const secret = parameters.public === true ? publicSecret : options.secret;

@@ -67,6 +67,7 @@ export function getOffersState(input: {
       onProbation: item.facts.onProbation,
       backing: item.backing,
       newcomer: item.newcomer,
+      newcomerDoubt: item.newcomerDoubt,
       history: getProviderHistory(history, item.offer.provider),
       now,
       formatAmount: input.formatAmount,
