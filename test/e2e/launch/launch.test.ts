@@ -73,6 +73,8 @@ async function outliveFirstServer({
   const report = await newcomer.run("quorate trust founders; quorate network check 2>&1");
   assert.match(report, /relay https:\/\/localhost:\d+: It doesn't answer/);
   assert.match(report, /data provider \S+: answers/);
+  assert.match(report, /authorizations: From \d{4}-\d\d-\d\d, in 90 d, fewer than 3 of your providers/);
+  assert.match(await getParty("Borealis").run("quorate provider status"), /^Rate .* per ETH, set \d+ (s|min) ago/m);
   assert.match(report, /Test keys: answers can be forged/);
   assert.match(await newcomer.run("! quorate launch base --rpc $RPC 2>&1"), /Give this one its own, with --home/);
 

@@ -17,6 +17,7 @@ import { getRelayClient } from "../network/relay-client.ts";
 import { estimateDefaultBond } from "../provider/tokens.ts";
 import type { Network } from "../state/config.ts";
 import { readTrust } from "../state/trust-file.ts";
+import { type Authorized, judgeAuthorizations } from "./authorizations.ts";
 import { attempt, type Finding } from "./finding.ts";
 
 type Listing = Awaited<ReturnType<typeof listProviders>>[number];
@@ -96,14 +97,17 @@ export async function checkProviders(context: Context): Promise<readonly Finding
   const strangers = others.filter(({ provider }) => !isOn(allow, provider)).slice(0, MAX_STRANGERS);
 
   const findings: Finding[] = [];
-  let usable = 0;
+  const authorized: Authorized[] = [];
   let busy = 0;
   for (const { provider } of [...founders, ...allowed, ...strangers]) {
     const listing = listings.find(({ profile }) => isAddressEqual(profile.provider, provider));
-    const name = founders.find((founder) => founder.provider === provider)?.name ?? "no founder";
-    const subject = `provider ${provider} (${name})`;
+    const name = founders.find((founder) => founder.provider === provider)?.name;
+    const subject = `provider ${provider} (${name ?? "no founder"})`;
+    let validUntil = 0;
     const found = await attempt(subject, async () => {
-      const [own, quotas] = await Promise.all([checkProvider(context, listing), checkQuotas(context, listing)]);
+      const [checked, quotas] = await Promise.all([checkProvider(context, listing), checkQuotas(context, listing)]);
+      const own = { status: checked.status, text: checked.text };
+      validUntil = checked.validUntil ?? 0;
       return (quotas.ok ? [own, ...quotas.warnings] : quotas.warnings).map((finding) => ({ subject, ...finding }));
     });
     const isReady = found[0]?.status === "ok";
@@ -112,9 +116,12 @@ export async function checkProviders(context: Context): Promise<readonly Finding
     if (shortage !== undefined) findings.push({ status: "warning", subject, text: shortage.text });
 
     const isTrusted = !isOn(deny, provider) && (accept !== "allow-list" || isOn(allow, provider));
-    if (isTrusted && isReady) usable++;
+    if (isTrusted && isReady) authorized.push({ name: name ?? provider, validUntil });
     if (isTrusted && shortage?.affectsMembers) busy++;
   }
+
+  const usable = authorized.length;
+  findings.push(...judgeAuthorizations(authorized, PANEL_SIZE, Date.now() / 1_000));
   if (usable - busy >= PANEL_SIZE) return findings;
   if (usable >= PANEL_SIZE) {
     const text = `A default job needs ${PANEL_SIZE}, and ${busy} of your ${usable} are busy. Wait for their jobs to end.`;
@@ -158,7 +165,11 @@ function describeTrust(context: Context, founders: number): string {
   return `The launcher can name founders with quorate network admit. Or choose your own: ${allow}`;
 }
 
-async function checkProvider(context: Context, listing: Listing | undefined): Promise<Omit<Finding, "subject">> {
+/** A provider that is ready also has the end of its agent's authorization. */
+async function checkProvider(
+  context: Context,
+  listing: Listing | undefined,
+): Promise<Omit<Finding, "subject"> & { readonly validUntil?: number }> {
   const warn = (problem: string, command = "setup") =>
     ({ status: "warning", text: `${problem} Its operator has to run: quorate provider ${command}` }) as const;
   const offline = warn("No relay lists it as online.", "start");
@@ -194,7 +205,9 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
     return warn(`Open jobs lock ${token.format(locked)} of its deposit, and ${needed}.`, "deposit AMOUNT");
   if (free < bond) return warn(`It has ${token.format(free)} free, and ${needed}.`, "deposit AMOUNT");
   if (isLimited) return warn(`Its highest bond is too low: ${needed}.`, "setup --max-bond AMOUNT");
-  return { status: "ok", text: `seen recently, with an authorized key, gas, and ${token.format(free)} for bonds` };
+
+  const text = `seen recently, with an authorized key, gas, and ${token.format(free)} for bonds`;
+  return { status: "ok", text, validUntil: isAddressEqual(agent, provider) ? Number.POSITIVE_INFINITY : validUntil };
 }
 
 export async function checkDataProviders(context: Context): Promise<readonly Finding[]> {

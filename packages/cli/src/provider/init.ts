@@ -15,6 +15,7 @@ import { safeWriteFile } from "../state/atomic-write.ts";
 import type { Network } from "../state/config.ts";
 import { loadAgent } from "./agent-config.ts";
 import { listFormerAgents } from "./agent-keys.ts";
+import { dateCoinRate } from "./coin-rate-age.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem, fitToMachine } from "./memory.ts";
 import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
@@ -126,6 +127,8 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   if (first !== undefined) {
     const { limits, maxConcurrentJobs } = policy;
     safeWriteFile(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
+    for (const [address, { coinRate }] of Object.entries(policy.tokens))
+      dateCoinRate(home, address as Address, coinRate);
   }
 
   // Written last: without this file there is no provider, and the next attempt starts over.

@@ -21,6 +21,7 @@ import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/
 import { dataFolder, loadAgent } from "./agent-config.ts";
 import { getLowerLimitCommand, readInheritedLimits } from "./agent-keys.ts";
 import { requireProviderKey } from "./agents.ts";
+import { dateCoinRate } from "./coin-rate-age.ts";
 import { createProvider } from "./init.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem } from "./memory.ts";
@@ -121,6 +122,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     output.step(`your price is now ${token.format(base)}. Offers that are already out keep theirs`);
   }
   if (coinRate !== undefined && coinRate !== terms.coinRate) writeAmount(home, token.address, ["coinRate"], coinRate);
+  if (options.coinRate !== undefined) dateCoinRate(home, token.address, coinRate);
   reportCoinRate(context, token, coinRate);
 
   const gas = await readGasTarget(reader, options.gas, {

@@ -13,6 +13,7 @@ import { readHealth } from "../server/read-health.ts";
 import { findAgent } from "../server/running.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
+import { describeCoinRate, findCoinRateDate } from "./coin-rate-age.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
 import { warnOfPolicy } from "./policy-warnings.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
@@ -68,6 +69,12 @@ export async function status(context: Context, options: { token?: string }): Pro
   const further = await withRpcTimeout(Promise.all(asked.map((other) => readOnChain(context, provider, agent, other))));
   const keeper = chain && (await withRpcTimeout(readKeeperStatus(context, policy, agent)));
   const record = policy && (await readTrackRecord(context, { provider, policy, faults: chain?.standing.faults }));
+  const findRate = ({ address }: OnChain["token"]) =>
+    findCoinRateDate(home, address, policy?.tokens[address.toLowerCase() as Address]?.coinRate);
+  const rates = (chain === undefined ? [] : [chain, ...(further ?? [])]).flatMap(({ chainId, token: each }) => {
+    const rate = findRate(each);
+    return rate === undefined ? [] : [describeCoinRate(chainId, each, rate)];
+  });
   output.result(
     {
       provider,
@@ -77,6 +84,7 @@ export async function status(context: Context, options: { token?: string }): Pro
       ...machines,
       ...facts,
       gasForDay,
+      coinRate: token && findRate(token),
       jobs,
       waiting,
       refusals,
@@ -98,6 +106,7 @@ export async function status(context: Context, options: { token?: string }): Pro
           ]
         : describeChain(chain, agent, gasForDay)),
       ...(further ?? []).map(describeToken),
+      ...rates,
       ...(policy && record ? describeTrackRecord(record, provider, policy) : []),
       ...(keeper?.lines ?? []),
       ...(refusals === undefined ? [] : describeRefusals(refusals)),

@@ -10,6 +10,7 @@ import { askCoinRate, getCoinSymbol, getDefaultCoinRate } from "../server/coin-r
 import { ask } from "../server/guided-setup.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadAgent } from "./agent-config.ts";
+import { dateCoinRate } from "./coin-rate-age.ts";
 import { policyFile } from "./settings.ts";
 
 /** The flags that set a token's terms. */
@@ -127,6 +128,7 @@ export async function addToken(
   if (!(key in changed.tokens))
     throw new FatalError("POLICY_INVALID", `Add this under "tokens" in ${file}, and run the command again: ${entry}`);
   safeWriteFile(file, text);
+  dateCoinRate(context.home, key, changed.tokens[key]?.coinRate);
   context.output.step(`your policy now takes ${token.symbol} too`);
   return changed;
 }
