@@ -4,6 +4,7 @@ import { chainOf, estimateGasLimit, formatGasMoney, readGasPrice } from "@quorat
 import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
 import type { NetworkFile } from "@quorate/sdk";
 import { DRAW_REGISTRY } from "@quorate/sdk/draws";
+import { addDeploymentBlock } from "@quorate/sdk/internal/directory";
 import { formatEther, type Hex, isAddressEqual, size, zeroAddress } from "viem";
 import { listKeyNames } from "../account/key-files.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
@@ -258,8 +259,9 @@ export async function deployKeys<T extends NetworkFile>(
 
 async function addQueryMarket<T extends NetworkFile>(network: T, deploy: Deployments["deploy"]): Promise<T> {
   const poseidon = await deploy("hash function of queries", creationCodes.poseidon());
-  const { address, hash } = await deploy("query market", creationCodes.queryMarket(poseidon.address));
-  return { ...network, queryMarket: address, deployments: { ...network.deployments, queryMarket: hash } };
+  const { address, hash, block } = await deploy("query market", creationCodes.queryMarket(poseidon.address));
+  const deployments = { ...network.deployments, queryMarket: hash };
+  return { ...addDeploymentBlock(network, block), queryMarket: address, deployments };
 }
 
 /** Reports whether each relay in the file serves the market, and what is left to do. */

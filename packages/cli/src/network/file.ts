@@ -75,6 +75,7 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
     app: _app,
     token: _token,
     deployments: _deployments,
+    deploymentBlocks: _deploymentBlocks,
     jobOrdersDeployment: _jobOrdersDeployment,
     previousJobOrders: _previous,
     previousJobOrdersDeployment: _previousDeployment,

@@ -1,4 +1,4 @@
-import { jobOrdersV1Build, matchesBuild } from "@quorate/sdk/internal/directory";
+import { addDeploymentBlock, jobOrdersV1Build, matchesBuild } from "@quorate/sdk/internal/directory";
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
 import { type Deployments, openDeployments } from "./deployments.ts";
@@ -8,8 +8,8 @@ import { creationCodes, describeUnconfirmed, verifyBytecode } from "./verify.ts"
 /** Deploys `JobOrders` for a network's market, unless the network already has one. */
 export async function addJobOrders(network: Network, { deploy }: Pick<Deployments, "deploy">): Promise<Network> {
   if (network.jobOrders !== undefined) return network;
-  const { address, hash } = await deploy("order contract", creationCodes.jobOrders(network.market));
-  return { ...network, jobOrders: address, jobOrdersDeployment: hash };
+  const { address, hash, block } = await deploy("order contract", creationCodes.jobOrders(network.market));
+  return { ...addDeploymentBlock(network, block), jobOrders: address, jobOrdersDeployment: hash };
 }
 
 /**

@@ -13,12 +13,12 @@ import {
   parseAbi,
   recoverAddress,
   serializeTransaction,
-  type Transaction,
   toEventSelector,
 } from "viem";
 import { getMarketDomain, type MarketClient } from "../client/market-client.ts";
 import { toContractError } from "../errors/errors.ts";
-import { findLog } from "../internal/reading/find-log.ts";
+import { type FoundLog, findLog } from "../internal/reading/find-log.ts";
+import { getMinedTransaction } from "../internal/reading/mined-transaction.ts";
 import { quorumRead } from "../internal/reading/quorum-read.ts";
 import { read } from "../internal/reading/read.ts";
 import { getAccount } from "./get-account.ts";
@@ -195,7 +195,7 @@ async function findAuthorizationExpiry(
       const log = await findLog(client, topics, fromBlock, { maxRequests: MAX_REQUESTS });
       if (log === undefined) continue;
 
-      const calls = await readSignedAuthorizations(client, log.transactionHash, provider);
+      const calls = await readSignedAuthorizations(client, log, provider);
       const until = calls.flatMap((call) =>
         isAddressEqual(call.agent, agent) && isAddressEqual(call.token, token) ? [call.validUntil] : [],
       );
@@ -212,10 +212,11 @@ type AuthorizeCall = { readonly agent: Address; readonly token: Address; readonl
 /** The authorizations in a transaction, if the provider's key signed it for this market. */
 async function readSignedAuthorizations(
   client: MarketClient,
-  hash: Hex,
+  { transactionHash: hash, blockNumber }: FoundLog,
   provider: Address,
 ): Promise<readonly AuthorizeCall[]> {
-  const { to, input, r, s, v, yParity, ...rest }: Transaction = await client.public.getTransaction({ hash });
+  const transaction = await getMinedTransaction(client.public, { hash, blockNumber: BigInt(blockNumber) });
+  const { to, input, r, s, v, yParity, ...rest } = transaction;
   if (to === null || !isAddressEqual(to, client.market)) return [];
 
   const unsigned = serializeTransaction({ ...rest, to, data: input, chainId: client.chainId } as never);

@@ -52,6 +52,8 @@ export type Network = {
         readonly queryMarket?: Hex | undefined;
       }
     | undefined;
+  /** The blocks of contracts that were deployed long after the job market, for endpoints without a transaction index. */
+  readonly deploymentBlocks?: readonly number[] | undefined;
   /** The ERC-20 tokens in use, if there are several. */
   readonly tokens?: readonly Address[] | undefined;
   /** The default ERC-20 token. */
@@ -93,6 +95,7 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   verificationKeys: z.record(z.string().regex(/^[a-z0-9-]{1,66}$/), z.record(z.string(), z.unknown())).optional(),
   verifierAddresses: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), addressSetting).optional(),
   deployments: z.strictObject({ market: hashSetting, queryMarket: hashSetting.optional() }).optional(),
+  deploymentBlocks: z.array(z.int().nonnegative()).max(32).optional(),
   token: addressSetting.optional(),
   tokens: z.array(addressSetting).max(32).optional(),
   fromBlock: z.int().nonnegative().default(0),
@@ -120,6 +123,7 @@ const SHARED = [
   "previousJobOrdersDeployment",
   "fromBlock",
   "deployments",
+  "deploymentBlocks",
   "token",
   "tokens",
   "relays",

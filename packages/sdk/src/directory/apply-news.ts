@@ -35,11 +35,11 @@ const NEW_QUERIES = "The founders have added queries to the market. To use them,
 export function findAddedQueries(
   joined: NetworkFile,
   latest: Directory,
-): Pick<NetworkFile, "queryMarket" | "deployments"> | undefined {
+): Pick<NetworkFile, "queryMarket" | "deployments" | "deploymentBlocks"> | undefined {
   if (latest.listing === undefined || joined.queryMarket !== undefined) return undefined;
 
-  const { queryMarket, deployments } = getNetworkFile(latest);
-  return queryMarket && { queryMarket, deployments };
+  const { queryMarket, deployments, deploymentBlocks } = getNetworkFile(latest);
+  return queryMarket && { queryMarket, deployments, ...(deploymentBlocks && { deploymentBlocks }) };
 }
 
 /** Whether a market's verifiers differ between two copies. */

@@ -46,6 +46,7 @@ export {
   updateSchema,
 } from "./directory.ts";
 export { DIRECTORY_PATH, fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
+export { addDeploymentBlock } from "./find-deployment.ts";
 export { followMarket, type Market } from "./follow-market.ts";
 export { testTokenBuild } from "./generated/builds.ts";
 export { formatLink, getFingerprint, parseLink, parseOrigin } from "./link.ts";

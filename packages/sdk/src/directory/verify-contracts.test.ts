@@ -1,13 +1,26 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { jobMarketArtifact, jobOrdersArtifact, poseidon2Artifact, queryMarketArtifact } from "@quorate/abi/artifacts";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { type Address, BaseError, concatHex, type Hex, keccak256, type PublicClient, toHex } from "viem";
+import {
+  type Address,
+  BaseError,
+  concatHex,
+  getContractAddress,
+  type Hex,
+  keccak256,
+  type PublicClient,
+  toHex,
+} from "viem";
 import type { Network } from "../client/network.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
+import { addDeploymentBlock } from "./find-deployment.ts";
 import { describeUnconfirmed, MARKET_WINDOWS, verifyContracts } from "./verify-contracts.ts";
 
-const [MARKET, ORDERS, QUERIES, POSEIDON] = [testAddress(1), testAddress(2), testAddress(3), testAddress(4)];
+const LAUNCHER = testAddress(1);
+const getCreated = (nonce: number): Address =>
+  getContractAddress({ from: LAUNCHER, nonce: BigInt(nonce) }).toLowerCase() as Address;
+const [MARKET, ORDERS, QUERIES, POSEIDON] = [getCreated(1), getCreated(2), getCreated(3), getCreated(4)];
 const [VERIFIER, STRANGER] = [testAddress(5), testAddress(6)];
 
 /** What an endpoint shows of a contract, and of the transaction that the network names for it. */
@@ -15,9 +28,11 @@ type Shown = {
   readonly code?: Hex | undefined;
   readonly input?: Hex;
   readonly to?: Address;
-  readonly status?: string;
-  readonly contractAddress?: Address | null;
+  readonly from?: Address;
+  readonly nonce?: number;
   readonly market?: Address;
+  readonly minWindow?: number;
+  readonly poseidon2?: Address;
 };
 
 function deploy(artifact: Record<"bytecode" | "deployedBytecode", Hex>, ...args: (number | Address)[]): Shown {
@@ -33,7 +48,7 @@ const GENUINE: Readonly<Record<Address, Shown>> = {
   [VERIFIER]: { code: "0xfe" },
 };
 
-const jobsOnly = { chainId: 8453, market: MARKET, deployments: { market: testHash(1) } } as Network;
+const jobsOnly = { chainId: 8453, market: MARKET, fromBlock: 1_000, deployments: { market: testHash(1) } } as Network;
 const network: Network = {
   ...jobsOnly,
   jobOrders: ORDERS,
@@ -44,16 +59,40 @@ const network: Network = {
   verifierAddresses: { scorecard: VERIFIER },
 };
 
-function createEndpoint(changes: Readonly<Record<Address, Shown>> = {}): object {
-  const show = (at: Address): Shown => ({ status: "success", contractAddress: at, ...GENUINE[at], ...changes[at] });
-  const showTransaction = async ({ hash }: { hash: Hex }): Promise<Shown> => show(testAddress(Number(BigInt(hash))));
+type Changes = Readonly<Record<Address, Shown>>;
+
+/** Transaction `n` has the hash and the nonce `n`. */
+function createEndpoint(changes: Changes = {}) {
+  const [minWindow, maxWindow] = MARKET_WINDOWS;
+  const show = (at: Address) => ({ minWindow, maxWindow, poseidon2: POSEIDON, ...GENUINE[at], ...changes[at] });
   return {
     getCode: async ({ address }: { address: Address }) => show(address).code,
-    readContract: async ({ address }: { address: Address }) => show(address).market,
-    getTransaction: showTransaction,
-    getTransactionReceipt: showTransaction,
+    readContract: async (call: { address: Address; functionName: keyof Shown }) =>
+      show(call.address)[call.functionName as "market"],
+    async getTransaction({ hash }: { hash: Hex }) {
+      const nonce = Number(BigInt(hash));
+      return { hash, from: LAUNCHER, nonce, ...show(getCreated(nonce)) };
+    },
   };
 }
+
+/** Has no transaction index. Each block has a stranger's transaction, followed by the deployment that it's listed for. */
+function createUnindexed(changes: Changes = {}, blocks: readonly number[] = [1_000, 1_004, 1_012], oldest = 0) {
+  const indexed = createEndpoint(changes);
+  const listHashes = (blockNumber: bigint | undefined): readonly Hex[] => {
+    if (blockNumber === undefined || blockNumber < oldest) throw new BaseError("pruned");
+    const index = blocks.indexOf(Number(blockNumber));
+    return index < 0 ? [testHash(9)] : [testHash(9), testHash(index + 1)];
+  };
+  return {
+    ...indexed,
+    getBlock: mock.fn(async ({ blockNumber }: { blockNumber: bigint }) => ({ transactions: listHashes(blockNumber) })),
+    getTransaction: async ({ blockNumber, index }: { blockNumber?: bigint; index: number }) =>
+      indexed.getTransaction({ hash: listHashes(blockNumber)[index] ?? testHash(9) }),
+  };
+}
+
+const createPruned = (changes?: Changes): object => createUnindexed(changes, [], Number.POSITIVE_INFINITY);
 
 async function countConfirmations(checked: Network, ...endpoints: readonly object[]): Promise<readonly number[]> {
   const nodes = endpoints.map((endpoint) => ["the endpoint", endpoint as PublicClient] as const);
@@ -68,10 +107,9 @@ const withOtherConstructor = { ...jobMarketArtifact, bytecode: concatHex(["0x5b"
 
 for (const [what, address, change, reason] of [
   ["a market with other code", MARKET, { code: "0xfe" }, /job market .* the code/],
-  ["a market that names another market's deployment", MARKET, { contractAddress: STRANGER }, /wasn't made by/],
+  ["a market that names another market's deployment", MARKET, { nonce: 9 }, /wasn't made by/],
   ["a market that names a call", MARKET, { to: STRANGER }, /wasn't made by/],
-  ["a market that names a reverted deployment", MARKET, { status: "reverted" }, /wasn't made by/],
-  ["a market that names a transaction without a contract", MARKET, { contractAddress: null }, /wasn't made by/],
+  ["a market that names another account's deployment", MARKET, { from: STRANGER }, /wasn't made by/],
   ["a market from another constructor", MARKET, deploy(withOtherConstructor, ...MARKET_WINDOWS), /job market/],
   ["a market with other windows", MARKET, deploy(jobMarketArtifact, 1, MARKET_WINDOWS[1]), /job market/],
   ["an order contract with other code", ORDERS, { code: "0xfe" }, /order contract .* the code/],
@@ -84,8 +122,10 @@ for (const [what, address, change, reason] of [
   ["a verifier with other code", VERIFIER, { code: "0xfd" }, /verifier of scorecard/],
 ] as const) {
   test(`refuses ${what}, whatever another endpoint says`, async () => {
-    const checking = countConfirmations(network, createEndpoint(), createEndpoint({ [address]: change }));
-    assert.match((await assertCode(checking, "BYTECODE_DIFFERS")).message, reason);
+    for (const create of [createEndpoint, createUnindexed]) {
+      const checking = countConfirmations(network, create(), create({ [address]: change }));
+      assert.match((await assertCode(checking, "BYTECODE_DIFFERS")).message, reason);
+    }
   });
 }
 
@@ -94,16 +134,57 @@ test("checks the previous order contract, and refuses a verifier that is listed 
     await assertCode(countConfirmations({ ...network, ...change }, createEndpoint()), "BYTECODE_DIFFERS");
 });
 
-test("the right code alone confirms nothing, and the warning says what is missing", async () => {
-  const pruned = { ...createEndpoint(), getTransaction: () => Promise.reject(new BaseError("pruned")) };
-  const unnamed = { ...jobsOnly, deployments: undefined };
-  assert.deepEqual(await countConfirmations(jobsOnly, pruned), [0]);
-  assert.deepEqual(await countConfirmations(unnamed, createEndpoint()), [0]);
+test("finds the deployments without a transaction index, and reads each block once", async () => {
+  const endpoints = [createUnindexed(), createUnindexed()];
 
-  const finding = { contract: "job market", address: MARKET, confirmedBy: 0 };
-  assert.match(`${describeUnconfirmed(jobsOnly, [finding])}`, /the job market.*keeps old transactions/);
-  assert.match(`${describeUnconfirmed(unnamed, [finding])}`, /takes the network file/);
-  assert.equal(describeUnconfirmed(jobsOnly, [{ ...finding, confirmedBy: 1 }]), undefined);
+  assert.deepEqual(await countConfirmations(network, ...endpoints), [2, 2, 2, 2]);
+  assert.equal(
+    endpoints.reduce((sum, { getBlock }) => sum + getBlock.mock.callCount(), 0),
+    13,
+  );
+});
+
+test("an endpoint with old blocks confirms, whatever the one before it lacks or hides", async () => {
+  const hiding = createUnindexed({}, []);
+  const misleading = createUnindexed({}, [1_000, 1_001, 1_002]);
+
+  for (const first of [createPruned(), hiding, misleading]) {
+    const counts = await countConfirmations(network, first, createUnindexed());
+    assert.ok(
+      counts.every((count) => count > 0),
+      `${counts}`,
+    );
+  }
+});
+
+test("finds a contract that was deployed much later only by its noted block", async () => {
+  const blocks = [1_000, 1_299, 90_000];
+  const noted = blocks.reduce(addDeploymentBlock, network);
+
+  assert.deepEqual(noted.deploymentBlocks, [90_000]);
+  assert.deepEqual(await countConfirmations(network, createUnindexed({}, blocks)), [1, 1, 0, 1]);
+  assert.deepEqual(await countConfirmations(noted, createUnindexed({}, blocks)), [1, 1, 1, 1]);
+  assert.deepEqual(await countConfirmations(noted, createUnindexed({}, blocks, 50_000)), [0, 0, 1, 1]);
+});
+
+test("without old blocks, refuses what the contracts' state shows to be wrong", async () => {
+  const changes = [
+    { [MARKET]: { minWindow: 1 } },
+    { [QUERIES]: { minWindow: 1 } },
+    { [QUERIES]: { poseidon2: VERIFIER } },
+  ];
+  for (const change of changes) await assertCode(countConfirmations(network, createPruned(change)), "BYTECODE_DIFFERS");
+});
+
+test("the right code alone confirms nothing, and the warning says what is missing", async () => {
+  const warn = async (checked: Network, endpoint: object): Promise<string> =>
+    `${describeUnconfirmed(checked, await verifyContracts(checked, [["the endpoint", endpoint as PublicClient]]))}`;
+  const failing = { getCode: () => Promise.reject(new BaseError("down")) };
+
+  assert.match(await warn(jobsOnly, createPruned()), /the job market.*code is right.*keeps old transactions/);
+  assert.match(await warn({ ...jobsOnly, deployments: undefined }, createEndpoint()), /takes the network file/);
+  assert.match(await warn(jobsOnly, failing), /deployed it\. Your RPC endpoints didn't answer/);
+  assert.equal(await warn(jobsOnly, createEndpoint()), "undefined");
 });
 
 test("a contract is missing only if no endpoint shows it in five polls", async (t) => {

@@ -1,10 +1,12 @@
-import { jobOrdersAbi } from "@quorate/abi";
+import { jobMarketAbi, jobOrdersAbi, queryMarketAbi } from "@quorate/abi";
 import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause } from "@quorate/core";
 import { BaseError, isAddressEqual, keccak256, type PublicClient } from "viem";
 import type { Network } from "../client/network.ts";
 import { jobOrdersV1Build } from "../legacy/job-orders-v1.ts";
 import { deploysBuild, matchesBuild } from "./build.ts";
+import { isCreator } from "./deployment.ts";
+import { createDeploymentFinder } from "./find-deployment.ts";
 import { jobMarketBuild, jobOrdersBuild, poseidonBuild, queryMarketBuild } from "./generated/builds.ts";
 
 /** The market's minimum and maximum window in seconds: the widest range that the contracts allow on a real chain. */
@@ -16,10 +18,12 @@ export type Finding = {
   readonly address: Address;
   /** How many RPC endpoints confirm it. 0 if none can tell. */
   readonly confirmedBy: number;
+  /** Set if none confirms it, although its code is right. What its constructor stored is then unknown. */
+  readonly isCodeOnly?: true;
 };
 
-type Check = Omit<Finding, "confirmedBy"> & {
-  /** What is wrong with the code: false if nothing, undefined if it can't be determined. */
+type Check = Pick<Finding, "contract" | "address"> & {
+  /** What is wrong with the contract: false if nothing, undefined if its code is right but its deployment unknown. */
   judge(node: PublicClient, code: Hex): Promise<string | false | undefined>;
 };
 
@@ -46,7 +50,8 @@ export async function verifyContracts(
       const confirmedBy = replies.filter((reply) => reply === "confirmed").length;
       const isMissing = confirmedBy === 0 && replies.includes("missing");
       if (!isMissing) {
-        findings.push({ contract, address, confirmedBy });
+        const isCodeOnly = confirmedBy === 0 && replies.includes("code only");
+        findings.push({ contract, address, confirmedBy, ...(isCodeOnly && { isCodeOnly }) });
         break;
       }
 
@@ -68,13 +73,13 @@ async function askEndpoint(
   { contract, address, judge }: Check,
   name: string,
   node: PublicClient,
-): Promise<"confirmed" | "missing" | "unknown"> {
+): Promise<"confirmed" | "code only" | "missing" | "unknown"> {
   try {
     const code = await node.getCode({ address });
     if (code === undefined) return "missing";
 
     const wrong = await judge(node, code);
-    if (typeof wrong !== "string") return wrong === false ? "confirmed" : "unknown";
+    if (typeof wrong !== "string") return wrong === false ? "confirmed" : "code only";
     throw new FatalError(
       "BYTECODE_DIFFERS",
       `The ${contract} at ${address} ${wrong}, says ${name}. Don't pay in. ` +
@@ -82,7 +87,6 @@ async function askEndpoint(
       { docsPath: "operate/deploy.md#verify-a-deployment" },
     );
   } catch (error) {
-    // Pruned nodes forget old transactions.
     if (error instanceof BaseError) return "unknown";
     throw error;
   }
@@ -90,62 +94,93 @@ async function askEndpoint(
 
 /** A warning about contracts that {@link verifyContracts} couldn't confirm, or undefined if it confirmed all. */
 export function describeUnconfirmed({ deployments }: Network, findings: readonly Finding[]): string | undefined {
-  const open = findings.filter(({ confirmedBy }) => confirmedBy === 0).map(({ contract }) => `the ${contract}`);
+  const open = findings.filter(({ confirmedBy }) => confirmedBy === 0);
   if (open.length === 0) return undefined;
-  return `Couldn't check ${new Intl.ListFormat("en").format(open)} in full, so don't pay in unless you trust whoever deployed it. ${
+
+  const names = new Intl.ListFormat("en").format(open.map(({ contract }) => `the ${contract}`));
+  const warning = `Couldn't check ${names} in full, so don't pay in unless you trust whoever deployed it.`;
+  if (open.some(({ isCodeOnly }) => isCodeOnly !== true))
+    return `${warning} Your RPC endpoints didn't answer. Try again with: quorate network verify-bytecode`;
+
+  const gap = "The code is right, but only the deployment shows whether it began with false balances.";
+  const remedy =
     deployments === undefined
       ? "A full check takes the network file that quorate network deploy wrote."
-      : "Your RPC endpoints don't show the deployment. Ask one that keeps old transactions: quorate network verify-bytecode --rpc URL"
-  }`;
+      : "Your RPC endpoints don't show it. Ask one that keeps old transactions: quorate network verify-bytecode --rpc URL";
+  return `${warning} ${gap} ${remedy}`;
 }
 
 const OTHER_CODE = "doesn't have the code this version deploys";
 
-function listChecks({
-  market,
-  queryMarket,
-  jobOrders,
-  jobOrdersDeployment,
-  previousJobOrders,
-  previousJobOrdersDeployment,
-  deployments,
-  verifiers,
-  verifierAddresses = {},
-}: Network): readonly Check[] {
-  const checkDeployment = (
-    contract: string,
-    address: Address,
-    isKnown: (code: Hex) => boolean,
-    hash: Hex | undefined,
-    isOurs: (input: Hex, node: PublicClient) => Promise<boolean>,
-  ): Check => ({
+/** How to recognize one of this version's contracts. */
+type Marks = {
+  isKnown(code: Hex): boolean;
+  /** Judges the input of the transaction that deployed it. */
+  isOurs(input: Hex, node: PublicClient): Promise<boolean>;
+  /** Judges the constructor's arguments as the contract reports them, for want of that transaction. */
+  hasOurSettings?(node: PublicClient): Promise<boolean>;
+};
+
+async function hasMarketWindows(node: PublicClient, address: Address): Promise<boolean> {
+  // Both markets have these functions.
+  const read = (functionName: "minWindow" | "maxWindow") =>
+    node.readContract({ address, abi: jobMarketAbi, functionName });
+  const windows = await Promise.all([read("minWindow"), read("maxWindow")]);
+  return windows.every((seconds, index) => Number(seconds) === MARKET_WINDOWS[index]);
+}
+
+async function isPoseidon(node: PublicClient, address: Address): Promise<boolean> {
+  return keccak256((await node.getCode({ address })) ?? "0x") === poseidonBuild.runtimeHash;
+}
+
+function getJobMarketMarks(address: Address): Marks {
+  return {
+    isKnown: (code) => matchesBuild(code, jobMarketBuild),
+    isOurs: async (input) => deploysBuild(input, jobMarketBuild, MARKET_WINDOWS),
+    hasOurSettings: (node) => hasMarketWindows(node, address),
+  };
+}
+
+function getQueryMarketMarks(address: Address): Marks {
+  return {
+    isKnown: (code) => matchesBuild(code, queryMarketBuild),
+    async isOurs(input, node) {
+      const poseidon: Address = `0x${input.slice(2).slice(-40).padStart(40, "0")}`;
+      return deploysBuild(input, queryMarketBuild, [...MARKET_WINDOWS, poseidon]) && (await isPoseidon(node, poseidon));
+    },
+    async hasOurSettings(node) {
+      const poseidon = await node.readContract({ address, abi: queryMarketAbi, functionName: "poseidon2" });
+      return (await hasMarketWindows(node, address)) && (await isPoseidon(node, poseidon));
+    },
+  };
+}
+
+function listChecks(network: Network): readonly Check[] {
+  const { market, queryMarket, jobOrders, previousJobOrders, deployments, verifiers, verifierAddresses = {} } = network;
+  const findDeployment = createDeploymentFinder(network);
+
+  const checkDeployment = (contract: string, address: Address, hash: Hex | undefined, marks: Marks): Check => ({
     contract,
     address,
     async judge(node, code) {
-      if (!isKnown(code)) return OTHER_CODE;
+      if (!marks.isKnown(code)) return OTHER_CODE;
       if (hash === undefined) return undefined;
 
-      const { to, input } = await node.getTransaction({ hash });
-      const { status, contractAddress } = await node.getTransactionReceipt({ hash });
-      if (to || status !== "success" || !contractAddress || !isAddressEqual(contractAddress, address))
-        return `wasn't made by transaction ${hash}`;
-      return !(await isOurs(input, node)) && OTHER_CODE;
+      const transaction = await findDeployment(node, hash);
+      if (transaction === undefined) return (await marks.hasOurSettings?.(node)) === false ? OTHER_CODE : undefined;
+
+      // Nothing else can put code at that address, so it succeeded. Its receipt may have been pruned.
+      const { to, from, nonce, input } = transaction;
+      if (to || !isCreator(from, nonce, address)) return `wasn't made by transaction ${hash}`;
+      return !(await marks.isOurs(input, node)) && OTHER_CODE;
     },
   });
-
-  const isQueryMarket = async (input: Hex, node: PublicClient): Promise<boolean> => {
-    const poseidon: Address = `0x${input.slice(2).slice(-40).padStart(40, "0")}`;
-    return (
-      deploysBuild(input, queryMarketBuild, [...MARKET_WINDOWS, poseidon]) &&
-      keccak256((await node.getCode({ address: poseidon })) ?? "0x") === poseidonBuild.runtimeHash
-    );
-  };
 
   const checkOrders = (contract: string, address: Address, hash: Hex | undefined): Check => {
     const builds = [jobOrdersBuild, jobOrdersV1Build];
     const isKnown = (code: Hex): boolean => builds.some((build) => matchesBuild(code, build));
     const isOurs = async (input: Hex): Promise<boolean> => builds.some((build) => deploysBuild(input, build, [market]));
-    const check = checkDeployment(contract, address, isKnown, hash, isOurs);
+    const check = checkDeployment(contract, address, hash, { isKnown, isOurs });
     return {
       ...check,
       async judge(node, code) {
@@ -158,23 +193,14 @@ function listChecks({
     };
   };
 
-  const checks = [
-    checkDeployment(
-      "job market",
-      market,
-      (code) => matchesBuild(code, jobMarketBuild),
-      deployments?.market,
-      async (input) => deploysBuild(input, jobMarketBuild, MARKET_WINDOWS),
-    ),
-  ];
-  if (jobOrders !== undefined) checks.push(checkOrders("order contract", jobOrders, jobOrdersDeployment));
+  const checks = [checkDeployment("job market", market, deployments?.market, getJobMarketMarks(market))];
+  if (jobOrders !== undefined) checks.push(checkOrders("order contract", jobOrders, network.jobOrdersDeployment));
   if (previousJobOrders !== undefined)
-    checks.push(checkOrders("previous order contract", previousJobOrders, previousJobOrdersDeployment));
-
-  if (queryMarket !== undefined) {
-    const isKnown = (code: Hex): boolean => matchesBuild(code, queryMarketBuild);
-    checks.push(checkDeployment("query market", queryMarket, isKnown, deployments?.queryMarket, isQueryMarket));
-  }
+    checks.push(checkOrders("previous order contract", previousJobOrders, network.previousJobOrdersDeployment));
+  if (queryMarket !== undefined)
+    checks.push(
+      checkDeployment("query market", queryMarket, deployments?.queryMarket, getQueryMarketMarks(queryMarket)),
+    );
 
   for (const [circuit, address] of Object.entries(verifierAddresses)) {
     checks.push({

@@ -1,14 +1,8 @@
 import { quorumRead } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { DRAW_LATER, type DrawSource, drawNote, type FixedDraw, readDrawSource } from "@quorate/programs";
-import {
-  type Address,
-  isAddressEqual,
-  type PublicClient,
-  stringToHex,
-  type Transaction,
-  TransactionNotFoundError,
-} from "viem";
+import { type Address, isAddressEqual, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
+import { getMinedTransaction } from "../internal/reading/mined-transaction.ts";
 import { read } from "../internal/reading/read.ts";
 
 /** A draw whose seed is a block hash. */
@@ -59,7 +53,7 @@ export async function checkDraw(
 ): Promise<void> {
   const { value } = await quorumRead(publicClient, async (reader) => {
     const [fixed, decides] = await Promise.all([
-      getNote(publicClient, reader, source),
+      getMinedTransaction(reader, { hash: source.note, blockNumber: source.block - DRAW_LATER }, publicClient),
       reader.getBlock({ blockNumber: source.block }),
     ]);
     return { fixed, decides };
@@ -96,19 +90,4 @@ export async function checkDraw(
     `The seed of this draw isn't what it says: "${from.slice(from.indexOf("=") + 1)}". ` +
       "Whoever asked for the draw could have chosen who wins.",
   );
-}
-
-/** RPC endpoints index only recent transactions by hash, so an old note is read by its position in its block. */
-async function getNote(node: PublicClient, reader: PublicClient, { note, block }: DrawSource): Promise<Transaction> {
-  try {
-    return await reader.getTransaction({ hash: note });
-  } catch (error) {
-    if (!(error instanceof TransactionNotFoundError)) throw error;
-    const blockNumber = block - DRAW_LATER;
-    // The position is only a hint from one endpoint. All of them have to agree on what is there.
-    const index = (await node.getBlock({ blockNumber })).transactions.indexOf(note);
-    const found = index < 0 ? undefined : await reader.getTransaction({ blockNumber, index });
-    if (found?.hash !== note) throw error;
-    return found;
-  }
 }

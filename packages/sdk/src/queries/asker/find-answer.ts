@@ -8,11 +8,20 @@ import {
   verificationKeyFor,
   verifyProof,
 } from "@quorate/proofs";
-import { decodeEventLog, getAbiItem, type Hex, numberToHex, TransactionNotFoundError, toEventSelector } from "viem";
+import {
+  BlockNotFoundError,
+  decodeEventLog,
+  getAbiItem,
+  type Hex,
+  numberToHex,
+  TransactionNotFoundError,
+  toEventSelector,
+} from "viem";
 import type { ProofWords } from "../../actions/answer.ts";
 import type { MarketClient } from "../../client/market-client.ts";
 import { awaitEvent } from "../../internal/reading/await-event.ts";
 import { type FoundLog, findLog } from "../../internal/reading/find-log.ts";
+import { getMinedTransaction } from "../../internal/reading/mined-transaction.ts";
 import { read } from "../../internal/reading/read.ts";
 import { type AskerContext, addToQuery } from "../context.ts";
 import type { FoundAnswer, QueryRecord } from "../storage/record.ts";
@@ -91,9 +100,13 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
 
 /** The node that is asked for the transaction may lag behind the one that had its event. */
 async function readCalldata(client: MarketClient, { transactionHash: hash, blockNumber }: FoundLog): Promise<Hex> {
-  const find = () => client.public.request({ method: "eth_getTransactionByHash", params: [hash] });
+  const find = () =>
+    getMinedTransaction(client.public, { hash, blockNumber: BigInt(blockNumber) }).catch((error: unknown) => {
+      if (error instanceof TransactionNotFoundError || error instanceof BlockNotFoundError) return undefined;
+      throw error;
+    });
 
-  const transaction = await awaitEvent(client, async () => (await find()) ?? undefined, { byBlock: blockNumber });
+  const transaction = await awaitEvent(client, find, { byBlock: blockNumber });
   if (transaction === undefined) throw new TransactionNotFoundError({ hash });
   return transaction.input;
 }
