@@ -120,6 +120,7 @@ export function createOutbox(options: OutboxOptions): Outbox {
 /** Reads the chain, assigns nonces to queued calls, and advances every item that has one. */
 async function runPass(context: OutboxContext, signal: AbortSignal): Promise<void> {
   const { store } = context;
+  store.compact();
   if (store.open().length === 0) return;
 
   const pass = await readChain(context, signal);

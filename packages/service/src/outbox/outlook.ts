@@ -1,5 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import { decodeState } from "../journal/codec.ts";
+import { getCost, hasItemColumn, selectCosts } from "./compaction.ts";
 import type { OutboxReason } from "./types.ts";
 
 /** A pending call. */
@@ -34,7 +35,9 @@ export function readOutbox(db: DatabaseSync, now: number): OutboxOutlook {
   const open = db.prepare(`
     SELECT key, nonce, created_at, problem FROM outbox_item
     WHERE status NOT IN ('mined', 'reverted', 'abandoned') ORDER BY nonce IS NULL, nonce, id`);
-  const used = db.prepare("SELECT gas_used FROM outbox_item WHERE created_at > ? AND gas_used IS NOT NULL");
+  const used = db.prepare(`
+    SELECT gas_used FROM outbox_item
+    WHERE ${filterWhole(db)} AND updated_at > ?1 AND created_at > ?1 AND gas_used IS NOT NULL`);
   return {
     waiting: open.all().map(({ key, nonce, created_at: since, problem }) => ({
       key: key as string,
@@ -54,19 +57,21 @@ export type GasCost = {
 };
 
 /**
- * Lists what an outbox's calls cost. For calls from earlier versions, it gives an upper bound. `db` may be read-only.
+ * Lists what an outbox's calls cost. Those that ended over 30 days ago may be summed by day. For calls from earlier
+ * versions, it gives an upper bound. `db` may be read-only.
  */
 export function readGasCosts(db: DatabaseSync): readonly GasCost[] {
-  const columns = db.prepare("SELECT name FROM pragma_table_info('outbox_item')").all();
-  if (columns.length === 0) return [];
-  const fee = columns.some(({ name }) => name === "fee") ? "fee" : "NULL";
-  return db
-    .prepare(`
-      SELECT updated_at, gas_used, ${fee} AS fee, max_fee FROM outbox_item
-      JOIN outbox_transaction ON hash = mined_hash WHERE gas_used IS NOT NULL`)
-    .all()
-    .map(({ updated_at: at, gas_used: gas, fee: paid, max_fee: max }) => ({
-      at: at as number,
-      wei: paid === null ? BigInt(gas as string) * BigInt(max as string) : BigInt(paid as string),
-    }));
+  if (!hasItemColumn(db, "id")) return [];
+
+  const days = hasItemColumn(db, "data_hash") ? db.prepare("SELECT day, wei FROM outbox_cost").all() : [];
+  const calls = db.prepare(`${selectCosts(db)} WHERE ${filterWhole(db)} AND gas_used IS NOT NULL ORDER BY updated_at`);
+  return [
+    ...days.map(({ day, wei }) => ({ at: day as number, wei: BigInt(wei as string) })),
+    ...calls.all().map((row) => ({ at: row.updated_at as number, wei: getCost(row) })),
+  ];
+}
+
+/** The condition for calls that weren't compacted, which have their own index. */
+function filterWhole(db: DatabaseSync): string {
+  return hasItemColumn(db, "data_hash") ? "data_hash IS NULL" : "TRUE";
 }

@@ -3,6 +3,7 @@ import { inTransaction } from "@quorate/chain/sqlite";
 import { type Clock, FatalError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import { decodeState, encodeState } from "../journal/codec.ts";
+import { compactCalls, compactionSchema, hashCallData, hasItemColumn } from "./compaction.ts";
 import type { Intent, OutboxItem, OutboxReason, OutboxResult, OutboxStatus } from "./types.ts";
 
 const schema = `
@@ -92,14 +93,19 @@ export type OutboxStore = {
   /** Every transaction ever signed with a nonce, across all items. */
   byNonce(nonce: number): StoredTransaction[];
   markSent(hash: Hex): void;
+  /** Drops the bytes of some calls that ended long ago. */
+  compact(): void;
 };
 
 /** Opens the outbox's tables for one key and chain, in a database from `openDatabase`. */
 export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Address, clock: Clock): OutboxStore {
-  db.exec(schema);
-  // Databases of earlier versions don't have it.
-  const hasFee = db.prepare("SELECT 1 FROM pragma_table_info('outbox_item') WHERE name = 'fee'").get() !== undefined;
-  if (!hasFee) db.exec("ALTER TABLE outbox_item ADD COLUMN fee TEXT");
+  inTransaction(db, () => {
+    db.exec(schema);
+    // Databases of earlier versions don't have these.
+    for (const column of ["fee", "data_hash"])
+      if (!hasItemColumn(db, column)) db.exec(`ALTER TABLE outbox_item ADD COLUMN ${column} TEXT`);
+    db.exec(compactionSchema);
+  });
 
   const selectHashes = db.prepare("SELECT hash FROM outbox_transaction WHERE item_id = ? ORDER BY rowid");
   const selectKey = db.prepare("SELECT * FROM outbox_item WHERE chain_id = ? AND signer = ? AND key = ?");
@@ -161,7 +167,7 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
         if (existing !== undefined) {
           const isSameCall =
             (existing.to_address as string).toLowerCase() === intent.to.toLowerCase() &&
-            (existing.data as string).toLowerCase() === intent.data.toLowerCase() &&
+            (existing.data_hash ?? hashCallData(existing.data as Hex)) === hashCallData(intent.data) &&
             existing.value === value;
           if (!isSameCall)
             throw new FatalError(
@@ -221,6 +227,7 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
     },
     transactions: (itemId, nonce) => selectTransactions.all(itemId, nonce).map(parseTransaction),
     byNonce: (nonce) => selectByNonce.all(chainId, signer, nonce).map(parseTransaction),
+    compact: () => compactCalls(db, clock.now()),
     markSent: (hash) => {
       updateSent.run(clock.now(), hash);
     },
