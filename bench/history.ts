@@ -1,11 +1,11 @@
 // `npm run bench -- history`: the overhead of finished jobs for an agent.
 
-import { measureHistory } from "./lib/history.ts";
+import { measureHistory, measurePastJobs } from "./lib/history.ts";
 import { pickSize, readBenchOptions } from "./lib/options.ts";
 
 const USAGE = `usage: npm run bench -- history [--json]
 
-Starts an agent that has settled 10, 1,000 and 10,000 jobs and still keeps their results, and lets it read blocks. All figures are processor time.`;
+Starts an agent that has settled 10, 1,000 and 10,000 jobs and still keeps their results, and lets it read blocks. Then compacts journals of 100 and 100,000 closed jobs, and reads them as status and earnings do. That takes 1 GB of disk. All times are processor time.`;
 
 const { json } = readBenchOptions(USAGE, { json: { type: "boolean" } });
 const jobs = pickSize([10, 1_000, 10_000], [10]);
@@ -16,5 +16,9 @@ for (const count of jobs) {
   startSeconds.push(Number(measured.startSeconds.toFixed(2)));
   cpuMsPerBlock.push(Number(measured.cpuMsPerBlock.toFixed(1)));
 }
-const history = { jobs, startSeconds, cpuMsPerBlock };
+
+const past = [];
+for (const count of pickSize([100, 100_000], [100])) past.push({ jobs: count, ...(await measurePastJobs(count)) });
+
+const history = { jobs, startSeconds, cpuMsPerBlock, past };
 console.log(json ? JSON.stringify({ history }) : history);

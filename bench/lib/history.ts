@@ -1,12 +1,16 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openDatabase } from "@quorate/service";
+import { countKnownJobs, listKnownJobs, readEarnings, readOwnRecord } from "@quorate/agent";
+import { silentLogger } from "@quorate/core";
+import { checkpointWal, openDatabase } from "@quorate/service";
 import { testHash, until } from "@quorate/testkit";
+import { compactJournal } from "../../packages/agent/src/internal/journal/compact-journal.ts";
 import type { JournalEntry } from "../../packages/agent/src/internal/journal/journal-entry.ts";
 import { createAgentStore } from "../../packages/agent/src/internal/journal/store.ts";
 import { createTestAgent, settledJob, subscribeTo } from "../../packages/agent/src/testing/agent.ts";
-import { FakeRelays, fakeSource } from "../../packages/agent/src/testing/ports.ts";
+import { buildPolicy, FakeRelays, fakeSource } from "../../packages/agent/src/testing/ports.ts";
 import { World } from "../../packages/agent/src/testing/world.ts";
 import { pickSize } from "./options.ts";
 
@@ -65,6 +69,52 @@ export async function measureHistory(
     const read = spent();
     await second.stop();
     return { startSeconds: (started - before) / 1000, cpuMsPerBlock: (read - started) / BLOCKS };
+  } finally {
+    db.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** What an agent's closed jobs cost. CPU times are in milliseconds. */
+type PastFigures = Readonly<Record<"megabytes" | "compactMs" | "startMs" | "statusMs" | "earningsMs", number>>;
+
+/** Measures the journal of an agent whose jobs are closed, one every five minutes. */
+export async function measurePastJobs(jobs: number): Promise<PastFigures> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-history-"));
+  const db = openDatabase(join(folder, "agent.db"));
+  const time = async (work: () => unknown): Promise<number> => {
+    const before = spent();
+    await work();
+    return Math.round(spent() - before);
+  };
+
+  try {
+    const world = new World({ own: 1 });
+    const { provider } = world.settings;
+    const closing = { kind: "job-closed", jobId: world.jobId, at: 1_200, why: "settled" } as const;
+    const entries = [...settledJob(world), closing];
+    const store = createAgentStore(db);
+    store.transaction(() => {
+      for (let n = 0; n < jobs; n++)
+        store.append(entries.map((entry) => ({ ...withId(entry, n), at: entry.at + 300 * n })));
+    });
+
+    const compact = () =>
+      compactJournal({ db, logger: silentLogger, isIdle: () => true }, new AbortController().signal);
+    const compactMs = await time(compact);
+    const startMs = await time(async () => {
+      createAgentStore(db).openEntries();
+      await compact();
+    });
+    const statusMs = await time(() => {
+      listKnownJobs(folder);
+      readOwnRecord(folder, { provider, policy: buildPolicy() });
+      assert.equal(countKnownJobs(folder).done, jobs);
+    });
+    const earningsMs = await time(() => readEarnings(folder, { provider }));
+
+    checkpointWal(db);
+    return { megabytes: Math.round(statSync(db.path).size / 1e5) / 10, compactMs, startMs, statusMs, earningsMs };
   } finally {
     db.close();
     rmSync(folder, { recursive: true });

@@ -18,6 +18,7 @@ export {
   type OfferRecord,
   type TransactionDuty,
 } from "./internal/journal/journal-entry.ts";
+export type { JobCounts, KnownJob } from "./internal/journal/known-jobs.ts";
 export { applyMessage, type Message, reduce } from "./internal/journal/reduce.ts";
 export type {
   AgentState,
@@ -65,8 +66,8 @@ export type { AgentStatus, JobPhase, KeeperStatus, RunningJob } from "./internal
 export { type Authorization, type ChainReader, createChainReader } from "./internal/runtime/chain-reader.ts";
 export { estimateDailyGasCost } from "./internal/runtime/gas-watch.ts";
 export {
+  countKnownJobs,
   judgeOnce,
-  type KnownJob,
   listKnownJobs,
   readAgentAddresses,
   readEarnings,

@@ -6,6 +6,7 @@ import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient, readRedeliveryNo
 import { isStranger } from "./capacity/requesters.ts";
 import { getPolicyWaits, listWaitWarnings } from "./config/policy-waits.ts";
 import { awaitsFinality, findJobsToArchive } from "./journal/archiving.ts";
+import { keepJournalCompact } from "./journal/compact-journal.ts";
 import type { ChainFact, ExplainingEventName, FactEventName, JournalEntry } from "./journal/journal-entry.ts";
 import { applyMessage, type Message, replay } from "./journal/reduce.ts";
 import type { AgentState, ReducerSettings } from "./journal/state.ts";
@@ -271,6 +272,7 @@ class ProviderAgent implements Agent {
       ...this.#store.counts(),
     });
 
+    const isIdle = (): boolean => [...this.#state.jobs.values()].every((job) => job.keysDeletedAt !== undefined);
     const caughtUp = Promise.race([this.#caughtUp.promise, untilAborted(signal)]);
     const tasks = [
       this.#follower.run(signal),
@@ -287,6 +289,7 @@ class ProviderAgent implements Agent {
         ? []
         : [this.#polling.watchBonds(signal), this.#polling.watchForWork(signal)]),
       treasury.run(signal),
+      caughtUp.then(() => keepJournalCompact({ db: this.#ports.db, logger, isIdle }, signal)),
       caughtUp.then(() => this.#keeper?.run(signal) ?? untilAborted(signal)),
     ];
     try {

@@ -28,7 +28,7 @@ import { leaveCommand } from "../server/leave.ts";
 import { stop } from "../server/running.ts";
 
 /** How many journal entries are searched for a job ID prefix. */
-const MAX_SEARCHED_JOBS = 100_000;
+const MAX_MATCHING_JOBS = 100_000;
 
 /** `quorate provider`: runs jobs for payment. */
 export function providerCommand(command: Command): void {
@@ -127,7 +127,7 @@ export function providerCommand(command: Command): void {
         const { listKnownJobs, readExplanation } = await loadAgent();
         const data = dataFolder(home);
         const known = existsSync(join(data, "agent.db"))
-          ? listKnownJobs(data, MAX_SEARCHED_JOBS).map(({ jobId }) => jobId)
+          ? listKnownJobs(data, MAX_MATCHING_JOBS, `0x${job.replace(/^0x/i, "")}`).map(({ jobId }) => jobId)
           : [];
         const jobId = chooseJobId(known, job, "the agent's journal");
         const explanation = known.includes(jobId) ? readExplanation(data, provider, jobId) : undefined;

@@ -21,6 +21,13 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
     ...(await listAgentKeys(home)).map((key) => `  quorate account withdraw all --account ${key} --to ${provider}`),
   ];
 
+  const unknown = weeks.flatMap(({ tokens }) => tokens).reduce((sum, { unknownJobs = 0 }) => sum + unknownJobs, 0);
+  if (unknown > 0)
+    context.output.warn(
+      `These figures leave out ${unknown} ${unknown === 1 ? "job" : "jobs"} whose events were pruned while the agent was away. ` +
+        "What you were paid or lost there is unknown, but your balance in the market includes it.",
+    );
+
   const policy = await loadPolicyFile(policyFile(home), policySchema);
   await showEarnings(context, weeks, {
     role: "provider",

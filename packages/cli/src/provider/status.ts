@@ -28,27 +28,28 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { provider, agentKey } = readProvider(home);
   const agent = readKeyAddress(home, agentKey);
   const running = await findAgent(providerFolder(home));
-  const [chain, health, refusals, { estimateDailyGasCost, listKnownJobs, policySchema, readPendingCalls }] =
-    await Promise.all([
-      withRpcTimeout(readOnChain(context, provider, agent, options.token)),
-      running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
-      running?.healthUrl === undefined ? undefined : readRefusals(running.healthUrl),
-      loadAgent(),
-    ]);
+  const [chain, health, refusals, agentModule] = await Promise.all([
+    withRpcTimeout(readOnChain(context, provider, agent, options.token)),
+    running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
+    running?.healthUrl === undefined ? undefined : readRefusals(running.healthUrl),
+    loadAgent(),
+  ]);
+  const { countKnownJobs, estimateDailyGasCost, listKnownJobs, policySchema, readPendingCalls } = agentModule;
   await warnOfOldCopy(context);
   const rotation = findRotationWarning(home);
   if (rotation !== undefined) output.warn(rotation);
 
   const hasJournal = existsSync(join(dataFolder(home), "agent.db"));
   const jobs = hasJournal ? listKnownJobs(dataFolder(home)) : [];
+  const all = hasJournal ? countKnownJobs(dataFolder(home)) : { jobs: 0, done: 0, unknown: 0, unsettled: [] };
   const { waiting, gasOfDay: dailyGas } = hasJournal
     ? readPendingCalls(dataFolder(home))
     : { waiting: [], gasOfDay: 0n };
   // A stopped agent may not know yet that it was hired.
   const mayBeHired = running === undefined || chain?.account.locked !== 0n;
-  const open = jobs.filter(({ isOpen, isSettled, wasHired }) => isOpen && !isSettled && (wasHired || mayBeHired));
-  const done = jobs.filter(({ isSettled, wasHired }) => isSettled && wasHired);
-  const unhired = jobs.length - open.length - done.length;
+  const open = all.unsettled.filter(({ wasHired }) => wasHired || mayBeHired);
+  const { done, unknown } = all;
+  const unhired = all.jobs - open.length - done - unknown;
   const locked =
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
   const place = running?.pid === undefined ? "in a container" : `as process ${running.pid}`;
@@ -86,6 +87,7 @@ export async function status(context: Context, options: { token?: string }): Pro
       gasForDay,
       coinRate: token && findRate(token),
       jobs,
+      jobCounts: { underWay: open.length, done, notHired: unhired, unknown },
       waiting,
       refusals,
       record,
@@ -96,7 +98,8 @@ export async function status(context: Context, options: { token?: string }): Pro
       `Provider  ${provider}`,
       ...(refusals === undefined ? [] : [`Page      ${running?.healthUrl}`]),
       ...lines,
-      `Jobs      ${open.length} under way, ${done.length} done${unhired > 0 ? `, not hired for ${unhired}` : ""}` +
+      `Jobs      ${open.length} under way, ${done} done${unhired > 0 ? `, not hired for ${unhired}` : ""}` +
+        `${unknown > 0 ? `, ${unknown} unknown because their events were pruned` : ""}` +
         `${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
       ...waiting.map((call, index) => `${index === 0 ? "Waiting " : "        "}  ${describePending(call)}`),
       ...(chain === undefined

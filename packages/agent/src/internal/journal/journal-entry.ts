@@ -227,7 +227,15 @@ export function encodeEntry(entry: JournalEntry): string {
 
 /** Parses the output of {@link encodeEntry}. */
 export function decodeEntry(text: string): JournalEntry {
-  return JSON.parse(text, (_, value: unknown) =>
-    typeof value === "object" && value !== null && "$bigint" in value ? BigInt(value.$bigint as string) : value,
-  ) as JournalEntry;
+  return reviveAmounts(JSON.parse(text)) as JournalEntry;
+}
+
+/** Several times faster than a reviver. */
+function reviveAmounts(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if ("$bigint" in value) return BigInt(value.$bigint as string);
+
+  const members = value as Record<string, unknown>;
+  for (const key in members) members[key] = reviveAmounts(members[key]);
+  return members;
 }

@@ -3,6 +3,7 @@ import { afterCommit, inTransaction } from "@quorate/chain/sqlite";
 import type { Hex } from "@quorate/core";
 import { checkpointWal } from "@quorate/service";
 import { decodeEntry, encodeEntry, getJournalStep, type JournalEntry } from "./journal-entry.ts";
+import { createJobReader, pastJobsSchema } from "./past-jobs.ts";
 import { createStoredBytesCounter, type StoredBytes } from "./stored-bytes.ts";
 
 const schema = `
@@ -67,11 +68,11 @@ export type AgentStore = {
  */
 export function createAgentStore(db: DatabaseSync): AgentStore {
   db.exec("PRAGMA secure_delete = ON");
-  db.exec(schema);
+  db.exec(schema + pastJobsSchema);
   const insert = db.prepare("INSERT INTO journal (job_id, step, body) VALUES (?, ?, ?)");
   const open = db.prepare("INSERT INTO open_job VALUES (?) ON CONFLICT DO NOTHING");
   const close = db.prepare("DELETE FROM open_job WHERE job_id = ?");
-  // Query by job, since most of the journal belongs to closed jobs.
+  // Query by job, since most of the journal belongs to jobs that are settled or closed.
   const selectOpen = db.prepare(
     `SELECT body FROM open_job CROSS JOIN journal USING (job_id)
      WHERE job_id NOT IN (SELECT job_id FROM resting_job) ORDER BY job_id, seq`,
@@ -81,8 +82,9 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
   const selectIsArchived = db.prepare("SELECT 1 FROM resting_job WHERE job_id = ?");
   const removeArchived = db.prepare("DELETE FROM resting_job WHERE job_id = ?");
   const countArchived = db.prepare("SELECT count(*) AS n FROM resting_job");
-  const selectJob = db.prepare("SELECT body FROM journal WHERE job_id = ? ORDER BY seq");
-  const selectKnown = db.prepare("SELECT 1 FROM journal WHERE job_id = ? LIMIT 1");
+  const selectKnown = db.prepare(
+    "SELECT 1 FROM journal WHERE job_id = ?1 UNION ALL SELECT 1 FROM past_job WHERE job_id = ?1 LIMIT 1",
+  );
   const countEntries = db.prepare("SELECT coalesce(max(seq), 0) AS n FROM journal");
   const countOpen = db.prepare("SELECT count(*) AS n FROM open_job");
   const insertCanceled = db.prepare("INSERT INTO canceled_request VALUES (?) ON CONFLICT DO NOTHING");
@@ -123,7 +125,7 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
       if (isLogged) forget();
     },
     openEntries: () => bodies(selectOpen.all()),
-    getEntries: (jobId) => bodies(selectJob.all(jobId)),
+    getEntries: createJobReader(db).getEntries,
     has: (jobId) => selectKnown.get(jobId) !== undefined,
     counts: () => ({
       entries: countEntries.get()?.n as number,

@@ -8,6 +8,7 @@ import { Verdict } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
 import { settledJob } from "../../testing/agent.ts";
 import { World } from "../../testing/world.ts";
+import { listJobIncome } from "../journal/job-totals.ts";
 import type { JournalEntry } from "../journal/journal-entry.ts";
 import { createAgentStore } from "../journal/store.ts";
 import { readIncomeSince } from "../runtime/offline.ts";
@@ -36,9 +37,8 @@ test("groups earnings by settlement week, and gas by payment week", () => {
     { at: MONDAY - 1, wei: 5n },
     { at: MONDAY, wei: 7n },
   ];
-  const found = sumEarnings([...job(1, MONDAY - 1_000), ...job(2, MONDAY), ...job(3, MONDAY + 6 * 86_400_000)], gas, {
-    provider,
-  });
+  const jobs = [job(1, MONDAY - 1_000), job(2, MONDAY), job(3, MONDAY + 6 * 86_400_000)];
+  const found = sumEarnings(jobs.flatMap(listJobIncome), gas, { provider });
   assert.deepEqual(found, [
     { week: "2026-12-14", tokens: [{ token, jobs: 1, paid: price, ...nothing }], gas: 5n },
     { week: "2026-12-21", tokens: [{ token, jobs: 2, paid: 2n * price, ...nothing }], gas: 7n },
@@ -52,12 +52,12 @@ test("lists lost bonds, bonds on hold and settlement fees separately", () => {
   });
   const [week] = sumEarnings(
     [
-      ...job(1, MONDAY, { ...results(Verdict.Late), burnt: bond }),
-      ...job(2, MONDAY, results(Verdict.Fault)),
+      job(1, MONDAY, { ...results(Verdict.Late), burnt: bond }),
+      job(2, MONDAY, results(Verdict.Fault)),
       // Nobody answered, so the bonds were returned.
-      ...job(3, MONDAY, results(Verdict.Late)),
-      ...job(4, MONDAY, { carrier: agent }),
-    ],
+      job(3, MONDAY, results(Verdict.Late)),
+      job(4, MONDAY, { carrier: agent }),
+    ].flatMap(listJobIncome),
     [],
     { provider, agent },
   );
@@ -70,7 +70,7 @@ test("doesn't count a settlement that was reorged out", () => {
   const settled = job(1, MONDAY);
   const head = world.blocks.at(-1)?.number ?? 0;
   const back = { kind: "chain-rolled-back", jobId: testHash(1), at: MONDAY / 1_000, toBlock: head - 1 } as const;
-  assert.deepEqual(sumEarnings([...settled, back], [], { provider }), []);
+  assert.deepEqual(sumEarnings(listJobIncome([...settled, back]), [], { provider }), []);
 });
 
 test("recent income includes the settlement fees of a replaced key", (t) => {
@@ -84,5 +84,8 @@ test("recent income includes the settlement fees of a replaced key", (t) => {
 
   const at = MONDAY / 1_000;
   const income = readIncomeSince(folder, { provider, agent: testAddress(78) }, at);
-  assert.deepEqual(income, [{ at, token, jobs: 1, paid: price, ...nothing, settlementFees: carrierFee }]);
+  assert.deepEqual(income, [
+    { at, token, jobs: 1, paid: price, ...nothing },
+    { at, token, jobs: 0, paid: 0n, ...nothing, settlementFees: carrierFee },
+  ]);
 });

@@ -1,7 +1,6 @@
-import { type Address, type Hex, Verdict } from "@quorate/core";
+import type { Address } from "@quorate/core";
 import type { GasCost } from "@quorate/service";
-import type { ChainFact, JournalEntry } from "../journal/journal-entry.ts";
-import { findPlace } from "../journal/state.ts";
+import { type Income, OWN_ACCOUNT } from "../journal/job-totals.ts";
 
 /** A week's income from settled jobs in one token, in base units. */
 export type TokenEarnings = {
@@ -15,6 +14,8 @@ export type TokenEarnings = {
   readonly lost: bigint;
   /** Quarantined bonds, which are returned after probation. */
   readonly onHold: bigint;
+  /** Jobs that were settled while the agent was away, and whose payment is unknown. No other field includes them. */
+  readonly unknownJobs?: number;
 };
 
 /** A provider's earnings in one week, starting on Monday in UTC. */
@@ -33,21 +34,16 @@ export type EarningAccounts = {
   readonly formerAgents?: readonly Address[];
 };
 
-/** The income from one job, and when it settled, in Unix seconds. */
-export type JobIncome = TokenEarnings & { readonly at: number };
+/** Income on the day that begins at a time, in Unix seconds. */
+export type DailyIncome = TokenEarnings & { readonly at: number };
 
 const DAY_MS = 86_400_000;
 
-/** The journal steps that {@link sumEarnings} reads. */
-export const earningSteps = ["chain-fact/JobOpened", "chain-fact/JobSettled", "chain-rolled-back"] as const;
-
 /**
  * Sums a provider's income and costs by week, oldest first. Weeks without a job or a transaction are omitted.
- *
- * @param entries The journal's {@link earningSteps}, in order.
  */
 export function sumEarnings(
-  entries: Iterable<JournalEntry>,
+  incomes: readonly Income[],
   costs: readonly GasCost[],
   accounts: EarningAccounts,
 ): readonly EarningsOfWeek[] {
@@ -61,7 +57,7 @@ export function sumEarnings(
     return known;
   };
   for (const { at, wei } of costs) weekAt(at).gas += wei;
-  for (const { at, ...earned } of listIncome(entries, accounts)) {
+  for (const { at, ...earned } of listOwnIncome(incomes, accounts)) {
     const { tokens } = weekAt(at * 1_000);
     tokens.set(earned.token, sum(tokens.get(earned.token), earned));
   }
@@ -70,73 +66,26 @@ export function sumEarnings(
     .sort((a, b) => a.week.localeCompare(b.week));
 }
 
-/** Lists the income from each settled job. */
-export function listIncome(entries: Iterable<JournalEntry>, accounts: EarningAccounts): readonly JobIncome[] {
-  return listSettledJobs(entries).flatMap((job) => {
-    const earned = getJobEarnings(job, accounts);
-    return earned === undefined ? [] : [{ ...earned, at: job.at }];
-  });
-}
+/** Picks a provider's pay and bonds, and the settlement fees of all its accounts. */
+export function listOwnIncome(incomes: readonly Income[], accounts: EarningAccounts): readonly DailyIncome[] {
+  const { provider, agent, formerAgents = [] } = accounts;
+  const carriers = [agent, ...formerAgents].map((account) => account?.toLowerCase());
 
-type NamedEvent<Name extends ChainFact["event"]["eventName"]> = Extract<
-  ChainFact["event"],
-  { readonly eventName: Name }
->;
-
-type SettledJob = {
-  /** Chain time in Unix seconds. */
-  readonly at: number;
-  readonly opened: NamedEvent<"JobOpened">["args"];
-  readonly settled: NamedEvent<"JobSettled">["args"];
-};
-
-/** Lists the jobs that are settled on the canonical chain, ignoring reorged settlements. */
-function listSettledJobs(entries: Iterable<JournalEntry>): readonly SettledJob[] {
-  type Known = { readonly at: number; readonly fact: ChainFact };
-  const jobs = new Map<Hex, readonly Known[]>();
-  for (const entry of entries) {
-    const facts = jobs.get(entry.jobId) ?? [];
-    if (entry.kind === "chain-fact") jobs.set(entry.jobId, [...facts, { at: entry.at, fact: entry.fact }]);
-    if (entry.kind === "chain-rolled-back")
-      jobs.set(
-        entry.jobId,
-        facts.filter(({ fact }) => fact.block.number <= entry.toBlock),
-      );
-  }
-  return [...jobs.values()].flatMap((facts) => {
-    let opened: SettledJob["opened"] | undefined;
-    let end: Pick<SettledJob, "at" | "settled"> | undefined;
-    for (const { at, fact } of facts) {
-      if (fact.event.eventName === "JobOpened") opened = fact.event.args;
-      if (fact.event.eventName === "JobSettled") end = { at, settled: fact.event.args };
+  return incomes.flatMap(({ day: at, account, unknownJobs, ...earned }): readonly DailyIncome[] => {
+    if (account === provider.toLowerCase() || account === OWN_ACCOUNT) {
+      const isEmpty = earned.jobs + unknownJobs === 0 && earned.settlementFees === 0n;
+      return isEmpty ? [] : [{ ...earned, at, ...(unknownJobs > 0 && { unknownJobs }) }];
     }
-    return opened === undefined || end === undefined ? [] : [{ ...end, opened }];
-  });
-}
 
-function getJobEarnings(
-  { opened, settled }: SettledJob,
-  { provider, agent, formerAgents = [] }: EarningAccounts,
-): TokenEarnings | undefined {
-  const { request, places } = opened;
-  const own = findPlace({ terms: { places } }, provider);
-  const isCarrier = [provider, agent, ...formerAgents].some(
-    (account) => account?.toLowerCase() === settled.carrier.toLowerCase(),
-  );
-  const result = own === undefined ? undefined : settled.results[own];
-  if (result === undefined && !isCarrier) return undefined;
-  return {
-    token: request.token,
-    jobs: result === undefined ? 0 : 1,
-    paid: result?.paid ?? 0n,
-    settlementFees: isCarrier ? request.carrierFee : 0n,
-    lost: result?.verdict === Verdict.Late && settled.burnt > 0n ? request.bond : 0n,
-    onHold: result?.verdict === Verdict.Fault ? request.bond : 0n,
-  };
+    const hasFees = carriers.includes(account) && earned.settlementFees > 0n;
+    return hasFees ? [{ ...earned, at, jobs: 0, paid: 0n, lost: 0n, onHold: 0n }] : [];
+  });
 }
 
 function sum(before: TokenEarnings | undefined, next: TokenEarnings): TokenEarnings {
   if (before === undefined) return next;
+
+  const unknownJobs = (before.unknownJobs ?? 0) + (next.unknownJobs ?? 0);
   return {
     token: next.token,
     jobs: before.jobs + next.jobs,
@@ -144,5 +93,6 @@ function sum(before: TokenEarnings | undefined, next: TokenEarnings): TokenEarni
     settlementFees: before.settlementFees + next.settlementFees,
     lost: before.lost + next.lost,
     onHold: before.onHold + next.onHold,
+    ...(unknownJobs > 0 && { unknownJobs }),
   };
 }

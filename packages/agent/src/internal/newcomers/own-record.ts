@@ -2,7 +2,8 @@ import type { DatabaseSync } from "node:sqlite";
 import { type Hex, Outcome, roleOfPlace, Verdict } from "@quorate/core";
 import { findCreditedNewcomer } from "@quorate/sdk/internal";
 import { type JobReference, MAX_JOB_REFERENCES } from "@quorate/wire";
-import { decodeEntry } from "../journal/journal-entry.ts";
+import { getJournalStep } from "../journal/journal-entry.ts";
+import { createJobReader } from "../journal/past-jobs.ts";
 import { replay } from "../journal/reduce.ts";
 import { findPlace, getJobFacts } from "../journal/state.ts";
 import { listKnownAccounts, type RecordSettings } from "./known-accounts.ts";
@@ -11,6 +12,7 @@ import { listKnownAccounts, type RecordSettings } from "./known-accounts.ts";
 const MAX_JOBS = 256;
 /** References that are kept for requesters who count their own jobs, although the market doesn't know them. */
 const UNCREDITED_REFERENCES = 4;
+const STEPS = ["chain-fact/JobOpened", "chain-fact/JobSettled", "chain-rolled-back"];
 
 /** A provider's own track record, by its journal. */
 export type OwnRecord = {
@@ -25,15 +27,15 @@ export type OwnRecord = {
 /** Finds the jobs that a provider can name as its track record. */
 export function findOwnRecord(db: DatabaseSync, settings: RecordSettings): OwnRecord {
   const known = listKnownAccounts(settings, "itself");
-  const selectVoted = db.prepare("SELECT job_id FROM journal WHERE step = 'vote-fixed' ORDER BY seq DESC LIMIT ?");
-  const selectEvents = db.prepare(`
-    SELECT body FROM journal
-    WHERE job_id = ? AND step IN ('chain-fact/JobOpened', 'chain-fact/JobSettled', 'chain-rolled-back') ORDER BY seq`);
+  const { hasPast, getEntries } = createJobReader(db);
+  const latest = (rows: string): string => `SELECT * FROM (SELECT job_id, seq FROM ${rows} ORDER BY seq DESC LIMIT ?1)`;
+  const tables = ["journal WHERE step = 'vote-fixed'", ...(hasPast ? ["past_job WHERE has_voted"] : [])];
+  const selectVoted = db.prepare(`${tables.map(latest).join(" UNION ALL ")} ORDER BY seq DESC LIMIT ?1`);
 
   const credited: JobReference[] = [];
   const uncredited: JobReference[] = [];
   for (const jobId of new Set(selectVoted.all(MAX_JOBS).map((row) => row.job_id as Hex))) {
-    const entries = selectEvents.all(jobId).map((row) => decodeEntry(row.body as string));
+    const entries = getEntries(jobId).filter((entry) => STEPS.includes(getJournalStep(entry)));
     const chain = replay(entries).jobs.get(jobId)?.chain ?? [];
     const [opened, settled] = chain;
     const facts = getJobFacts({ chain });

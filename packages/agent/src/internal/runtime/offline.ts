@@ -14,15 +14,17 @@ import { getOfferHolding, listHoldings } from "../capacity/holdings.ts";
 import { getCapacity, judgeShares } from "../capacity/shares.ts";
 import { parseConfig } from "../config/read-config.ts";
 import { decodeEntry } from "../journal/journal-entry.ts";
+import { countJobs, type JobCounts, type KnownJob, selectKnownJobs } from "../journal/known-jobs.ts";
+import { createJobReader } from "../journal/past-jobs.ts";
+import { readIncome } from "../journal/read-income.ts";
 import { replay } from "../journal/reduce.ts";
 import { type AgentState, emptyState } from "../journal/state.ts";
 import { readStoredBytes } from "../journal/stored-bytes.ts";
 import {
+  type DailyIncome,
   type EarningAccounts,
   type EarningsOfWeek,
-  earningSteps,
-  type JobIncome,
-  listIncome,
+  listOwnIncome,
   sumEarnings,
 } from "../monitoring/earnings.ts";
 import { type Explanation, explainJob } from "../monitoring/explain.ts";
@@ -36,19 +38,6 @@ import { listKeptOrders } from "../orders/keeper-store.ts";
 import { createChainReader } from "./chain-reader.ts";
 import { listOpenWork } from "./open-work.ts";
 
-/** A job in an agent's journal. */
-export type KnownJob = {
-  readonly jobId: Hex;
-  /** The last journal step. See `journalSteps`. */
-  readonly lastStep: string;
-  /** False once nothing is left to do. The result is kept for a while after settlement. */
-  readonly isOpen: boolean;
-  /** Whether the job has settled, with or without payment. */
-  readonly isSettled: boolean;
-  /** Whether the provider got a place. */
-  readonly wasHired?: boolean;
-};
-
 /**
  * Explains a job from an agent's journal, or returns undefined for an unknown job. Safe while the agent is running.
  *
@@ -61,38 +50,27 @@ export function readExplanation(
   jobId: Hex,
   format?: (amount: bigint) => string,
 ): Explanation | undefined {
-  return withJournal(dataDir, (db) => {
-    const rows = db.prepare("SELECT body FROM journal WHERE job_id = ? ORDER BY seq").all(jobId.toLowerCase());
-    return explainJob(
-      provider,
-      rows.map(({ body }) => decodeEntry(body as string)),
-      format,
-    );
-  });
+  const entries = withJournal(dataDir, (db) => createJobReader(db).getEntries(jobId.toLowerCase() as Hex));
+  return explainJob(provider, entries, format);
 }
 
 /**
  * Lists up to `limit` jobs from an agent's journal, newest first. Safe while the agent is running.
  *
+ * @param prefix What their IDs begin with, including `0x`.
  * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
  */
-export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[] {
-  return withJournal(dataDir, (db) =>
-    db
-      .prepare(`
-        SELECT job_id, step, EXISTS (SELECT 1 FROM open_job WHERE open_job.job_id = journal.job_id) AS is_open,
-          EXISTS (SELECT 1 FROM journal AS own WHERE own.job_id = journal.job_id AND own.step = 'chain-fact/JobSettled') AS is_settled,
-          EXISTS (SELECT 1 FROM journal AS own WHERE own.job_id = journal.job_id AND own.step = 'panel-judged') AS was_hired
-        FROM journal WHERE seq IN (SELECT max(seq) FROM journal GROUP BY job_id) ORDER BY seq DESC LIMIT ?`)
-      .all(limit)
-      .map((row) => ({
-        jobId: row.job_id as Hex,
-        lastStep: row.step as string,
-        isOpen: row.is_open === 1,
-        isSettled: row.is_settled === 1,
-        wasHired: row.was_hired === 1,
-      })),
-  );
+export function listKnownJobs(dataDir: string, limit = 100, prefix = "0x"): readonly KnownJob[] {
+  return withJournal(dataDir, (db) => selectKnownJobs(db, limit, prefix.toLowerCase()));
+}
+
+/**
+ * Counts all jobs in an agent's journal. Safe while the agent is running.
+ *
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
+ */
+export function countKnownJobs(dataDir: string): JobCounts {
+  return withJournal(dataDir, countJobs);
 }
 
 /**
@@ -119,37 +97,19 @@ export function readPendingCalls(dataDir: string): OutboxOutlook {
  * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
  */
 export function readEarnings(dataDir: string, accounts: Parameters<typeof sumEarnings>[2]): readonly EarningsOfWeek[] {
-  return withJournal(dataDir, (db) => {
-    const steps = earningSteps.map(() => "?").join(", ");
-    const rows = db.prepare(`SELECT body FROM journal WHERE step IN (${steps}) ORDER BY seq`).all(...earningSteps);
-    return sumEarnings(
-      rows.map(({ body }) => decodeEntry(body as string)),
-      readGasCosts(db),
-      { formerAgents: listSigners(db), ...accounts },
-    );
-  });
+  return withJournal(dataDir, (db) =>
+    sumEarnings(readIncome(db, 0), readGasCosts(db), { formerAgents: listSigners(db), ...accounts }),
+  );
 }
 
-/** Reads the income from jobs that settled since a time in Unix seconds, without decoding older history. */
-export function readIncomeSince(dataDir: string, accounts: EarningAccounts, since: number): readonly JobIncome[] {
-  return withJournal(dataDir, (db) => {
-    const jobIds = new Set<Hex>();
-    const settlements = db.prepare("SELECT body FROM journal WHERE step = 'chain-fact/JobSettled' ORDER BY seq DESC");
-    for (const { body } of settlements.iterate()) {
-      const { jobId, at } = decodeEntry(body as string);
-      if (at < since) break;
-      jobIds.add(jobId);
-    }
-
-    const steps = earningSteps.map(() => "?").join(", ");
-    const select = db.prepare(`SELECT body FROM journal WHERE job_id = ? AND step IN (${steps}) ORDER BY seq`);
-    const rows = [...jobIds].flatMap((jobId) => select.all(jobId, ...earningSteps));
-    const entries = rows.map(({ body }) => decodeEntry(body as string));
-    return listIncome(entries, { formerAgents: listSigners(db), ...accounts });
-  });
+/** Reads a provider's income from a day on, given its start in Unix seconds. */
+export function readIncomeSince(dataDir: string, accounts: EarningAccounts, since: number): readonly DailyIncome[] {
+  return withJournal(dataDir, (db) =>
+    listOwnIncome(readIncome(db, since), { formerAgents: listSigners(db), ...accounts }),
+  );
 }
 
-/** Reads what each of an agent's transactions cost. */
+/** Reads what an agent's transactions cost. */
 export function readAgentGasCosts(dataDir: string): readonly GasCost[] {
   return withJournal(dataDir, readGasCosts);
 }
@@ -178,7 +138,9 @@ export function readOpenWork(dataDir: string, now: number, provider?: Address): 
   if (!existsSync(join(dataDir, "agent.db"))) return [];
 
   const rows = withJournal(dataDir, (db) =>
-    hasTable(db, "canceled_request") ? db.prepare("SELECT job_id FROM canceled_request").all() : [],
+    hasTable(db, "canceled_request")
+      ? db.prepare("SELECT job_id FROM open_job CROSS JOIN canceled_request USING (job_id)").all()
+      : [],
   );
   const canceled = new Set(rows.map((row) => row.job_id));
   const work = listOpenWork(readState(dataDir), now, provider).filter(
@@ -214,6 +176,8 @@ function withJournal<R>(dataDir: string, read: (db: DatabaseSync) => R): R {
     );
   const db = new DatabaseSync(file, { readOnly: true, timeout: 5000 });
   try {
+    // One snapshot, since the agent may move jobs between tables meanwhile.
+    db.exec("BEGIN");
     return read(db);
   } finally {
     db.close();
