@@ -43,7 +43,7 @@ export function SharedLink({
   readonly codeLabel?: string;
   /** A shorter link for the QR code. */
   readonly codeFragment?: string;
-  /** Shown below the QR code. */
+  /** Shown above the QR code. */
   readonly codeNote?: string | undefined;
   /** Other ways to share it. */
   readonly children?: ReactNode;
@@ -63,10 +63,10 @@ export function SharedLink({
         )}
         {children}
       </div>
+      {codeNote !== undefined && isCodeShown ? <p className="small soft">{codeNote}</p> : undefined}
       {codeLabel !== undefined && isCodeShown ? (
         <LinkCode text={toAppUrl(codeFragment)} label={codeLabel} />
       ) : undefined}
-      {codeNote !== undefined && isCodeShown ? <p className="small soft">{codeNote}</p> : undefined}
     </>
   );
 }

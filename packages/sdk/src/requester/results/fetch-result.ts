@@ -14,9 +14,9 @@ import { agreedFailure } from "./agreed-failure.ts";
 import { agreedReport } from "./agreed-report.ts";
 import { type DeliveryProblem, type Expected, type JobResult, recoverSenders, tryDeliveries } from "./deliveries.ts";
 import { startDeliveryTimer } from "./delivery-timer.ts";
+import { readPanel } from "./read-panel.ts";
 import { hashResult } from "./result-hash.ts";
 import { saveEvidenceInBackground } from "./saved-evidence.ts";
-import { readPanel } from "./settled-panel.ts";
 import type { ChainWait } from "./wait-for-finality.ts";
 
 /** Options of {@link fetchResult}. */

@@ -1,13 +1,11 @@
 import { Verdict } from "@quorate/core";
 import type { Address, Hex } from "viem";
-import { findJobLog } from "../../actions/job-logs.ts";
-import { explain, type RequesterContext } from "../context.ts";
-import type { JobRecord } from "../storage/record.ts";
+import type { RequesterContext } from "../context.ts";
 import type { JobUpdate } from "../tracking/job-feed.ts";
 import type { SettledPanel } from "./deliveries.ts";
-import { readSavedEvidence } from "./saved-evidence.ts";
 
-type Panel = SettledPanel & {
+/** A settled panel, and where it came from. */
+export type Panel = SettledPanel & {
   /** The block of the settlement. */
   readonly settledAt: number;
   /** The block of the opening, if it had to be searched. */
@@ -20,7 +18,7 @@ const MAX_REMEMBERED = 1_024;
 
 const watched = new WeakMap<RequesterContext, Map<Hex, Panel>>();
 
-/** Keeps what a watch saw of a settlement, which saves the next {@link readPanel} its search. */
+/** Keeps what a watch saw of a settlement, which saves the next `readPanel` its search. */
 export function rememberPanel(context: RequesterContext, { facts, settledIn }: JobUpdate): void {
   if (facts?.settled === undefined || settledIn === undefined) return;
   const panels = watched.get(context) ?? new Map<Hex, Panel>();
@@ -30,40 +28,15 @@ export function rememberPanel(context: RequesterContext, { facts, settledIn }: J
   panels.set(facts.jobId, buildPanel(facts.terms.places, facts.settled, settledIn));
 }
 
-/**
- * Finds who voted with the quorum. Without that, deliveries are tried in any order.
- *
- * @param hashPrefix Of the result that the contract has now. A reorg may have changed it since the watch.
- */
-export async function readPanel(
-  context: RequesterContext,
-  { jobId, createdAtBlock }: JobRecord,
-  hashPrefix: Hex,
-): Promise<Panel | undefined> {
+/** Returns what a watch saw of a settlement, once. */
+export function takeWatchedPanel(context: RequesterContext, jobId: Hex): Panel | undefined {
   const seen = watched.get(context)?.get(jobId);
   watched.get(context)?.delete(jobId);
-  if (seen?.resultHash.startsWith(hashPrefix)) return seen;
-
-  try {
-    const saved = await readSavedEvidence(context, jobId);
-    if (saved !== undefined) {
-      const { opened, settled } = saved.events;
-      return { ...buildPanel(opened.args.places, settled.args, settled.blockNumber), isSaved: true };
-    }
-
-    const [opened, settled] = await Promise.all([
-      findJobLog(context, jobId, "JobOpened", createdAtBlock),
-      findJobLog(context, jobId, "JobSettled", createdAtBlock),
-    ]);
-    if (opened === undefined || settled === undefined) return undefined;
-    return { ...buildPanel(opened.args.places, settled.args, settled.blockNumber), openedAt: opened.blockNumber };
-  } catch (error) {
-    context.logger.warn("result.panel-failed", { jobId, ...explain(error) });
-    return undefined;
-  }
+  return seen;
 }
 
-function buildPanel(
+/** @param settledAt The block of the settlement. */
+export function buildPanel(
   places: readonly { readonly provider: Address }[],
   { resultHash, results }: { readonly resultHash: Hex; readonly results: readonly { readonly verdict: number }[] },
   settledAt: number,
