@@ -29,6 +29,7 @@ import { type ChainDataset, type ChainReader, isZeroAddress } from "./chain/chai
 import { type ChainState, createChainState } from "./chain/chain-state.ts";
 import { createLiabilities } from "./chain/liabilities.ts";
 import { createPollingPolicy, type PollingPolicy } from "./chain/polling-policy.ts";
+import { resyncDomain } from "./chain/resync.ts";
 import type { DomainConfig } from "./config.ts";
 import type { ConsentContext } from "./consent/context.ts";
 import { sendAgreements } from "./consent/decide.ts";
@@ -478,7 +479,7 @@ class DomainAgent implements Domain {
       ...(config.finality.agreement === undefined ? {} : { agreement: config.finality.agreement }),
       keepSeconds: MAX_REORG_S,
       pollIntervalMs: config.pollIntervalMs,
-      ...this.#getFollowerOptions(snapshot === undefined),
+      ...this.#getFollowerOptions(),
       onBatch: (batch) => this.takeBatch(batch),
       clock,
       logger,
@@ -505,51 +506,23 @@ class DomainAgent implements Domain {
     }
   }
 
-  #getFollowerOptions(isNew: boolean): Partial<FollowerOptions<unknown>> {
-    const { config, sources, clock } = this.#ports;
+  #getFollowerOptions(): Partial<FollowerOptions<unknown>> {
+    const { config, identity, sources, reader, logger } = this.#ports;
     if (this.#polling === undefined || config.chain === undefined) return {};
-    const { isIdle: isCalm, getStartBlock: joining } = this.#polling;
-    // Roots may have been published before the first start, but there can't have been any questions.
-    const made = this.datasets.flatMap(({ id }) => this.#publications.last(id)?.madeAt ?? []);
-    const first = isNew ? joining(1_000 * Math.min(unixSeconds(clock), ...made)) : () => 0;
+
+    const saved = { datasets: this.datasets, publications: this.#publications, questions: this.#questions };
+    const tokens = [...new Set(config.offers.map(({ token }) => token))];
+    const resyncPorts = { ...saved, provider: identity.provider, tokens, chain: this.#chain, reader, logger };
     const isCostly = (): boolean =>
       sources.some((source) => (source.logRange?.() ?? COSTLY_LOG_RANGE) < COSTLY_LOG_RANGE);
     return {
       sparse: true,
       blockMs: config.chain.blockMs,
       tipBlocks: Math.max(config.finality.confirmations, config.chain.depth),
-      isCalm,
+      isCalm: this.#polling.isIdle,
       calmPollIntervalMs: () => (isCostly() ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual),
-      readFrom: async (head, logRange, { tipBlocks }) => {
-        const final = head - tipBlocks;
-        return Math.max(first(head), (await this.#maySkipBlocks(final, logRange)) ? final + 1 : 0);
-      },
+      resync: (gap) => resyncDomain(resyncPorts, gap),
     };
-  }
-
-  /**
-   * Whether view calls show that nothing up to a final block concerns this state, with fewer RPC calls than reading the
-   * logs. Anything quoted or published in the meantime can only land in a later block.
-   */
-  async #maySkipBlocks(block: number, logRange: number): Promise<boolean> {
-    const { config, identity, reader, logger } = this.#ports;
-    const cursor = this.#follower?.status().cursor?.number;
-    if (cursor === undefined || this.#awaitsEvents()) return false;
-    const tokens = [...new Set(config.offers.map(({ token }) => token))];
-    const current = this.datasets.map(({ id, dataset }) => ({
-      dataset,
-      root: this.#publications.current(id)?.root ?? 0n,
-    }));
-    const roots = this.datasets.flatMap(({ id, dataset }) =>
-      this.#publications.standing(id).map((root) => ({ dataset, ...root })),
-    );
-    if ((block - cursor) / logRange <= tokens.length + current.length + roots.length) return false;
-    try {
-      return await reader.confirms({ provider: identity.provider, tokens, current, roots }, block);
-    } catch (error) {
-      logger.debug("views_not_read", { error });
-      return false;
-    }
   }
 
   #hasWork(): boolean {

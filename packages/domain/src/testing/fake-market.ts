@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { queryMarketAbi } from "@quorate/abi";
 import type { Batch, FollowedBlock, RawLog } from "@quorate/chain";
-import { type Address, type Hex, type MarketDomain, type Quote, quoteDigest } from "@quorate/core";
+import { type Address, type Hex, type MarketDomain, QuestionStatus, type Quote, quoteDigest } from "@quorate/core";
 import { writeFileAtomicSync } from "@quorate/core/node";
 import { decodeState, encodeState, type Intent, type Outbox, type OutboxItem } from "@quorate/service";
 import { decodeFunctionData, encodeAbiParameters, encodeEventTopics, keccak256, toHex, zeroAddress } from "viem";
@@ -212,7 +212,14 @@ export class FakeMarket {
   reader(signers: ReadonlyMap<Address, (digest: Hex, signature: Hex) => Promise<boolean>>): ChainReader {
     return {
       dataset: async () => ({ provider: this.provider, graceS: this.graceS, publisher: zeroAddress }),
-      confirms: async () => false,
+      question: async (quote) => {
+        const asked = this.#state.questions.get(quote.query.toString());
+        if (asked === undefined) return { status: QuestionStatus.None, deadline: 0 };
+        if (asked.status === "pending") return { status: QuestionStatus.Pending, deadline: asked.deadline };
+        return { status: asked.status === "answered" ? QuestionStatus.Answered : QuestionStatus.Expired, deadline: 0 };
+      },
+      root: async () => ({ publishedAt: 0, supersededAt: 0, revoked: false }),
+      locked: async () => this.questions().reduce((sum, { status, quote }) => sum + (status === "pending" ? quote.bond : 0n), 0n),
       codeHash: async (verifier) => this.codeHash ?? keccak256(verifier),
       free: async () => this.free,
       reserve: async () => 0n,

@@ -141,6 +141,14 @@ export async function serveHealth(
           "This folder is an older copy, or another computer runs this provider. If so, stop one.";
         return foreignJobs === 0 ? { ok: true } : { ok: false, detail };
       },
+      history: () => {
+        const warnings = (agent.status().unknownJobs ?? []).map(
+          ({ jobId }) =>
+            `Job ${jobId} was opened while the agent was away, and its events are pruned. ` +
+            "It may lock a bond until its requester or another provider settles it.",
+        );
+        return warnings.length === 0 ? { ok: true } : { ok: true, warnings };
+      },
       gas: async () => {
         const [balance, price] = await withCause(Promise.all([reader.gasBalance(account), readFullGasPrice(reader)]));
         const needed = getRequiredGasBalance(policy, 1, 0, price);

@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
 import { type RawLog, readDataFeePerGas, revertData, withTimeout } from "@quorate/chain";
-import type { Address, Hex, MarketDomain } from "@quorate/core";
+import type { Address, Hex, MarketDomain, QuestionStatus, Quote } from "@quorate/core";
 import { recoverSigner } from "@quorate/core";
 import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/actions";
 import { encodeState } from "@quorate/service";
@@ -42,24 +42,21 @@ export type Authorization = {
  */
 export type NullifierState = "used" | "free" | "unsure";
 
-/** The chain state that an agent without open questions expects. */
-export type ExpectedState = {
-  readonly provider: Address;
-  /** Tokens in which the provider has no bond locked. */
-  readonly tokens: readonly Address[];
-  /** Each dataset's current root, or zero if it has none. */
-  readonly current: readonly { readonly dataset: Hex; readonly root: bigint }[];
-  /** Unrevoked roots, and when each was last published, in Unix seconds. */
-  readonly roots: readonly { readonly dataset: Hex; readonly root: bigint; readonly publishedAt: number }[];
-};
+/** A question's on-chain state. `deadline` is in Unix seconds, and zero unless it's pending. */
+export type QuestionState = { readonly status: QuestionStatus; readonly deadline: number };
+
+/** A root's on-chain state. Times are in Unix seconds, and zero if it hasn't happened. */
+export type RootState = { readonly publishedAt: number; readonly supersededAt: number; readonly revoked: boolean };
 
 /**
  * The chain state that the agent reads besides events. It queries every endpoint, so two honest ones outvote a liar.
  */
 export type ChainReader = {
   dataset(dataset: Hex): Promise<ChainDataset>;
-  /** Whether every responding endpoint confirms this state at a block. */
-  confirms(expectedState: ExpectedState, block: number): Promise<boolean>;
+  question(quote: Pick<Quote, "provider" | "query">, block: number): Promise<QuestionState>;
+  root(dataset: Hex, root: bigint, block: number): Promise<RootState>;
+  /** The provider's bonds that pending questions lock, in base units. */
+  locked(token: Address, owner: Address, block: number): Promise<bigint>;
   /** `EXTCODEHASH` of a verifier; undefined when there is no code. */
   codeHash(verifier: Address): Promise<Hex | undefined>;
   /** The provider's available balance in the market, in base units. */
@@ -91,6 +88,7 @@ const REQUEST_TIMEOUT_MS = 10_000;
  */
 export function createChainReader(clients: readonly PublicClient[], domain: MarketDomain): ChainReader {
   const market = { address: domain.market, abi: queryMarketAbi } as const;
+  const at = (block: number) => ({ ...market, blockNumber: BigInt(block) });
   const poll = createPoll(clients);
   /** The most common response. Ties go to the preferred endpoints. */
   const readMajority = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
@@ -114,30 +112,23 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       );
       return { provider, graceS, publisher };
     },
-    confirms: async ({ provider, tokens, current, roots }, block) => {
-      // Query by block number, so that a lagging endpoint fails instead of using its own head.
-      const at = { ...market, blockNumber: BigInt(block) };
-      const answers = await poll((client) =>
-        Promise.all([
-          ...tokens.map(async (token) => {
-            const [, locked] = await client.readContract({ ...at, functionName: "accountOf", args: [token, provider] });
-            return locked === 0n;
-          }),
-          ...current.map(async ({ dataset, root }) => {
-            const [, , , found] = await client.readContract({ ...at, functionName: "datasetOf", args: [dataset] });
-            return found === root;
-          }),
-          ...roots.map(async ({ dataset, root, publishedAt }) => {
-            const [since, , revoked] = await client.readContract({
-              ...at,
-              functionName: "rootOf",
-              args: [dataset, root],
-            });
-            return since === publishedAt && !revoked;
-          }),
-        ]),
+    question: async ({ provider, query }, block) => {
+      const [status, deadline] = await readMajority((client) =>
+        client.readContract({ ...at(block), functionName: "questionOf", args: [provider, query] }),
       );
-      return answers.flat().every((holds) => holds);
+      return { status: status as QuestionStatus, deadline };
+    },
+    root: async (dataset, root, block) => {
+      const [publishedAt, supersededAt, revoked] = await readMajority((client) =>
+        client.readContract({ ...at(block), functionName: "rootOf", args: [dataset, root] }),
+      );
+      return { publishedAt, supersededAt, revoked };
+    },
+    locked: async (token, owner, block) => {
+      const [, locked] = await readMajority((client) =>
+        client.readContract({ ...at(block), functionName: "accountOf", args: [token, owner] }),
+      );
+      return locked;
     },
     codeHash: async (verifier) => {
       const code = await readMajority((client) => client.getCode({ address: verifier }));

@@ -1,11 +1,22 @@
 import type { Batch } from "@quorate/chain";
-import { type Address, type Hex, type Logger, silentLogger } from "@quorate/core";
+import { inTransaction } from "@quorate/chain/sqlite";
+import { type Address, type Hex, type Logger, QuestionStatus, silentLogger } from "@quorate/core";
 import { decodeState, encodeState } from "@quorate/service";
 import type { Dataset } from "../context.ts";
 import type { Publications } from "../storage/publications.ts";
 import type { Questions } from "../storage/questions.ts";
 import type { State } from "../storage/state.ts";
-import { type DomainEvent, decodeDomainEvent } from "./chain-reader.ts";
+import { type DomainEvent, decodeDomainEvent, type QuestionState, type RootState } from "./chain-reader.ts";
+
+/** What contract state showed after a gap. */
+export type StateCheck = {
+  readonly name: "StateChecked";
+  readonly questions: readonly (QuestionState & { readonly id: Hex })[];
+  readonly roots: readonly (RootState & { readonly dataset: Hex; readonly root: bigint })[];
+};
+
+/** A check waits among the events, as the last one of its block. */
+const CHECK_INDEX = 2 ** 31;
 
 /**
  * The finalized chain state. Events wait in the database until their block is final, because an answer to a question
@@ -14,6 +25,8 @@ import { type DomainEvent, decodeDomainEvent } from "./chain-reader.ts";
 export type ChainState = {
   /** Applies a follower batch. Call it inside the follower's transaction. */
   take(batch: Batch): void;
+  /** Stores a check, in place of any that isn't final yet. It takes effect when its block is. */
+  addCheck(block: number, check: StateCheck): void;
   /** The newest final block's timestamp in Unix seconds, or 0 before the first. */
   finalTime(): number;
   /** The newest block's timestamp in Unix seconds, or 0 before the first. */
@@ -35,7 +48,10 @@ export function createChainState(ports: {
 }): ChainState {
   const { provider, datasets, publications, questions, logger = silentLogger } = ports;
   const { db } = ports.state;
-  const dropEvents = db.prepare("DELETE FROM chain_event WHERE block > ?");
+  // A check is stored before its block is read, and a rollback of earlier blocks doesn't concern it.
+  const dropEvents = db.prepare("DELETE FROM chain_event WHERE block > ? AND block <= (SELECT max(number) FROM chain_block)");
+  const dropChecks = db.prepare(`DELETE FROM chain_event WHERE log_index = ${CHECK_INDEX}`);
+  const waitingCheck = db.prepare(`SELECT 1 FROM chain_event WHERE log_index = ${CHECK_INDEX} AND block > ?`);
   const dropBlocks = db.prepare("DELETE FROM chain_block WHERE number > ?");
   const addEvent = db.prepare("INSERT OR REPLACE INTO chain_event VALUES (?, ?, ?)");
   const addBlock = db.prepare("INSERT OR REPLACE INTO chain_block VALUES (?, ?)");
@@ -53,6 +69,21 @@ export function createChainState(ports: {
   let finalBlock = -1;
 
   const idOf = (dataset: Hex): number | undefined => datasets.find((candidate) => candidate.dataset === dataset)?.id;
+
+  const applyCheck = (check: StateCheck, now: number): void => {
+    for (const { dataset, root, ...state } of check.roots) {
+      const datasetId = idOf(dataset);
+      if (datasetId !== undefined) publications.checked(datasetId, root, state);
+    }
+
+    for (const { id, status, deadline } of check.questions) {
+      const question = questions.byQuoteId(id);
+      if (status === QuestionStatus.Answered) apply({ name: "QuestionAnswered", id }, now);
+      else if (status === QuestionStatus.Expired) apply({ name: "QuestionExpired", id }, now);
+      else if (status === QuestionStatus.Pending && question?.phase === "quoted")
+        questions.asked(question, deadline, deadline - question.quote.window);
+    }
+  };
 
   const apply = (event: DomainEvent, at: number): void => {
     switch (event.name) {
@@ -105,20 +136,28 @@ export function createChainState(ports: {
       finalBlock = finalTo;
 
       for (const row of finalEvents.all(finalTo)) {
-        const { event, at } = decodeState(row.body as string) as { event: DomainEvent; at: number };
-        apply(event, at);
+        const { event, at } = decodeState(row.body as string) as { event: DomainEvent | StateCheck; at: number };
+        if (event.name === "StateChecked") applyCheck(event, headTime);
+        else apply(event, at);
       }
 
       const newest = newestFinal.get(finalTo)?.timestamp as number | undefined;
       if (newest !== undefined && newest > finalTime) {
         finalTime = newest;
         setTime.run(Buffer.from(String(newest)));
-        // A timely `ask` would be in a final block by now.
-        for (const question of questions.quotedBefore(newest)) questions.end(question, "lapsed", newest, true);
+        // A timely `ask` would be in a final block by now, unless it was in a gap.
+        const lapsed = waitingCheck.get(finalTo) === undefined ? questions.quotedBefore(newest) : [];
+        for (const question of lapsed) questions.end(question, "lapsed", newest, true);
       }
 
       forgetEvents.run(finalTo);
       forgetBlocks.run(finalTo);
+    },
+    addCheck(block, check) {
+      inTransaction(db, () => {
+        dropChecks.run();
+        addEvent.run(block, CHECK_INDEX, encodeState({ event: check, at: 0 }));
+      });
     },
     finalTime: () => finalTime,
     headTime: () => headTime,

@@ -6,13 +6,6 @@ import { createPollingPolicy } from "./polling-policy.ts";
 const base = chainOf("base") as ChainProfile;
 const wait = { blocks: 3, seconds: 6 };
 
-test("starts a new data provider before its first root, and then skips nothing", () => {
-  const readFrom = createPollingPolicy(base, { now: () => 4_000_000 }, () => true).getStartBlock(400_000);
-  // An hour has 18,000 blocks.
-  assert.equal(readFrom(15_000_000), 15_000_000 - 2 * (18_000 + base.depth));
-  assert.equal(readFrom(16_000_000), readFrom(15_000_000));
-});
-
 test("wakes an idle follower once for a quote, without mistaking old blocks for slow finality", () => {
   const world = { now: 0, hasWork: false };
   const polling = createPollingPolicy(base, { now: () => world.now }, () => world.hasWork);

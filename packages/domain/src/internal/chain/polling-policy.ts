@@ -1,7 +1,7 @@
 import type { ChainProfile, Wait } from "@quorate/chain";
 import type { Clock } from "@quorate/core";
 
-/** Decides how much of a public chain a data provider reads: nothing from before it joined, and little while idle. */
+/** Decides how much of a public chain a data provider reads: only final blocks while idle. */
 export type PollingPolicy = {
   /** Whether final blocks and infrequent polls are enough for now. */
   isIdle(): boolean;
@@ -13,18 +13,10 @@ export type PollingPolicy = {
    * @param currentMs The block time, if it's been measured since startup.
    */
   finalityS(wait: Wait, currentMs?: number): number | undefined;
-  /**
-   * The first block for an empty state, computed from the first head seen. Later heads don't change it.
-   *
-   * @param sinceMs The earliest local time of a relevant event, in milliseconds since the epoch.
-   */
-  getStartBlock(sinceMs: number): (head: number) => number;
 };
 
 /** How long a woken follower gets to reach the head. */
 const CATCH_UP_MS = 30_000;
-/** The chain may have produced this many times more blocks than its profile says. */
-const BLOCK_RATE_MARGIN = 2;
 
 /**
  * Creates a {@link PollingPolicy}.
@@ -32,7 +24,7 @@ const BLOCK_RATE_MARGIN = 2;
  * @param hasWork Whether a late event could cost money.
  */
 export function createPollingPolicy(
-  { blockMs, depth }: ChainProfile,
+  { blockMs }: ChainProfile,
   clock: Clock,
   hasWork: () => boolean,
 ): PollingPolicy {
@@ -54,12 +46,5 @@ export function createPollingPolicy(
       wasCalm || Math.abs(clock.now() - wokenAt) < CATCH_UP_MS
         ? Math.max(seconds, Math.ceil((blocks * currentMs) / 1_000))
         : undefined,
-    getStartBlock(sinceMs) {
-      let first: number | undefined;
-      return (head) => {
-        first ??= head - BLOCK_RATE_MARGIN * (depth + Math.ceil(Math.abs(clock.now() - sinceMs) / blockMs));
-        return first;
-      };
-    },
   };
 }

@@ -1,6 +1,7 @@
 import { inTransaction, onRollback } from "@quorate/chain/sqlite";
 import { FatalError, type Logger } from "@quorate/core";
 import { createTree, type RecordTree } from "@quorate/proofs";
+import type { RootState } from "../chain/chain-reader.ts";
 import type { Dataset } from "../context.ts";
 import type { Records } from "./records.ts";
 import type { State } from "./state.ts";
@@ -41,8 +42,8 @@ export type Publications = {
   last(datasetId: number): Publication | undefined;
   /** The current one on the finalized chain. */
   current(datasetId: number): Publication | undefined;
-  /** Finalized, unrevoked roots whose trees are still kept. */
-  standing(datasetId: number): readonly { readonly root: bigint; readonly publishedAt: number }[];
+  /** The roots whose trees are still kept. */
+  listRoots(datasetId: number): readonly bigint[];
   /** A root's tree, if it can be queried at this time: it's current or in its grace period, and not revoked. */
   findQueryable(datasetId: number, root: bigint, now: number, graceS: number): QueryableTree | undefined;
   /**
@@ -57,6 +58,8 @@ export type Publications = {
   published(datasetId: number, root: bigint, at: number): void;
   /** Records that a root was revoked on the finalized chain. */
   revoked(datasetId: number, root: bigint): void;
+  /** Records a root's state on the finalized chain, in place of events that weren't read. */
+  checked(datasetId: number, root: bigint, state: RootState): void;
   /** Drops trees that can no longer be queried. */
   prune(datasetId: number, now: number, graceS: number): void;
 };
@@ -103,6 +106,11 @@ export function createPublications(
     "UPDATE publication SET superseded_at = ? WHERE dataset_id = ? AND published_at IS NOT NULL AND " +
       "superseded_at IS NULL",
   );
+  const supersedeRoot = db.prepare(
+    `UPDATE publication SET superseded_at = ? WHERE dataset_id = ? AND root = ? AND published_at IS NOT NULL
+     AND superseded_at IS NULL`,
+  );
+  const selectPublishedAt = db.prepare("SELECT max(published_at) AS at FROM publication WHERE dataset_id = ? AND root = ?");
   const setPublished = db.prepare("UPDATE publication SET published_at = ?, superseded_at = NULL WHERE id = ?");
   const setRevoked = db.prepare("UPDATE publication SET revoked = 1 WHERE dataset_id = ? AND root = ?");
   const dropChanges = db.prepare(
@@ -156,11 +164,7 @@ export function createPublications(
   return {
     last,
     current: (datasetId) => read(selectCurrent.get(datasetId)),
-    standing: (datasetId) =>
-      [...treesOf(datasetId).byRoot.keys()].flatMap((root) => {
-        const { publishedAt, revoked } = read(selectByRoot.get(datasetId, root.toString())) ?? {};
-        return publishedAt === undefined || revoked === true ? [] : [{ root, publishedAt }];
-      }),
+    listRoots: (datasetId) => [...treesOf(datasetId).byRoot.keys()],
     findQueryable(datasetId, root, now, graceS) {
       const publication = read(selectByRoot.get(datasetId, root.toString()));
       const tree = treesOf(datasetId).byRoot.get(root);
@@ -223,6 +227,19 @@ export function createPublications(
       else setPublished.run(at, publication.id);
     },
     revoked: (datasetId, root) => void setRevoked.run(datasetId, root.toString()),
+    checked(datasetId, root, { publishedAt, supersededAt, revoked }) {
+      const key = [datasetId, root.toString()] as const;
+      const latest = read(selectByRoot.get(...key));
+      if (latest === undefined || publishedAt === 0) return;
+
+      // The same root can be made twice, and the chain may still show its first publication.
+      if (publishedAt !== selectPublishedAt.get(...key)?.at) {
+        supersedeRoot.run(publishedAt, ...key);
+        setPublished.run(publishedAt, latest.id);
+      }
+      if (supersededAt !== 0) supersedeRoot.run(supersededAt, ...key);
+      if (revoked) setRevoked.run(...key);
+    },
     prune(datasetId, now, graceS) {
       const { byRoot } = treesOf(datasetId);
       const all = selectAll.all(datasetId).map((row) => read(row) as Publication);
