@@ -18,7 +18,7 @@ export { replaceServers } from "./directory/urls.ts";
 export { PLACEHOLDERS } from "./draws/seed-placeholders.ts";
 export { mayBeBrowserFault } from "./internal/browser-fault.ts";
 export { limitSignal } from "./internal/limit-signal.ts";
-export { findLogs } from "./internal/reading/find-log.ts";
+export { findLogs, isRangeKept } from "./internal/reading/find-log.ts";
 export { MAX_LABEL } from "./internal/schemas.ts";
 export { awaitVisible } from "./internal/sending/await-visible.ts";
 export { findMinedByNonce } from "./internal/sending/is-replaced.ts";

@@ -12,7 +12,7 @@ import {
 } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { awaitEvent } from "../internal/reading/await-event.ts";
-import { type FoundLog, findLog, findLogs } from "../internal/reading/find-log.ts";
+import { type FoundLog, findLog, findLogs, isRangeKept } from "../internal/reading/find-log.ts";
 import { getBlockHead } from "../internal/reading/head.ts";
 import { getJob } from "./get-job.ts";
 
@@ -40,8 +40,18 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
   name: Name,
   fromBlock: number,
 ): Promise<JobLog<Name> | undefined> {
-  const log = await findLog(context.client, [getSelector(name), jobId], fromBlock, { isOldestFirst: true });
-  return log === undefined ? undefined : decodeJobLog(context.client, log, name);
+  const { client } = context;
+  const topics = [getSelector(name), jobId];
+  const quick = findLog(client, topics, fromBlock, { isOldestFirst: true, maxRequests: QUICK_SEARCH_REQUESTS });
+
+  // A job's events come soon after its request. If they're pruned, a longer search would only cost more with age.
+  const log = await quick.catch(async (error: unknown) => {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    const { number: head } = await getBlockHead(client);
+    if (!(await isRangeKept(client, { from: fromBlock, to: head }, head))) throw error;
+    return await findLog(client, topics, fromBlock, { isOldestFirst: true });
+  });
+  return log === undefined ? undefined : decodeJobLog(client, log, name);
 }
 
 /**

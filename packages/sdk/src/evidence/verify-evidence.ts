@@ -15,9 +15,9 @@ type ProvenLog<Name extends "JobOpened" | "JobSettled"> = JobLog<Name> & { reado
 /** What evidence claims. */
 export type ProvenEvents = { readonly opened: ProvenLog<"JobOpened">; readonly settled: ProvenLog<"JobSettled"> };
 
-/** How evidence compares with the chain. `settledAt` is in Unix seconds. */
+/** How evidence compares with the chain. The times are in Unix seconds. */
 export type HeaderComparison =
-  | { readonly state: "confirmed"; readonly settledAt: number }
+  | { readonly state: "confirmed"; readonly openedAt: number; readonly settledAt: number }
   | { readonly state: "contradicted" | "pruned" };
 
 type Header = { readonly receiptsRoot?: Hex; readonly timestamp: Hex };
@@ -67,7 +67,8 @@ export async function compareWithHeaders(
   const differs = (header: Header | undefined, root: Hex): boolean =>
     header !== undefined && header.receiptsRoot?.toLowerCase() !== root;
   if (differs(first, opened.root) || differs(last, settled.root)) return { state: "contradicted" };
-  if (first !== undefined && last !== undefined) return { state: "confirmed", settledAt: Number(last.timestamp) };
+  if (first !== undefined && last !== undefined)
+    return { state: "confirmed", openedAt: Number(first.timestamp), settledAt: Number(last.timestamp) };
 
   const { number: head } = await getBlockHead({ public: client });
   return { state: Math.max(opened.blockNumber, settled.blockNumber) > head ? "contradicted" : "pruned" };

@@ -23,7 +23,7 @@ import { getRequesterContext, type JobClient } from "./client.ts";
 import { fetchWholePackage } from "./local-run.ts";
 import { findRun } from "./storage/run-record.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
-import { type LocalState, verifyJob } from "./verify-job.ts";
+import { getAcceptedVote, type LocalState, verifyJob } from "./verify-job.ts";
 
 /** Options of {@link getJobResult}. */
 export type GetJobResultOptions = Pick<
@@ -80,14 +80,15 @@ export async function getJobResult(
     // The record has the local vote now, so this throws RESULT_WRONG.
     if (outcome === "wrong") await requester.fetchResult(jobId, { ...call, timeoutMs: 0, redelivery: false });
 
-    const resultHash = view.tally[0]?.resultHash;
-    if (outcome !== "result" || local.result?.kind !== "ok" || resultHash === undefined) throw error;
+    if (outcome !== "result" || local.result?.kind !== "ok") throw error;
 
     // A local run that wasn't counted against the providers can differ from their result.
     const { localVote } = await requireRecord(getRequesterContext(client), jobId);
-    if (localVote?.resultHash !== resultHash) throw error;
+    const accepted = getAcceptedVote(view);
+    if (accepted === undefined || !localVote?.resultHash.startsWith(accepted.hashPrefix)) throw error;
 
     const bytes = local.result.output;
+    const { resultHash } = localVote;
     await deliverToSelf(client, record, bytes, signal);
     const from = record.request.requester;
     return { outcome: "ok", bytes, resultHash, from, confirmed: true, verified: true, recomputed: true };
@@ -153,7 +154,7 @@ export async function waitForSettlement(
     last = view;
   }
   signal?.throwIfAborted();
-  if (last?.money.refunded !== undefined) return last;
+  if (last?.money.refunded !== undefined || last?.pruned !== undefined) return last;
   throw new RetryableError(
     "JOB_NOT_SETTLED",
     `Job ${jobId} isn't settled yet. It goes on without you. Come back to it.`,

@@ -86,7 +86,7 @@ export function requireSuccess(result: RunResult): void {
 /**
  * Saves the vote that an honest provider would cast, given a local run. A report is inconclusive, so it isn't saved.
  *
- * @param settledHash What may be a browser's own failure is saved only if it has this hash.
+ * @param settledHash What may be a browser's own failure is saved only if its hash is this one, or starts with it.
  * @returns `record` itself if nothing was saved.
  */
 export async function saveLocalVote(
@@ -101,7 +101,8 @@ export async function saveLocalVote(
     result.kind === "ok"
       ? { outcome: Outcome.Ok, resultHash: hashLocalResult(resultKey, result.output) }
       : { outcome: Outcome.Failed, resultHash: resultHashOf(resultKey, encodeFailure(result)) };
-  if (localVote.resultHash !== settledHash && mayBeBrowserFault(result)) return record;
+  const isSettled = settledHash !== undefined && localVote.resultHash.startsWith(settledHash);
+  if (!isSettled && mayBeBrowserFault(result)) return record;
 
   return updateRecord(getRequesterContext(client), record.jobId, (current) => ({ ...current, localVote }));
 }

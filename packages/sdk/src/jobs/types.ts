@@ -86,6 +86,8 @@ export type RunAttempt = {
         readonly unable: readonly Address[];
         /** Set if the providers' engine couldn't run here, so `dishonest` rests on another engine's result. */
         readonly unconfirmed?: true | undefined;
+        /** Set if the job's events were pruned. `cost` is then the most it can have cost, and nobody's vote is known. */
+        readonly pruned?: true | undefined;
       }
     | undefined;
 };

@@ -1,4 +1,4 @@
-import { Outcome, type Package } from "@quorate/core";
+import { escrowOf, Outcome, type Package, termsOf } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Hex } from "viem";
 import { explain } from "../requester/context.ts";
@@ -7,7 +7,8 @@ import type { JobView } from "../requester/tracking/job-view.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
-import { needsSecondPanel } from "./second-panel.ts";
+import { getMaxJobCost } from "./pricing/budget.ts";
+import { getRequestOptions, needsSecondPanel } from "./second-panel.ts";
 import type { AttemptOutcome, RunAttempt, RunOptions } from "./types.ts";
 
 /**
@@ -33,7 +34,7 @@ export async function verifyJob(
   { local = {}, run = false, signal, onEvent }: VerifyJobOptions = {},
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
-  const settledHash = view.tally[0]?.resultHash;
+  const settledHash = getAcceptedVote(view)?.hashPrefix ?? view.tally[0]?.resultHash;
   let record = await requireRecord(getRequesterContext(client), jobId);
 
   const compute = async (runner: JobClient["run"]): Promise<boolean> => {
@@ -53,12 +54,32 @@ export async function verifyJob(
 
   const { outcome, dishonest } = judgeJob(view, record.localVote);
   // A quorum that agrees with the local run has confirmed it already.
-  if (dishonest.length > 0 && needsSecondPanel(outcome)) {
+  if ((dishonest.length > 0 || outcome === "wrong") && needsSecondPanel(outcome)) {
     onEvent?.({ type: "localRun", purpose: "verify" });
     const hasRun = await compute(client.referenceRun ?? client.run);
-    if (!hasRun) return { ...judgeJob(view, record.localVote), unconfirmed: true };
+    if (!hasRun) return { ...judgeRecord(view, record), unconfirmed: true };
   }
-  return judgeJob(view, record.localVote);
+  return judgeRecord(view, record);
+}
+
+/** Without a job's events, its saved panel stands in, and its whole escrow counts as spent. */
+function judgeRecord(view: JobView, { localVote, request, selection }: JobRecord): NonNullable<RunAttempt["end"]> {
+  const end = judgeJob(view, localVote);
+  if (view.pruned === undefined) return end;
+
+  const { spares = request.spares, offers = [] } = selection ?? {};
+  const cost =
+    selection === undefined ? getMaxJobCost(getRequestOptions(request)) : escrowOf(termsOf(request, spares, offers));
+  return { ...end, cost, panel: offers.slice(0, request.seats).map(({ provider }) => provider), pruned: true };
+}
+
+type AcceptedVote = { readonly outcome: number; readonly hashPrefix: Hex };
+
+/** A job's accepted vote. Its hash is whole, unless the job's events are pruned. */
+export function getAcceptedVote({ statusName, pruned, tally: [first] }: JobView): AcceptedVote | undefined {
+  if (statusName !== "accepted") return undefined;
+  if (pruned !== undefined) return { outcome: pruned.outcome, hashPrefix: pruned.resultHashPrefix };
+  return first && { outcome: first.outcome, hashPrefix: first.resultHash };
 }
 
 /** Undefined if this machine can't tell, for example because the package is gone or memory is short. */
@@ -89,10 +110,12 @@ export function judgeJob(view: JobView, localVote: JobRecord["localVote"]): NonN
     !(vote.outcome === localVote.outcome && vote.resultHash === localVote.resultHash);
 
   const getOutcome = (): AttemptOutcome => {
-    const [accepted] = view.tally;
-    if (view.statusName !== "accepted" || accepted === undefined) return "inconclusive";
+    const accepted = getAcceptedVote(view);
+    if (accepted === undefined) return "inconclusive";
     if (accepted.outcome === Outcome.Report) return "reported";
-    if (isWrong(accepted)) return "wrong";
+
+    const isLocalVote = accepted.outcome === localVote?.outcome && localVote.resultHash.startsWith(accepted.hashPrefix);
+    if (localVote !== undefined && !isLocalVote) return "wrong";
     return accepted.outcome === Outcome.Ok ? "result" : "failed";
   };
 

@@ -125,13 +125,13 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
   const { output, signal } = context;
   const requester = await getRequester(context, { signs: false, watches: jobId });
   const view = await readCurrentView(requester, jobId, signal);
-  if (view?.terms === undefined) throw unknownJob(jobId);
-
-  const { terms, statusName } = view;
-  if (statusName === "accepted" || statusName === "inconclusive") {
-    output.result({ jobId, status: statusName }, [`Settled already: ${describeStatus(view)}.`]);
+  if (view?.statusName === "accepted" || view?.statusName === "inconclusive") {
+    output.result({ jobId, status: view.statusName }, [`Settled already: ${describeStatus(view)}.`]);
     return;
   }
+
+  if (view?.terms === undefined) throw unknownJob(jobId);
+  const { terms, statusName } = view;
 
   if (statusName === "settleable") {
     const client = await context.signer();

@@ -64,7 +64,8 @@ export async function listJobs(context: Context): Promise<void> {
       source: sdkFolder && "sdk",
       stage: getSavedStage(job),
       ...stages?.get(jobId),
-      ...(end && { stage: "settled", hasResult: end.outcome === "result", outcome: end.outcome, cost: end.cost }),
+      ...(end && { stage: "settled", hasResult: end.outcome === "result", outcome: end.outcome }),
+      ...(end && !end.pruned && { cost: end.cost }),
       secondPanelOf: first,
       ...(replaced.has(jobId) && { replaced: true }),
     };

@@ -203,7 +203,7 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
       states.set(seat.place, seat.state);
     }
 
-    if (view.money.refunded !== undefined) showSettlement(view);
+    if (view.money.refunded !== undefined || view.pruned !== undefined) showSettlement(view);
     else if (isQuiet(context)) showWait(view);
     else output.progress(`${describeStatus(view)}${describeTimeLeft(view)}`);
   };
@@ -242,8 +242,13 @@ function describeWait(context: Context, { statusName, panel, messages }: JobView
  * Describes a job's status. The contract also accepts a failure that providers agree on, which must not read like a
  * result.
  */
-export function describeStatus({ statusName, tally }: Pick<JobView, "statusName" | "tally">): string {
-  const outcome = statusName === "accepted" && tally[0] ? getJobOutcome(tally[0]) : undefined;
+export function describeStatus({
+  statusName,
+  tally,
+  pruned,
+}: Pick<JobView, "statusName" | "tally" | "pruned">): string {
+  const accepted = pruned ?? tally[0];
+  const outcome = statusName === "accepted" && accepted ? getJobOutcome(accepted) : undefined;
   if (outcome === "failed") return "the program failed";
   return outcome === "reported" ? "the providers couldn't run the program" : statusName;
 }
@@ -262,7 +267,14 @@ function describeTimeLeft({ statusName, head, panel, revealAt, revealDeadline }:
 }
 
 /** Where the money of a settled job went. */
-export function describeMoney({ money }: JobView, token: Token): string {
+export function describeMoney({ money, pruned }: JobView, token: Token): string {
+  if (pruned !== undefined) {
+    return (
+      "Your RPC endpoints have pruned this job's events, so its providers and cost are unknown. " +
+      "Any refund is in your balance. An endpoint that keeps all events would tell more."
+    );
+  }
+
   const { paid = 0n, refunded = 0n } = money;
   const cost = getJobCost({ money });
   return (

@@ -28,6 +28,7 @@ const attemptSchema = z.strictObject({
       dishonest: addresses,
       unable: addresses,
       unconfirmed: z.literal(true).optional(),
+      pruned: z.literal(true).optional(),
     })
     .optional(),
   agreed: addresses.optional(),

@@ -1,4 +1,4 @@
-import { isQuorateError, Outcome } from "@quorate/core";
+import { isQuorateError, Outcome, Verdict } from "@quorate/core";
 import type { Address } from "viem";
 import { isPaymentLost } from "../../requester/payment/lost-payment.ts";
 import type { JobView } from "../../requester/tracking/job-view.ts";
@@ -145,7 +145,11 @@ function getAgreed({ statusName, tally: [accepted], panel }: JobView): Address[]
 }
 
 /** Someone lied if two results differ. And a claimed failure needs no delivery, so it's the cheapest lie. */
-function isDoubtful({ panel }: JobView): boolean {
+function isDoubtful({ panel, pruned }: JobView): boolean {
+  // Without the votes, a dissent can't be ruled out.
+  if (pruned !== undefined) return pruned.outcome === Outcome.Ok || pruned.outcome === Outcome.Failed;
+
   const results = panel.filter(({ outcome }) => outcome === Outcome.Ok).map(({ resultHash }) => resultHash);
-  return new Set(results).size > 1 || panel.some(({ outcome }) => outcome === Outcome.Failed);
+  const hasDissent = panel.some(({ verdict }) => verdict === Verdict.Dissent || verdict === Verdict.Fault);
+  return new Set(results).size > 1 || hasDissent || panel.some(({ outcome }) => outcome === Outcome.Failed);
 }

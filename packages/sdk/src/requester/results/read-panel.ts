@@ -16,7 +16,7 @@ export async function readPanel(
   hashPrefix: Hex,
 ): Promise<Panel | undefined> {
   const seen = takeWatchedPanel(context, jobId);
-  if (seen?.resultHash.startsWith(hashPrefix)) return seen;
+  if (seen !== "pruned" && seen?.resultHash.startsWith(hashPrefix)) return seen;
 
   try {
     const saved = await readSavedEvidence(context, jobId);
@@ -24,6 +24,8 @@ export async function readPanel(
       const { opened, settled } = saved.events;
       return { ...buildPanel(opened.args.places, settled.args, settled.blockNumber), isSaved: true };
     }
+
+    if (seen === "pruned") return undefined;
 
     const [opened, settled] = await Promise.all([
       findJobLog(context, jobId, "JobOpened", createdAtBlock),

@@ -38,11 +38,17 @@ export function parseSavedEvidence(text: string): JobEvidence | undefined {
   }
 }
 
+/** `times` are in Unix seconds, and absent if the RPC endpoint has dropped the blocks. */
+type SavedEvidence = JobEvidence & {
+  readonly events: ProvenEvents;
+  readonly times: { readonly openedAt: number; readonly settledAt: number } | undefined;
+};
+
 /** Undefined unless evidence is saved, and no reorg has replaced its blocks as far as the RPC endpoint can tell. */
 export async function readSavedEvidence(
   { runStore, client }: RequesterContext,
   jobId: Hex,
-): Promise<(JobEvidence & { readonly events: ProvenEvents }) | undefined> {
+): Promise<SavedEvidence | undefined> {
   const saved = parseSavedEvidence((await runStore?.get(getEvidenceKey(jobId))) ?? "");
   if (saved === undefined) return undefined;
 
@@ -50,8 +56,9 @@ export async function readSavedEvidence(
   const events = openEvidence(saved, { market: client.market, jobId });
   if (events === undefined) return undefined;
 
-  const { state } = await compareWithHeaders(client.public, events);
-  return state === "contradicted" ? undefined : { ...saved, events };
+  const headers = await compareWithHeaders(client.public, events);
+  if (headers.state === "contradicted") return undefined;
+  return { ...saved, events, times: headers.state === "confirmed" ? headers : undefined };
 }
 
 /**

@@ -16,20 +16,23 @@ export type Panel = SettledPanel & {
 
 const MAX_REMEMBERED = 1_024;
 
-const watched = new WeakMap<RequesterContext, Map<Hex, Panel>>();
+const watched = new WeakMap<RequesterContext, Map<Hex, Panel | "pruned">>();
 
 /** Keeps what a watch saw of a settlement, which saves the next `readPanel` its search. */
-export function rememberPanel(context: RequesterContext, { facts, settledIn }: JobUpdate): void {
-  if (facts?.settled === undefined || settledIn === undefined) return;
-  const panels = watched.get(context) ?? new Map<Hex, Panel>();
+export function rememberPanel(context: RequesterContext, jobId: Hex, { facts, settledIn }: JobUpdate): void {
+  const panels = watched.get(context) ?? new Map<Hex, Panel | "pruned">();
   watched.set(context, panels);
 
   if (panels.size >= MAX_REMEMBERED) panels.clear();
-  panels.set(facts.jobId, buildPanel(facts.terms.places, facts.settled, settledIn));
+  const isPruned = facts?.settled === undefined || settledIn === undefined;
+  panels.set(
+    jobId.toLowerCase() as Hex,
+    isPruned ? "pruned" : buildPanel(facts.terms.places, facts.settled, settledIn),
+  );
 }
 
 /** Returns what a watch saw of a settlement, once. */
-export function takeWatchedPanel(context: RequesterContext, jobId: Hex): Panel | undefined {
+export function takeWatchedPanel(context: RequesterContext, jobId: Hex): Panel | "pruned" | undefined {
   const seen = watched.get(context)?.get(jobId);
   watched.get(context)?.delete(jobId);
   return seen;

@@ -46,7 +46,7 @@ export async function* followJob(
 function getSharedFeed(context: RequesterContext, watchers: Watchers, fromBlock: number): JobFeed {
   const { feed } = watchers;
   const lead = fromBlock - (feed?.fromBlock ?? 0);
-  if (feed?.isRunning() && lead >= 0 && lead <= MAX_SHARED_AGE_BLOCKS) return feed;
+  if (feed?.isComplete() && lead >= 0 && lead <= MAX_SHARED_AGE_BLOCKS) return feed;
 
   watchers.feed = new JobFeed(context, Math.max(0, fromBlock - MARGIN_BLOCKS));
   return watchers.feed;

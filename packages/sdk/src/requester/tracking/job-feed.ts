@@ -1,14 +1,28 @@
-import { type Batch, createFollower, type FollowedBlock, jobEventOf, marketEvents, memoryStore } from "@quorate/chain";
-import { foldJobEvent, type JobEvent, type JobFacts, Pulse, pauseUnlessAborted } from "@quorate/core";
+import {
+  type Batch,
+  type CheckedJob,
+  createFollower,
+  type FollowedBlock,
+  type Gap,
+  type GapPlan,
+  jobEventOf,
+  marketEvents,
+  memoryStore,
+} from "@quorate/chain";
+import { type JobFacts, Pulse, pauseUnlessAborted } from "@quorate/core";
 import type { Hex } from "viem";
 import type { BlockHead } from "../../internal/reading/head.ts";
 import type { RequesterContext } from "../context.ts";
 import { BlockPace } from "./block-pace.ts";
+import { foldEvents, type PlacedEvent } from "./fold-events.ts";
+import type { ResyncedJob } from "./resync-job.ts";
 
 /** A job's state at one block of the canonical chain. */
 export type JobUpdate = {
   /** Absent before the job is opened, and after a reorg has undone that. */
   readonly facts: JobFacts | undefined;
+  /** Set in place of `facts` if the job is settled, and its events are pruned. */
+  readonly settledState?: CheckedJob | undefined;
   readonly head: BlockHead;
   /** The block of the settlement. */
   readonly settledIn: number | undefined;
@@ -16,7 +30,8 @@ export type JobUpdate = {
   readonly settlementIsFinal: boolean;
 };
 
-type PlacedEvent = { readonly block: number; readonly event: JobEvent };
+/** A shared feed takes jobs that start up to about this many blocks back, so it doesn't skip them. */
+const SHARED_LOOKBACK_BLOCKS = 4_096;
 
 /** One chain follower, for any number of watchers. It stops for good when the last one leaves. */
 export class JobFeed {
@@ -24,7 +39,9 @@ export class JobFeed {
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   readonly #pace = new BlockPace();
-  readonly #watchers = new Set<Pulse>();
+  readonly #watchers = new Map<Pulse, Hex>();
+  readonly #resynced = new Map<string, ResyncedJob>();
+  #hasSkipped = false;
   readonly #events = new Map<string, readonly PlacedEvent[]>();
   /** Undefined while the follower catches up, when its state would be mistaken for the current one. */
   #head: BlockHead | undefined;
@@ -43,6 +60,7 @@ export class JobFeed {
       // A transaction's own block is its first confirmation, but the follower only counts later blocks.
       confirmations: Math.max(0, context.confirmations - 1),
       sparse: true,
+      resync: (gap) => this.#resync(context, gap, jobId === undefined ? SHARED_LOOKBACK_BLOCKS : 0),
       pollIntervalMs: context.pollIntervalMs,
       sleep: (ms, signal) => pauseUnlessAborted(Math.max(ms, this.#pace.getMinIntervalMs()), signal),
       clock: context.clock,
@@ -56,8 +74,9 @@ export class JobFeed {
     });
   }
 
-  isRunning(): boolean {
-    return !this.#stop.signal.aborted && this.#failure === undefined;
+  /** Whether it has, and will get, every event of a job that starts after its first block. */
+  isComplete(): boolean {
+    return !this.#stop.signal.aborted && this.#failure === undefined && !this.#hasSkipped;
   }
 
   /**
@@ -67,7 +86,7 @@ export class JobFeed {
    */
   async *watch(jobId: Hex, signal: AbortSignal, latest = 0): AsyncGenerator<JobUpdate, void, undefined> {
     const changed = new Pulse();
-    this.#watchers.add(changed);
+    this.#watchers.set(changed, jobId);
     if (this.#head !== undefined && this.#head.number >= latest) changed.fire();
 
     try {
@@ -85,18 +104,47 @@ export class JobFeed {
   }
 
   #getUpdate(jobId: Hex, head: BlockHead): JobUpdate {
-    const events = this.#events.get(jobId.toLowerCase()) ?? [];
-    const facts = events.reduce<JobFacts | undefined>((before, { event }) => foldJobEvent(before, event), undefined);
+    const events = this.#getEvents(jobId);
+    const resynced = this.#resynced.get(jobId.toLowerCase());
+    const facts = resynced === undefined ? foldEvents(events) : resynced.fold(events);
+
+    const checked = resynced?.checked;
+    const settledState = checked?.phase === "accepted" || checked?.phase === "inconclusive" ? checked : undefined;
     const settledIn = events.find(({ event }) => event.eventName === "JobSettled")?.block;
-    return { facts, head, settledIn, settlementIsFinal: settledIn !== undefined && settledIn <= this.#finalTo };
+    const settlementIsFinal = (settledIn ?? settledState?.block ?? Number.POSITIVE_INFINITY) <= this.#finalTo;
+    return { facts, head, settledIn, settlementIsFinal, ...(facts === undefined && { settledState }) };
   }
 
-  #apply({ rollback, blocks, head, finalTo, caughtUp }: Batch): void {
+  #getEvents(jobId: string): readonly PlacedEvent[] {
+    return this.#events.get(jobId.toLowerCase()) ?? [];
+  }
+
+  async #resync(context: RequesterContext, { block }: Gap, lookbackBlocks: number): Promise<GapPlan> {
+    // Loaded on demand, because most jobs are watched from their start.
+    const { resyncJob } = await import("./resync-job.ts");
+
+    // A watcher may join while the others' jobs are checked.
+    const checked = new Set<Hex>();
+    for (const jobId of this.#watchers.values()) {
+      if (checked.has(jobId)) continue;
+      checked.add(jobId);
+      this.#resynced.set(jobId.toLowerCase(), await resyncJob(context, jobId, this.#getEvents(jobId), block));
+    }
+
+    const needsEvents: GapPlan["needsEvents"] = (cursor) =>
+      [...this.#resynced].some(([jobId, job]) => job.lacksEvents(this.#getEvents(jobId), cursor));
+    return { lookbackBlocks, needsEvents };
+  }
+
+  #apply({ rollback, skipped, blocks, head, finalTo, caughtUp }: Batch): void {
+    this.#hasSkipped ||= skipped !== undefined;
     if (rollback !== undefined) {
       for (const [jobId, events] of this.#events) {
         const canonical = events.filter(({ block }) => block <= rollback.toBlock);
         this.#events.set(jobId, canonical);
       }
+      for (const [jobId, { checked }] of this.#resynced)
+        if (checked.block > rollback.toBlock) this.#resynced.delete(jobId);
     }
 
     for (const placed of blocks.flatMap(getJobEvents)) {
@@ -111,7 +159,7 @@ export class JobFeed {
   }
 
   #notify(): void {
-    for (const watcher of this.#watchers) watcher.fire();
+    for (const watcher of this.#watchers.keys()) watcher.fire();
   }
 }
 

@@ -1,3 +1,4 @@
+import type { CheckedJob } from "@quorate/chain";
 import {
   escrowOf,
   type JobFacts,
@@ -8,7 +9,7 @@ import {
   statusAt,
   type Terms,
   tallyVotes,
-  type Verdict,
+  Verdict,
   type VoteCount,
 } from "@quorate/core";
 import type { Address, Hex } from "viem";
@@ -87,6 +88,11 @@ export type JobView = {
    * `openJob` without a selection resends it, and never pays twice.
    */
   readonly openingIsGone?: true;
+  /**
+   * Set if the job is settled, but the RPC endpoints have pruned its events. This is then all that the contract still
+   * shows: the panel and the tally are empty, and the amounts are unknown.
+   */
+  readonly pruned?: Pick<CheckedJob, "outcome" | "resultHashPrefix" | "agreeing">;
   readonly terms?: Terms;
   /** In Unix seconds. */
   readonly openedAt?: number;
@@ -162,6 +168,13 @@ export function buildJobView(input: {
   };
 }
 
+/** Adds what contract state shows to the view of a job without facts. */
+export function addSettledState(view: JobView, { phase, outcome, resultHashPrefix, agreeing }: CheckedJob): JobView {
+  const { openingIsGone: _, ...rest } = view;
+  const status = phase === "accepted" ? JobStatus.Accepted : JobStatus.Inconclusive;
+  return { ...rest, status, statusName: statusNames[status], pruned: { outcome, resultHashPrefix, agreeing } };
+}
+
 function buildSeatView(place: number, facts: JobFacts, status: StatusView, now: number): SeatView {
   const { provider, price } = facts.terms.places[place] as Terms["places"][number];
   const role = roleOfPlace(facts.terms, place);
@@ -183,6 +196,14 @@ function buildSeatView(place: number, facts: JobFacts, status: StatusView, now: 
   };
 }
 
+const REVEALED: readonly Verdict[] = [
+  Verdict.Reported,
+  Verdict.Overruled,
+  Verdict.Undecided,
+  Verdict.Dissent,
+  Verdict.Fault,
+];
+
 function getSeatState(
   at: {
     readonly place: number;
@@ -195,8 +216,10 @@ function getSeatState(
   now: number,
 ): SeatState {
   const { place, role, seat, deadline } = at;
-  if (facts.declined.includes(place)) return "declined";
-  if (facts.openings.some((opening) => opening.place === place)) return "opened";
+  // The verdict says the same as the events, which may be pruned.
+  const verdict = facts.settled?.results[place]?.verdict ?? Verdict.None;
+  if (facts.declined.includes(place) || verdict === Verdict.Declined) return "declined";
+  if (facts.openings.some((opening) => opening.place === place) || REVEALED.includes(verdict)) return "opened";
   if (facts.committed.includes(place)) return "committed";
   if (role === "shadow") return status.status === JobStatus.Committing ? "waiting" : "released";
   if (seat === -1) return role === "spare" && !wasPromoted(place, facts) ? "standby" : "replaced";

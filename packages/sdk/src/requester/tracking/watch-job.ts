@@ -18,7 +18,7 @@ import {
   getValidReveals,
   noMessages,
 } from "./job-messages.ts";
-import { buildJobView, isSameView, type JobView, type KeeperActionView } from "./job-view.ts";
+import { addSettledState, buildJobView, isSameView, type JobView, type KeeperActionView } from "./job-view.ts";
 import { type KeeperPlan, planKeeperAction } from "./plan-keeper-action.ts";
 
 /** Options of {@link watchJob}. */
@@ -39,7 +39,7 @@ const KEEPER_RETRY_S = 15;
  * works after a restart and on another machine. It ends when the job is settled or the signal aborts.
  *
  * @throws `JOB_CANCELED` or `REQUEST_EXPIRED` if a job in the key store will never open. The follower's errors:
- *   `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`.
+ *   `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`. `SEARCH_INCOMPLETE` if an open job's panel is pruned and wasn't saved.
  */
 export async function* watchJob(
   context: RequesterContext,
@@ -87,16 +87,17 @@ export async function* watchJob(
       const now = update as JobUpdate | undefined;
       if (now === undefined) continue;
 
-      const { facts, head } = now;
+      const { facts, settledState, head } = now;
+      const isUnopened = facts === undefined && settledState === undefined;
       since ??= head.timestamp;
       if (facts !== undefined) keeper.consider(facts, head.timestamp, messages);
       // This also catches a reorg from before the watch began. A lagging endpoint will show the job shortly.
-      else if (wasOpen || head.timestamp >= since + KEEPER_RETRY_S) keeper.reopen(head.timestamp);
+      else if (isUnopened && (wasOpen || head.timestamp >= since + KEEPER_RETRY_S)) keeper.reopen(head.timestamp);
       wasOpen ||= facts !== undefined;
 
       // The last view also lists the keeper action that ended the job.
       if (now.settlementIsFinal) await keeper.stop();
-      const view = buildJobView({
+      const built = buildJobView({
         jobId,
         facts,
         head,
@@ -104,16 +105,17 @@ export async function* watchJob(
         help: keeper.done(),
         wasOpen,
       });
+      const view = settledState === undefined ? built : addSettledState(built, settledState);
       if (now.settlementIsFinal) {
         markObserved(context, `settled ${jobId}`);
-        rememberPanel(context, now);
+        rememberPanel(context, jobId, now);
       }
 
       if (last === undefined || !isSameView(last, view)) yield view;
       last = view;
       if (now.settlementIsFinal) return;
 
-      if (facts === undefined && now !== checked) {
+      if (isUnopened && now !== checked) {
         checked = now;
         const { assertMayOpen } = await import("../payment/lost-payment.ts");
         await assertMayOpen(context, jobId, head, options.throwOnLostPayment ?? false);
