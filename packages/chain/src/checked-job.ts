@@ -17,8 +17,10 @@ export type CheckedJob = {
     JobFacts,
     "openedAt" | "committed" | "declined" | "promotions" | "lastCommitAt" | "lastDeclineAt" | "openings" | "bySet"
   >;
-  /** The hash of the terms that it was read with, if the open job has others. */
-  readonly wrongTermsHash?: Hex;
+  /** The terms that an open job was read with. Its commitments' hash chain is zero if it has other terms. */
+  readonly terms?: { readonly hash: Hex; readonly commitmentChain: Hex };
+  /** Its commitments, if the caller has found more than its events showed. */
+  readonly commitments?: JobFacts["commitments"];
 };
 
 const PHASES = ["none", "open", "accepted", "inconclusive"] as const;
@@ -70,9 +72,13 @@ export async function readCheckedJob(
   };
   if (terms === undefined) return { ...checked, progress };
 
-  const termsHash = hashTerms(terms);
-  const chain = await client.readContract({ ...market, functionName: "commitmentChainOf", args: [jobId, termsHash] });
-  return chain === ZERO_HASH ? { ...checked, progress, wrongTermsHash: termsHash } : { ...checked, progress };
+  const hash = hashTerms(terms);
+  const commitmentChain = await client.readContract({
+    ...market,
+    functionName: "commitmentChainOf",
+    args: [jobId, hash],
+  });
+  return { ...checked, progress, terms: { hash, commitmentChain } };
 }
 
 /** Whether the facts from a job's events, up to the checked block, are complete. */
@@ -101,14 +107,15 @@ export function matchesCheckedJob(facts: JobFacts | undefined, { phase, progress
 export function foldCheckedJob(facts: JobFacts | undefined, checked: CheckedJob): JobFacts | undefined {
   if (matchesCheckedJob(facts, checked)) return facts;
 
-  const { progress, wrongTermsHash } = checked;
-  if (facts === undefined || progress === undefined || wrongTermsHash === hashTerms(facts.terms)) return undefined;
+  const { progress, terms } = checked;
+  if (facts === undefined || progress === undefined) return undefined;
+  if (terms?.commitmentChain === ZERO_HASH && terms.hash === hashTerms(facts.terms)) return undefined;
 
   const { settled: _reorged, ...open } = facts;
   return {
     ...open,
     ...progress,
-    commitments: facts.commitments.filter(({ place }) => progress.committed.includes(place)),
+    commitments: (checked.commitments ?? facts.commitments).filter(({ place }) => progress.committed.includes(place)),
     openings: progress.openings.map((stored) => facts.openings.find(({ place }) => place === stored.place) ?? stored),
   };
 }

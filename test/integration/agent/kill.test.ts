@@ -15,7 +15,8 @@ import { after, before, describe, it } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { journalSteps } from "@quorate/agent";
 import { Flag, type Hex, JobStatus, Outcome, Verdict } from "@quorate/core";
-import { until } from "@quorate/testkit";
+import { startLimitedNode, until } from "@quorate/testkit";
+import { signEnvelope } from "@quorate/wire";
 import { getAbiItem } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { startLocalAgent } from "./in-process.ts";
@@ -54,6 +55,7 @@ const KILL_AT = {
   ],
   decliner: ["transaction-handed-over/decline", "chain-fact/SeatDeclined", "transaction-ended/decline"],
   spare: ["transaction-handed-over/promote", "chain-fact/SparePromoted", "transaction-ended/promote"],
+  returning: ["job-checked"],
   forked: [
     "chain-rolled-back",
     "set-commitment-published",
@@ -84,8 +86,9 @@ class Victim implements AsyncDisposable {
     jobId: Hex,
     steps: readonly string[],
     policy: Record<string, unknown> = {},
+    rpcUrl: string = market.anvil.url,
   ): Promise<Victim> {
-    const config = market.agentConfig(provider.account.address, policy);
+    const config = { ...market.agentConfig(provider.account.address, policy), rpcUrls: [rpcUrl] };
     const database = url === undefined ? undefined : { url, failoverSeconds: 3 };
     return new Victim(
       market,
@@ -265,6 +268,60 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       settled.results.map(({ verdict }) => verdict),
       [Verdict.Aligned, Verdict.Aligned, Verdict.Late],
     );
+    assert.equal((await victim.listCommitments(job.jobId, provider.account.address)).length, 1);
+    await victim.killedEverywhere();
+  });
+
+  it("back after its job's logs were pruned, reveals with the commitments from the relay, and delivers", async (t) => {
+    // On a local chain, an agent replays every block.
+    await using market = await TestMarket.start(undefined, 777);
+    const node = await startLimitedNode({}, (method, params) => market.anvil.rpc(method, ...params));
+    t.after(() => node.close());
+    const newbie = await newcomer(market);
+    const { provider } = newbie;
+    const others = [await market.provider(), await market.provider()];
+    const job = await market.request({ commitWindow: 3_000, revealWindow: 2_000 });
+    const policy = { finality: { mode: "depth", depth: 2, seconds: 2, endpoints: 1 }, retentionSeconds: 90_000 };
+    await using victim = await Victim.start(
+      market,
+      "returning",
+      newbie,
+      job.jobId,
+      KILL_AT.returning,
+      policy,
+      node.url,
+    );
+    for (const other of others) await market.offerByHand(job, other);
+    await market.open(job, [provider, ...others]);
+    await victim.reached("commitment-published");
+
+    // While it's cut off, all three commit, in another order than the panel's, and the others reveal.
+    node.change({ missing: ["eth_getBlockByNumber"] });
+    const { terms } = (await market.facts(job.jobId)) ?? assert.fail();
+    const [own] = (await market.relays.list(job.jobId)).filter(({ kind }) => kind === "commitment");
+    const last = await market.commitByHand(job, others[1], 2, "42\n");
+    await market.send(market.requester, "commitBySig", [job.jobId, terms, [own?.body]]);
+    const middle = await market.commitByHand(job, others[0], 1, "42\n");
+    await market.revealByHand(job, others[0], middle);
+    await market.revealByHand(job, others[1], last);
+
+    for (const { place, commitment } of (await market.facts(job.jobId))?.commitments ?? []) {
+      const { account } = others[place - 1] ?? {};
+      const createdAt = Math.floor(Date.now() / 1_000);
+      const body = { provider: account?.address, place, commitment };
+      const draft = { kind: "set-commitment" as const, topic: job.jobId, body, createdAt, expiry: createdAt + 3_600 };
+      if (account !== undefined) await market.relays.publish(await signEnvelope(draft, account, market.domain));
+    }
+
+    await market.anvil.rpc("anvil_mine", 1_100, 1);
+    node.change({ keepsLogs: 100, prunesSilently: true });
+
+    const { settled } = await market.settled(job.jobId, 180_000);
+    assert.deepEqual(
+      settled.results.map(({ verdict }) => verdict),
+      [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned],
+    );
+    await victim.reached("result-delivered");
     assert.equal((await victim.listCommitments(job.jobId, provider.account.address)).length, 1);
     await victim.killedEverywhere();
   });

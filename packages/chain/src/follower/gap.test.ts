@@ -105,8 +105,8 @@ test("skips recent blocks if they'd take many log requests", async () => {
   const { gaps, events } = await comeBack([narrow], {}, {}, HEAD - 100);
 
   assert.deepEqual(
-    gaps.map(({ cheapBlocks }) => cheapBlocks),
-    [80],
+    gaps.map(({ logRange }) => logRange),
+    [10],
   );
   assert.deepEqual(events, [2_999]);
 });

@@ -10,8 +10,8 @@ export type Gap = {
   readonly block: number;
   /** The block time in milliseconds, if it's known. */
   readonly blockMs: number | undefined;
-  /** How many blocks the endpoints search with a few requests. */
-  readonly cheapBlocks: number;
+  /** The block range of one log request. */
+  readonly logRange: number;
 };
 
 /** Which events of a gap a consumer still wants. They may be missing without an error, so it mustn't rely on them. */
@@ -41,6 +41,7 @@ export type GapView = {
 export const RECENT_BLOCKS = 1_024;
 /** Nethermind keeps the state of 64 blocks, and the chain moves on while it's read. */
 const MAX_STATE_DEPTH = 48;
+/** Up to this many log requests cost about as much as a check. */
 const CHEAP_LOG_REQUESTS = 8;
 /** Endpoints word their refusals in many ways, so old blocks that fail on this many polls in a row count as pruned. */
 const MAX_FAILED_POLLS = 5;
@@ -87,8 +88,7 @@ export class GapCrossing {
 
   async #check({ from, head, tipBlocks, blockMs, logRange }: GapView, signal: AbortSignal): Promise<void> {
     const block = Math.max(0, head - Math.min(tipBlocks, MAX_STATE_DEPTH));
-    const gap = { from, block, blockMs, cheapBlocks: CHEAP_LOG_REQUESTS * logRange };
-    const { lookbackBlocks = 0, needsEvents } = await this.#resync(gap, signal);
+    const { lookbackBlocks = 0, needsEvents } = await this.#resync({ from, block, blockMs, logRange }, signal);
 
     const tip = head - tipBlocks + 1;
     this.#crossing = { checked: block, tip, resumeAt: Math.min(tip, head - lookbackBlocks), needsEvents };

@@ -596,7 +596,7 @@ describe("the journal", () => {
     assert.equal(new Set(journalSteps).size, journalSteps.length);
     const entry: JournalEntry = { kind: "keys-deleted", jobId: testHash(1), at: 0 };
     assert.ok(journalSteps.includes(getJournalStep(entry)));
-    assert.equal(journalSteps.length, 14 + 7 + 8 + 8);
+    assert.equal(journalSteps.length, 15 + 7 + 8 + 8);
   });
 });
 

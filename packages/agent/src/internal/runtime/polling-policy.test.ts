@@ -70,13 +70,12 @@ describe("the polling policy", () => {
     assert.deepEqual([subject.types(), rests()], [["deliver"], true]);
   });
 
-  it("rests after an offer without skipping blocks, unless the commit window is short", () => {
+  it("rests after an offer, unless the commit window is short", () => {
     for (const commitWindow of [599, 600]) {
       const subject = new TestAgent(new World({ commitWindow }));
-      const { polling, rests } = createPolicy(subject);
+      const { rests } = createPolicy(subject);
       subject.record(subject.world.offerFixed());
       assert.equal(rests(), commitWindow === 600);
-      assert.equal(polling.getFollowerOptions(chain).readFrom?.(10 ** 7, 5, { blockMs: 2_000, tipBlocks: 15 }), 0);
 
       subject.mine([subject.world.opened()]);
       assert.equal(rests(), false);

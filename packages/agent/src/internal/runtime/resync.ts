@@ -4,11 +4,14 @@ import { type AgentState, findPlace, foldChainFacts, getJobFacts, type JobState 
 import type { OrderKeeper } from "../orders/order-keeper.ts";
 import type { Unstamped } from "../performing/perform-ports.ts";
 import type { AgentPorts } from "./agent-ports.ts";
+import { listClaimedCommitments, recoverCommitments } from "./recover-commitments.ts";
 
 /** How far back a new or returning agent looks for on-chain requests. */
 const LOOKBACK_MS = 900_000;
 /** Orders wait for a keeper much longer. */
 const KEEPER_LOOKBACK_MS = 86_400_000;
+const MAX_LOOKBACK_REQUESTS = 8;
+const RELAY_TIMEOUT_MS = 10_000;
 /** How long after a job's last possible deadline its settlement is still looked for. */
 const SETTLEMENT_GRACE_S = 3_600;
 
@@ -37,7 +40,7 @@ export async function resyncAgent(ports: AgentPorts, host: ResyncHost, gap: Gap)
   // No job can hold a bond for longer.
   const lookbackBlocks = hasForeignJobs
     ? Math.ceil((policy.windows.longestLockSeconds * 1_000) / blockMs)
-    : Math.min(Math.ceil(usualMs / blockMs), gap.cheapBlocks);
+    : Math.min(Math.ceil(usualMs / blockMs), MAX_LOOKBACK_REQUESTS * gap.logRange);
 
   const ordersEndBy = host.keeper?.getLastDeadline() ?? 0;
   const needsEvents = (cursor: BlockRef | undefined): boolean => {
@@ -54,9 +57,36 @@ function isSettled(job: JobState, block: number): boolean {
   return getJobFacts(job, block)?.settled !== undefined;
 }
 
-async function checkJob({ reader }: AgentPorts, job: JobState, block: number): Promise<Found> {
+async function checkJob(ports: AgentPorts, job: JobState, block: number): Promise<Found> {
+  const { reader } = ports;
   if (reader.job === undefined) throw new TypeError("the chain reader can't read jobs");
-  return { job, checked: await reader.job(job.jobId, block, foldChainFacts(job.chain)?.terms) };
+
+  const checked = await reader.job(job.jobId, block, foldChainFacts(job.chain)?.terms);
+  const commitments = await findCommitments(ports, job, checked);
+  return { job, checked: commitments === undefined ? checked : { ...checked, commitments } };
+}
+
+/**
+ * A provider that has committed loses its bond unless it reveals, which takes every commitment. If the relays don't have
+ * them all, its own is enough to publish a reveal that others can submit.
+ */
+async function findCommitments(
+  { provider, relays }: AgentPorts,
+  { jobId, vote, ...job }: JobState,
+  { progress, terms }: CheckedJob,
+): Promise<CheckedJob["commitments"]> {
+  const facts = getJobFacts(job);
+  const own = facts && findPlace(facts, provider);
+  if (facts === undefined || own === undefined || vote === undefined || terms === undefined) return undefined;
+
+  const known = facts.commitments;
+  const missing = progress?.committed.filter((place) => known.every((each) => each.place !== place)) ?? [];
+  if (missing.length === 0 || !progress?.committed.includes(own)) return undefined;
+
+  const envelopes = await relays.list(jobId, { signal: AbortSignal.timeout(RELAY_TIMEOUT_MS) }).catch(() => []);
+  const mine = missing.includes(own) ? [{ place: own, commitment: vote.commitment }] : [];
+  const candidates = [...mine, ...listClaimedCommitments(envelopes)];
+  return recoverCommitments({ jobId, ...terms, known, missing }, candidates) ?? [...known, ...mine];
 }
 
 /** Whether the market locks more of the provider's bonds than these jobs can account for, as after a lost data folder. */

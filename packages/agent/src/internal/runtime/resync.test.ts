@@ -1,0 +1,197 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import type { CheckedJob } from "@quorate/chain";
+import { JobStatus, longestLock, Outcome } from "@quorate/core";
+import { testAddress, testHash } from "@quorate/testkit";
+import { encodeAbiParameters, keccak256, parseAbiParameters } from "viem";
+import { buildPolicy, FakeRelays, fakeReader } from "../../testing/ports.ts";
+import { seated, TestAgent } from "../../testing/test-agent.ts";
+import { World } from "../../testing/world.ts";
+import { isPaymentUnknown } from "../journal/state.ts";
+import { explainJob } from "../monitoring/explain.ts";
+import type { AgentPorts } from "./agent-ports.ts";
+import { JobStats } from "./agent-status.ts";
+import { resyncAgent } from "./resync.ts";
+
+const MONTH_S = 30 * 86_400;
+const NOTHING = {
+  committed: [],
+  declined: [],
+  promotions: [],
+  openings: [],
+  lastCommitAt: 0,
+  lastDeclineAt: 0,
+  bySet: false,
+};
+const ACCEPTED = { phase: "accepted", outcome: Outcome.Ok, resultHashPrefix: testHash(0xa).slice(0, 56) } as const;
+
+/** Has the agent find its job in this state, at the next block. */
+async function resync(subject: TestAgent, state: Partial<CheckedJob>, { locked = 0n, messages = [] } = {}) {
+  const { world } = subject;
+  const block = world.head.number + 1;
+  const checked = { block, phase: "none", outcome: 0, resultHashPrefix: "0x", agreeing: 0, ...state } as CheckedJob;
+  const relays = new FakeRelays();
+  relays.messages.push(...messages);
+
+  const reader = fakeReader({ job: async () => checked, locked: async () => locked });
+  const ports = { ...world.settings, policy: buildPolicy(), reader, relays: relays.client() };
+  const host = {
+    keeper: undefined,
+    getState: () => subject.state,
+    record: (entry) => subject.record({ ...entry, at: world.now }),
+    mayHaveBondsLocked: () => true,
+  };
+  return await resyncAgent(ports as unknown as AgentPorts, host, {
+    from: block,
+    block,
+    blockMs: 2_000,
+    logRange: 10_000,
+  });
+}
+
+function offered(): TestAgent {
+  const subject = new TestAgent(new World());
+  subject.record(subject.world.offerFixed());
+  return subject;
+}
+
+function passMonth(subject: TestAgent): void {
+  subject.mine([], subject.world.now + MONTH_S);
+  subject.bury();
+}
+
+const getJob = (subject: TestAgent) => subject.state.jobs.get(subject.world.jobId) ?? assert.fail();
+const explain = (subject: TestAgent) => explainJob(subject.world.settings.provider, subject.journal)?.summary ?? "";
+const openAt = (openedAt: number, progress = {}) =>
+  ({ phase: "open", progress: { ...NOTHING, openedAt, ...progress } }) as const;
+const cursorAt = (timestamp: number) => ({ number: 1, hash: testHash(1), timestamp });
+
+describe("an agent that is back after a gap", () => {
+  it("closes an offer that nobody took, and reads only the last minutes", async () => {
+    const subject = offered();
+    const plan = await resync(subject, {});
+    passMonth(subject);
+
+    assert.deepEqual(
+      [plan.lookbackBlocks, plan.needsEvents?.(cursorAt(subject.world.now - MONTH_S - 600))],
+      [450, false],
+    );
+    assert.equal(subject.find("close")?.why, "offer-expired");
+  });
+
+  it("looks for a taken offer's opening until the offer's expiry, and then for the job's end", async () => {
+    const subject = offered();
+    const { world } = subject;
+    const { expiry } = getJob(subject).offer;
+    const { needsEvents } = await resync(subject, { ...ACCEPTED, block: 1_000 });
+    assert.deepEqual(
+      [expiry - 1, expiry].map((time) => needsEvents?.(cursorAt(time))),
+      [true, false],
+    );
+
+    subject.mine([world.opened()]);
+    const end = world.now + longestLock(world.terms) + 3_600;
+    assert.deepEqual(
+      [end - 1, end].map((time) => needsEvents?.(cursorAt(time))),
+      [true, false],
+    );
+
+    const results = world.places.map(() => ({ verdict: 1, paid: 7n }));
+    subject.mine([
+      { eventName: "JobSettled", args: { status: JobStatus.Accepted, outcome: 1, resultHash: testHash(0xa), results } },
+    ]);
+    assert.equal(needsEvents?.(cursorAt(world.now)), false);
+    assert.equal(isPaymentUnknown(getJob(subject)), false);
+  });
+
+  it("reports an open job whose opening is pruned, until somebody settles it", async () => {
+    const subject = offered();
+    const { world } = subject;
+    const stats = new JobStats(world.settings.provider, () => subject.state);
+    await resync(subject, openAt(world.now));
+    assert.deepEqual(stats.takeNewUnknown(), []);
+
+    passMonth(subject);
+    assert.deepEqual(stats.takeNewUnknown(), [
+      { jobId: world.jobId, token: world.request.token, bond: world.request.bond },
+    ]);
+    assert.deepEqual([stats.takeNewUnknown(), subject.types()], [[], []]);
+    assert.match(explain(subject), /its bond is locked until/);
+
+    subject.mine([{ eventName: "JobSettled", args: { status: JobStatus.Inconclusive, results: [] } }]);
+    subject.restart();
+    assert.deepEqual([stats.listUnknown(), subject.types()], [[], []]);
+    subject.bury();
+    assert.equal(subject.find("close")?.why, "history-pruned");
+    assert.equal(isPaymentUnknown(getJob(subject)), true);
+  });
+
+  it("settles an abandoned job with the terms from its journal, and doesn't vote", async () => {
+    const subject = seated();
+    const { openedAt } = subject.world.factsAt();
+    await resync(subject, openAt(openedAt, { committed: [1], lastCommitAt: openedAt + 50 }));
+    passMonth(subject);
+
+    assert.deepEqual(subject.types(), ["follow-messages", "transact/settle"]);
+    assert.deepEqual(subject.transaction("settle")?.call.terms, subject.world.terms);
+  });
+
+  for (const [vote, delivers] of [
+    [0xa, true],
+    [0xb, false],
+  ] as const) {
+    it(`${delivers ? "delivers" : "doesn't deliver"} for a job that was settled unseen ${delivers ? "with" : "against"} its vote`, async () => {
+      const subject = seated();
+      subject.vote(`0x${vote.toString(16).repeat(64)}`);
+      await resync(subject, { ...ACCEPTED, resultHashPrefix: `0x${"a".repeat(54)}` });
+      passMonth(subject);
+
+      assert.deepEqual(subject.types(), delivers ? ["delete-keys", "deliver"] : ["delete-keys"]);
+      assert.equal(isPaymentUnknown(getJob(subject)), true);
+      assert.match(explain(subject), /verdict and payment are unknown/);
+    });
+  }
+
+  for (const hasAll of [true, false]) {
+    it(`reveals in a running job, ${hasAll ? "with the relays' commitments in the chain's order" : "even if commitments are missing"}`, async () => {
+      const subject = seated();
+      const { world } = subject;
+      subject.vote();
+      const onChain = [2, 0, 1].map((place) => ({ place, commitment: world.commitmentOf(place) }));
+      const link = parseAbiParameters("bytes32, uint256, bytes32");
+      const commitmentChain = onChain.reduce(
+        (chain, { place, commitment }) => keccak256(encodeAbiParameters(link, [chain, BigInt(place), commitment])),
+        world.jobId,
+      );
+      const claims = [{ place: 1, commitment: testHash(0xbad) }, onChain[0], ...(hasAll ? [onChain[2]] : [])];
+      const messages = claims.map((body) => ({ kind: "commitment", topic: world.jobId, body }));
+
+      const state = openAt(world.factsAt().openedAt, { committed: [0, 1, 2], lastCommitAt: world.now });
+      await resync(subject, { ...state, terms: { hash: testHash(1), commitmentChain } }, { messages });
+      subject.mine([], world.now + 200);
+      subject.bury();
+
+      assert.ok(subject.find("publish-opening"));
+      assert.deepEqual(subject.transaction("reveal")?.call.commitments, hasAll ? onChain : [onChain[1]]);
+    });
+  }
+
+  it("forgets a check whose block a reorg replaces", async () => {
+    const subject = seated();
+    await resync(subject, ACCEPTED);
+    subject.mine();
+    subject.record(subject.world.rollBack(1));
+
+    assert.equal(isPaymentUnknown(getJob(subject)), false);
+  });
+
+  it("reads as far back as a job can last only if more is locked than its journal explains", async () => {
+    const lookBack = async (extra: bigint) => {
+      const subject = seated(new World({ token: testAddress(0x70ce) }));
+      const locked = subject.world.request.bond + extra;
+      return (await resync(subject, openAt(subject.world.factsAt().openedAt), { locked })).lookbackBlocks;
+    };
+
+    assert.deepEqual([await lookBack(0n), await lookBack(1n)], [450, 7 * 43_200]);
+  });
+});
