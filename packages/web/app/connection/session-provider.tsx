@@ -1,10 +1,4 @@
-import {
-  type BlockSource,
-  getPollIntervalMs,
-  chainOf as profileOf,
-  rpcTransport,
-  viemBlockSource,
-} from "@quorate/chain";
+import { getPollIntervalMs, chainOf as profileOf, rpcTransport, viemBlockSource } from "@quorate/chain";
 import { markSignaturesPrivate } from "@quorate/core";
 import { getWalletCapabilities, isContractAccount, type MarketClient } from "@quorate/sdk";
 import {
@@ -105,7 +99,7 @@ function NetworkSession({
   const reader = useMemo(() => connectNetwork(network), [network]);
   const { createConnectors } = networks;
   const config = useMemo(() => buildConfig(network, createConnectors), [network, createConnectors]);
-  const hub = useMemo(() => getHubOptions(network, reader.sources), [network, reader]);
+  const hub = useMemo(() => getHubOptions(network, reader), [network, reader]);
   return (
     <WagmiProvider config={config}>
       <MarketProvider options={hub}>
@@ -271,7 +265,7 @@ function connectNetwork(network: NetworkConfig): NetworkClients {
   );
 }
 
-function getHubOptions(network: NetworkConfig, sources: readonly BlockSource[]): HubOptions {
+function getHubOptions(network: NetworkConfig, clients: NetworkClients): HubOptions {
   const { chainId, market, queryMarket, fromBlock, confirmations, firstVisitBlocks, index } = network;
   return {
     key: networkKey(network),
@@ -281,7 +275,8 @@ function getHubOptions(network: NetworkConfig, sources: readonly BlockSource[]):
     fromBlock,
     confirmations,
     firstVisitBlocks,
-    sources,
+    sources: clients.sources,
+    clients,
     ...(index === undefined ? {} : { index: viemBlockSource(index, { verifyHeaders: "off" }) }),
   };
 }

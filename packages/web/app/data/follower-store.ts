@@ -1,6 +1,7 @@
 import { applyUpdate, type Batch, type FollowerSnapshot, type FollowerStore } from "@quorate/chain";
 import type { IDBPTransaction } from "idb";
 import { notify, openDatabase, type QuorateSchema, unavailable } from "./db.ts";
+import { gapsSetting } from "./gaps.ts";
 import type { StoredLog } from "./log.ts";
 
 /** Handle of the transaction in which logs and cursor move together. */
@@ -131,6 +132,7 @@ export async function forgetIndex(network: string): Promise<void> {
   await transaction.objectStore("logs").delete(rangeAbove(network, -1));
   await transaction.objectStore("cursors").delete(network);
   await transaction.objectStore("settings").delete(historySetting(network));
+  await transaction.objectStore("settings").delete(gapsSetting(network));
   await transaction.done;
   notify("settings", historySetting(network));
 }

@@ -5,19 +5,33 @@ const DEFAULT = { blocks: 20_000, ms: 40_000_000 } as const;
 /** More log queries than this would keep a visitor waiting for minutes. */
 const MAX_LOG_QUERIES = 400;
 
+type Limit = { readonly chainId: number; readonly firstVisitBlocks: number };
+
 /**
- * Decides how many blocks a first visit reads. The default is extended on a fast chain, as far as the endpoint allows.
+ * Decides how many blocks a first visit reads.
  *
  * @param unread How many blocks there are to read.
  */
 export async function countFirstVisitBlocks(
-  { chainId, firstVisitBlocks }: { readonly chainId: number; readonly firstVisitBlocks: number },
+  limit: Limit,
   source: BlockSource,
   unread: number,
   signal: AbortSignal,
 ): Promise<number> {
-  if (firstVisitBlocks !== DEFAULT.blocks || unread <= DEFAULT.blocks || isLocalChain(chainId)) return firstVisitBlocks;
-  const { blockMs } = await measureChain(chainId, source, signal);
-  const affordable = MAX_LOG_QUERIES * (source.logRange?.() ?? Number.POSITIVE_INFINITY);
-  return Math.max(DEFAULT.blocks, Math.min(Math.ceil(DEFAULT.ms / blockMs), affordable));
+  if (isFixed(limit) || unread <= DEFAULT.blocks) return limit.firstVisitBlocks;
+  const { blockMs } = await measureChain(limit.chainId, source, signal);
+  return countRecentBlocks(limit, { blockMs, logRange: source.logRange?.() ?? Number.POSITIVE_INFINITY });
+}
+
+/** How many of the newest blocks a visit reads. The default is extended on a fast chain, as far as the endpoint allows. */
+export function countRecentBlocks(
+  limit: Limit,
+  { blockMs, logRange }: { readonly blockMs: number | undefined; readonly logRange: number },
+): number {
+  if (isFixed(limit) || blockMs === undefined) return limit.firstVisitBlocks;
+  return Math.max(DEFAULT.blocks, Math.min(Math.ceil(DEFAULT.ms / blockMs), MAX_LOG_QUERIES * logRange));
+}
+
+function isFixed({ chainId, firstVisitBlocks }: Limit): boolean {
+  return firstVisitBlocks !== DEFAULT.blocks || isLocalChain(chainId);
 }

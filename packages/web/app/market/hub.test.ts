@@ -8,7 +8,7 @@ import { readSetting } from "../data/settings.ts";
 import { holdAttention } from "../lib/attention.ts";
 import { whenChainIsBack } from "../lib/chain-is-back.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
-import { BEGIN, jobLog, markets } from "./testing.ts";
+import { BEGIN, jobLog, markets, opened } from "./testing.ts";
 
 /** A chain that grows, with a deposit in every tenth block. */
 class Chain {
@@ -80,6 +80,7 @@ function network(chain: Chain, changes: Partial<HubOptions> = {}): HubOptions {
     confirmations: 1,
     firstVisitBlocks: 50,
     sources: [chain.source("node.example")],
+    clients: {} as HubOptions["clients"],
     ...changes,
   };
 }
@@ -237,6 +238,59 @@ describe("a tab follows the market", () => {
     assert.ok(slowReads > 0);
     assert.equal(ends.mock.callCount(), 1);
   });
+});
+
+describe("a visitor who returns after the endpoint has pruned the gap", () => {
+  const [ended, abandoned] = [testHash(0xe), testHash(0xa)];
+  const NO_PROGRESS = {
+    committed: 0,
+    declined: 0,
+    opened: 0,
+    used: 0,
+    lastCommitAt: 0,
+    lastDeclineAt: 0,
+    bySet: false,
+  };
+  const readContract = async ({ functionName, args: [jobId] }) => {
+    if (functionName !== "jobState") return testHash(1);
+    return jobId === ended ? { phase: 2 } : { ...NO_PROGRESS, phase: 1, openedAt: BEGIN + 1_820, committed: 0b10 };
+  };
+
+  for (const kind of ["refuses", "answers with an empty list"]) {
+    test(`gets the current market, and is told what's missing, if it ${kind}`, async () => {
+      const chain = new Chain(200);
+      const deposits = chain.logs.bind(chain);
+      const openings = [opened(ended, 181), opened(abandoned, 182)];
+      chain.logs = (from, to) => [
+        ...deposits(from, to),
+        ...openings.filter(({ blockNumber }) => blockNumber >= from && blockNumber <= to),
+      ];
+
+      const logsRange = async (from: number, to: number) => {
+        if (from > chain.height - 100) return chain.logs(from, to);
+        return kind === "refuses" ? Promise.reject(Object.assign(new Error("pruned"), { code: 4444 })) : [];
+      };
+      const clients = { jobs: { public: { readContract } } } as HubOptions["clients"];
+      const options = network(chain, { sources: [chain.source("node.example", { logsRange })], clients });
+      const first = open(options);
+      assert.equal((await until(first, upTo(200))).model.jobs.size, 2);
+      first.stop();
+
+      chain.height = 5_000;
+      for (const tab of ["the one that reads the gap", "a later one"]) {
+        const hub = open(options);
+        const { model, missing, problem, ...state } = await until(hub, upTo(5_000));
+        hub.stop();
+
+        assert.deepEqual([problem, missing?.to], [undefined, 4_949], tab);
+        assert.deepEqual(known({ ...state, model }), [...tens(150, 200), ...tens(4_950, 5_000)]);
+        assert.deepEqual(
+          [...model.jobs].map(([jobId, { facts }]) => [jobId, facts.committed]),
+          [[abandoned, [1]]],
+        );
+      }
+    });
+  }
 });
 
 describe("older history from an index", () => {

@@ -6,11 +6,14 @@ import {
   createFollower,
   type Follower,
   type FollowerSnapshot,
+  type Gap,
+  type GapPlan,
   getPollIntervalMs,
   isLocalChain,
   type LogFilter,
 } from "@quorate/chain";
 import { type Address, isQuorateError, pauseUnlessAborted } from "@quorate/core";
+import type { NetworkClients } from "@quorate/sdk/internal";
 import { exclusively, openChannel } from "../data/db.ts";
 import {
   adoptHistory,
@@ -20,14 +23,16 @@ import {
   logsAbove,
   writeBatch,
 } from "../data/follower-store.ts";
+import { type BlockRange, type Gaps, gapsSetting } from "../data/gaps.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
 import { isAttended } from "../lib/attention.ts";
 import { tellChainIsBack } from "../lib/chain-is-back.ts";
 import { explain } from "../lib/explain.ts";
 import { countFirstVisitBlocks } from "./first-visit.ts";
+import { foldLogsAndChecks } from "./fold-checks.ts";
 import { type HistoryProgress, readHistory } from "./history.ts";
 import { Leadership } from "./leadership.ts";
-import { emptyModel, foldLogs, type MarketModel } from "./model.ts";
+import { emptyModel, type MarketModel } from "./model.ts";
 
 /** The newest block, as the app shows it. */
 export type Head = {
@@ -63,6 +68,8 @@ export type HubState = {
   readonly cursor: number;
   /** First block of the index: what happened before is not in the model. Undefined before it is known. */
   readonly since: number | undefined;
+  /** Later blocks that the model may lack too, because they were skipped after a gap, or are pruned. */
+  readonly missing: BlockRange | undefined;
   /** True once the model reached the head. */
   readonly isCurrent: boolean;
   readonly problem: Problem | undefined;
@@ -84,6 +91,8 @@ export type HubOptions = {
   /** The most blocks that a first visit reads. It's limited because every header is checked. */
   readonly firstVisitBlocks: number;
   readonly sources: readonly BlockSource[];
+  /** For reading contract state after a gap. */
+  readonly clients: Pick<NetworkClients, "jobs" | "queries">;
   /** The index that a first visit reads older history from, if any. */
   readonly index?: BlockSource | undefined;
 };
@@ -122,6 +131,9 @@ const IDLE_STEPS = 20;
 /** Setting that says that all of the history was asked for. */
 const wholeHistory = (key: string): string => `whole-history/${key}`;
 
+/** Loaded on demand, because a new market has no gaps. */
+const loadResync = () => import("./resync.ts");
+
 const isHidden = (): boolean => globalThis.document?.hidden === true;
 
 /**
@@ -136,6 +148,7 @@ export class MarketHub {
     now: undefined,
     cursor: -1,
     since: undefined,
+    missing: undefined,
     isCurrent: false,
     problem: undefined,
     index: undefined,
@@ -335,6 +348,7 @@ export class MarketHub {
       pollIntervalMs: pollMs,
       filter: this.#filter(),
       sparse: true,
+      resync: (gap) => this.#resync(gap, fromBlock),
       isCalm: () => this.#isIdle(),
       calmPollIntervalMs: () => IDLE_STEPS * Math.max(MIN_IDLE_STEP_MS, follower.status().blockMs ?? 0),
       store: {
@@ -342,6 +356,7 @@ export class MarketHub {
         commit: async (update, deliver) => {
           signal.throwIfAborted();
           await store.commit(update, deliver);
+          if (batch?.skipped !== undefined) await (await loadResync()).noteMissing(key, batch.skipped);
           if (batch !== undefined) {
             this.#overcome = follower.status().lastError;
             this.#take(batch);
@@ -361,6 +376,15 @@ export class MarketHub {
     } finally {
       clearInterval(watch);
     }
+  }
+
+  async #resync(gap: Gap, firstBlock: number): Promise<GapPlan> {
+    const { resyncIndex } = await loadResync();
+    await this.#reading;
+
+    // A first visit has chosen its blocks already.
+    const readsAll = gap.from === firstBlock || (await readSetting<boolean>(wholeHistory(this.options.key))) === true;
+    return await resyncIndex(this.options, this.#state.model, gap, readsAll);
   }
 
   /** Checks the follower's status, the only place where it reports failures while it retries. */
@@ -462,9 +486,14 @@ export class MarketHub {
         const before = anew ? { model: emptyModel, cursor: -1 } : this.#state;
         if (!anew && cursor <= before.cursor) return;
         const logs = await logsAbove(this.options.key, before.cursor);
+        const reached = Math.max(cursor, logs.at(-1)?.blockNumber ?? -1);
+
+        const { checks = [], missing } = (await readSetting<Gaps>(gapsSetting(this.options.key))) ?? {};
+        const due = checks.filter(({ block }) => block > before.cursor && block <= reached);
         this.#set({
-          model: foldLogs(before.model, logs, this.options),
-          cursor: Math.max(cursor, logs.at(-1)?.blockNumber ?? -1),
+          model: foldLogsAndChecks(before.model, logs, due, this.options),
+          cursor: reached,
+          ...(missing?.to !== this.#state.missing?.to && { missing }),
         });
       })
       .catch((error: unknown) => this.#fail(error));

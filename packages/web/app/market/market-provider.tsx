@@ -93,5 +93,5 @@ export function useChainTime(pace: keyof typeof SECONDS = "exact"): number | und
 /** Whether the model lacks the market's oldest blocks. */
 export function useIsHistoryPartial(): boolean {
   const { fromBlock } = useHub().options;
-  return useMarketIs(({ since = fromBlock }) => since > fromBlock);
+  return useMarketIs(({ since = fromBlock, missing }) => since > fromBlock || missing !== undefined);
 }

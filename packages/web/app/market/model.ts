@@ -129,6 +129,8 @@ function foldJobs(draft: Draft, event: MarketEvent, log: StoredLog): void {
     const before = draft.jobs.get(job.args.jobId);
     // Opened before the first block of the index: its later events cannot be understood.
     if (before === undefined && name !== "JobOpened") return;
+    // Its settlement was in a gap.
+    if (name === "CallbackCalled" && before?.facts.settled === undefined) return;
     const settledIn = name === "JobSettled" ? log.transactionHash : before?.settledIn;
     draft.jobs.set(job.args.jobId, {
       facts: foldJobEvent(before?.facts, job),

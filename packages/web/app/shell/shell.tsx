@@ -130,7 +130,7 @@ function isAt(location: string, href: string, under: readonly string[]): boolean
 
 function Footer(): ReactNode {
   const { network, networkKey } = useSession();
-  const { head, since } = useMarket("head", "since");
+  const { head, since, missing } = useMarket("head", "since", "missing");
   const { readAll } = useHub();
   const { isDark, choose } = useTheme();
   const { value: origin } = useSetting<HistoryOrigin>(historySetting(networkKey));
@@ -159,6 +159,15 @@ function Footer(): ReactNode {
         {since === undefined || since <= network.fromBlock ? undefined : (
           <span>
             Read since block {since}; the market began at block {network.fromBlock}.{" "}
+            <Button kind="quiet" isSmall onPress={() => void readAll()}>
+              Read all of it
+            </Button>
+          </span>
+        )}
+        {missing === undefined ? undefined : (
+          <span>
+            What happened between blocks {missing.from} and {missing.to} may be missing. With an endpoint that keeps all
+            history:{" "}
             <Button kind="quiet" isSmall onPress={() => void readAll()}>
               Read all of it
             </Button>

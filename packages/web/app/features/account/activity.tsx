@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import type { Address, Hex } from "viem";
 import { Amount, useToken } from "../../connection/index.ts";
 import { shortHex } from "../../lib/format.ts";
-import { useHub, useIsHistoryPartial } from "../../market/index.ts";
+import { useHub, useIsHistoryPartial, useMarket } from "../../market/index.ts";
 import { sumEntries } from "../../market/ledger.ts";
 import { JobLink } from "../../parts/job-table.tsx";
 import { routes } from "../../routes.ts";
@@ -84,7 +84,9 @@ export function Activity({
 
   // Unread blocks can only hide money that came in, so a negative difference is never an opening balance.
   const opening = isPartial ? check && (check.difference > 0n ? check.difference : 0n) : 0n;
-  const rows = toRows(entries, opening);
+  // Money may also have moved in a gap between two rows, so no running balance is certain then.
+  const hasGap = useMarket("missing").missing !== undefined && check?.difference !== 0n;
+  const rows = toRows(entries, hasGap ? undefined : opening);
   const show = (all: readonly LedgerRow[]): Row[] => all.map((row, index) => ({ ...row, index, token })).reverse();
 
   const all = [...rows, ...orders.rows];
@@ -121,6 +123,8 @@ export function Activity({
 
     if (check === undefined || opening === undefined) return <Wait>Checking your balance on the chain</Wait>;
 
+    if (hasGap) return undefined;
+
     if (isPartial)
       return (
         <div className="row-apart">
@@ -146,7 +150,7 @@ export function Activity({
   return (
     <Card isPlain title="Activity" aside={download}>
       <div className={`stack ${styles.ledger}`}>
-        {check === undefined || check.difference === opening ? undefined : (
+        {check === undefined || (check.difference === opening && !hasGap) ? undefined : (
           <Note tone="warn">
             <p>
               These entries add up to <Amount value={sumEntries(entries)} token={token} />, but your balance on the

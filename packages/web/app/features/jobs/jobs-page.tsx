@@ -212,24 +212,41 @@ function OwnRuns(): ReactNode {
   );
 }
 
-/** This browser's requests that aren't on chain yet. */
+/** This browser's jobs that the table lacks. */
 function OwnRequests(): ReactNode {
-  const { requests, error } = useOwnRequests();
+  const { requests, unread, error } = useOwnRequests();
   if (error) return <ErrorNote error={error} />;
-  if (requests.length === 0) return;
   return (
-    <Card title="Not paid yet">
-      <ul className="stack-tight" aria-label="Not paid yet">
-        {requests.map(({ jobId, createdAt, publishedAt }) => (
-          <li key={jobId} className="row-apart">
-            <JobLink jobId={jobId} />
-            <span className="soft small">
-              {publishedAt === undefined ? "Didn't reach anybody" : "Providers were asked"} ·{" "}
-              <Age at={Math.floor(createdAt / 1000)} />
-            </span>
-          </li>
-        ))}
-      </ul>
-    </Card>
+    <>
+      {requests.length === 0 ? undefined : (
+        <Card title="Not paid yet">
+          <ul className="stack-tight" aria-label="Not paid yet">
+            {requests.map(({ jobId, createdAt, publishedAt }) => (
+              <li key={jobId} className="row-apart">
+                <JobLink jobId={jobId} />
+                <span className="soft small">
+                  {publishedAt === undefined ? "Didn't reach anybody" : "Providers were asked"} ·{" "}
+                  <Age at={Math.floor(createdAt / 1000)} />
+                </span>
+              </li>
+            ))}
+          </ul>
+        </Card>
+      )}
+      {unread.length === 0 ? undefined : (
+        <Card title="Your older jobs">
+          <ul className="stack-tight" aria-label="Your older jobs">
+            {unread.map(({ jobId, createdAt }) => (
+              <li key={jobId} className="row-apart">
+                <JobLink jobId={jobId} />
+                <span className="soft small">
+                  <Age at={Math.floor(createdAt / 1000)} />
+                </span>
+              </li>
+            ))}
+          </ul>
+        </Card>
+      )}
+    </>
   );
 }

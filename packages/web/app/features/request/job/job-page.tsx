@@ -191,14 +191,14 @@ function Unknown(): ReactNode {
 }
 
 function Unread(): ReactNode {
-  const { isCurrent, since } = useMarket("isCurrent", "since");
+  const { isCurrent } = useMarket("isCurrent");
   const { readAll } = useHub();
   if (!isCurrent) return <Wait>Reading the market's history from the chain</Wait>;
   return (
     <Empty>
       <p>
-        This job is older than what your browser has read, which begins at block {since ?? 0}. Reading everything may
-        take a while.
+        Your browser hasn't read this job's part of the history. Reading everything may take a while, and needs an
+        endpoint that keeps all history.
       </p>
       <Button onPress={() => void readAll()}>Read all of it</Button>
     </Empty>

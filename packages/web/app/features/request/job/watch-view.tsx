@@ -67,6 +67,16 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
   };
 
   const renderParticipants = (): ReactNode => {
+    if (view.pruned !== undefined)
+      return (
+        <Note>
+          <p>
+            Your endpoint no longer keeps this job's history, so its providers and cost are unknown. Any refund is in
+            your balance.
+          </p>
+        </Note>
+      );
+
     if (isOver)
       return (
         <Card title={isSecond ? "Second round" : "Who took part"}>
