@@ -182,11 +182,11 @@ test("archives a job an hour after settlement, and restores it to redeliver or c
   await second.end();
 });
 
-test("skips blocks once its work is done, but not while a bond is locked", async (t) => {
+test("skips blocks while idle, but not while a bond that it can't explain is locked", async (t) => {
   const stop = new AbortController();
   t.after(() => stop.abort(new Error("the test is over")));
   const clock = fakeClock();
-  const world = { height: 200, pending: [{}], locked: 1n, looks: 0, read: 0 };
+  const world = { height: 200, locked: 1n, read: 0 };
   const source = {
     ...fakeSource(() => world.height),
     logRange: () => 10,
@@ -195,17 +195,13 @@ test("skips blocks once its work is done, but not while a bond is locked", async
       return [];
     },
   };
-  const locked = async (): Promise<bigint> => {
-    world.looks += 1;
-    return world.locked;
-  };
   const agent = createTestAgent({
     clock,
     chain: chainOf("optimism") as ChainProfile,
     sources: [source],
-    reader: fakeReader({ locked }),
+    reader: fakeReader({ locked: async () => world.locked }),
     policy: buildPolicy({ finality: { endpoints: 1 } }),
-    outbox: { run: untilAborted, pending: () => world.pending } as unknown as AgentOutbox,
+    outbox: { run: untilAborted, pending: () => [] } as unknown as AgentOutbox,
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
@@ -218,12 +214,9 @@ test("skips blocks once its work is done, but not while a bond is locked", async
     return world.read;
   };
   await until(() => agent.status().caughtUp);
-  world.pending = [];
-  await until(() => world.looks === 1);
   assert.equal(await searched(), 985);
   world.locked = 0n;
   clock.advance(600_000);
-  await until(() => world.looks === 2);
   assert.equal(await searched(), 66);
   stop.abort(new Error("the test is over"));
   await running;
