@@ -501,6 +501,21 @@ test("without funds the transaction waits and says so, then continues once funde
   assert.equal(item(outbox, "a").problem, undefined);
 });
 
+test("a call that was mined during a long stop isn't sent again when its receipt is pruned", async (t) => {
+  const stopped = createTestOutbox();
+  await stopped.submit(call("a"));
+  await stopped.tick();
+  await anvil.rpc("anvil_mine", 10);
+  now += 35 * 86_400_000;
+
+  const node = await startLimitedNode({ keepsIndex: 5 }, (method, params) => anvil.rpc(method, ...params));
+  t.after(() => node.close());
+  await drive(createTestOutbox({}, [node.url]));
+
+  const { status, reason } = item(stopped, "a");
+  assert.deepEqual([status, reason?.code, await effects()], ["abandoned", "OUTCOME_UNKNOWN", 1]);
+});
+
 test("if another program uses the nonce, the call gets a new one once every endpoint reports that as final", async () => {
   const outbox = createTestOutbox();
   proxy.add({ do: "drop", method: "eth_sendRawTransaction", times: 1 });

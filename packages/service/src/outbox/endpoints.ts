@@ -1,4 +1,4 @@
-import { type GasRules, getGasRules, isEndpointLate, withTimeout } from "@quorate/chain";
+import { type GasRules, getGasRules, isEndpointLate, parseRpcLimitError, withTimeout } from "@quorate/chain";
 import { getBackoffMs, type Logger, RetryableError } from "@quorate/core";
 import { type Hex, hexToBigInt, hexToNumber, numberToHex, type PublicClient } from "viem";
 
@@ -126,7 +126,7 @@ export class Endpoint {
     return hexToNumber(block.timestamp);
   }
 
-  /** The receipt of a transaction, or `undefined` when the endpoint knows none. */
+  /** The receipt of a transaction, or `undefined` when the endpoint knows none, or has pruned it. */
   async receipt(hash: Hex, signal: AbortSignal): Promise<ReceiptView | undefined> {
     type RpcReceipt = {
       transactionHash: Hex;
@@ -138,7 +138,12 @@ export class Endpoint {
       l1Fee?: Hex;
     };
 
-    const found = await this.request<RpcReceipt | null>("eth_getTransactionReceipt", [hash], signal);
+    const found = await this.request<RpcReceipt | null>("eth_getTransactionReceipt", [hash], signal).catch(
+      (error: unknown) => {
+        if (parseRpcLimitError(error)?.kind !== "pruned") throw error;
+        return null;
+      },
+    );
     if (found === null || found === undefined || found.blockNumber === null || found.blockHash === null)
       return undefined;
     if (found.transactionHash.toLowerCase() !== hash.toLowerCase())

@@ -11,6 +11,9 @@ import type { StoredItem, StoredTransaction } from "./store.ts";
 /** Passes in which a nonce must appear used by another transaction before the call gets a new one. */
 const FOREIGN_NONCE_ROUNDS = 3;
 
+/** Endpoints keep a transaction's receipt for at least this long: Reth's `--full` for 34 minutes of 0.2 s blocks. */
+const RECEIPTS_KEPT_MS = 1_800_000;
+
 /** A receipt and the endpoint that returned it. */
 type FoundReceipt = {
   readonly view: EndpointView;
@@ -133,7 +136,7 @@ async function handleReorg(
 
 /**
  * Handles a used nonce without any receipt of ours: either someone else signs with this key, or receipts lag. The call
- * only gets a new nonce once every endpoint confirms this at finality depth.
+ * only gets a new nonce once every endpoint confirms this at finality depth, and never after a long absence.
  */
 async function checkForeignNonce(
   context: OutboxContext,
@@ -157,6 +160,16 @@ async function checkForeignNonce(
     });
 
   doubts.delete(item.id);
+  const lastSentAt = Math.max(...transactions.map(({ signedAt, sentAt }) => sentAt ?? signedAt));
+  if (context.clock.now() - lastSentAt > RECEIPTS_KEPT_MS) {
+    return context.finish(item, "abandoned", {
+      code: "OUTCOME_UNKNOWN",
+      message:
+        `Nonce ${item.nonce} is used, and the endpoints may have pruned its receipt by now. The call may have ` +
+        "been mined, so it isn't sent again. Contract state shows whether it took effect.",
+    });
+  }
+
   logger.error("outbox.nonce-taken", { key: item.key, nonce: item.nonce });
   store.change(item.id, {
     status: "queued",

@@ -61,6 +61,8 @@ export async function sendThroughOutbox(
   if (status === "mined") return { hash: item.minedHash as Hex };
   if (reason?.data !== undefined) throw decodeOrderError(reason.data);
 
+  if (reason?.code === "OUTCOME_UNKNOWN") throw new RetryableError("TRANSACTION_UNKNOWN", reason.message);
+
   const message = `The transaction to ${step} had no effect. ${reason?.message ?? ""}`.trimEnd();
   throw status === "reverted"
     ? new FatalError("TRANSACTION_REVERTED", message)
