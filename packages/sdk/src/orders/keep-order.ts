@@ -155,7 +155,10 @@ class OrderKeeper {
         readFailures = 0;
       } catch (error) {
         this.#report(error, "prepare");
-        await pause(getBackoffMs(++readFailures, 1_000, 60_000), signal);
+
+        // The events of its job are pruned. Searching again won't find them, but its providers can still settle it.
+        if (isQuorateError(error, "SEARCH_INCOMPLETE") && head && state) await this.#waitForChange(state, head, signal);
+        else await pause(getBackoffMs(++readFailures, 1_000, 60_000), signal);
         continue;
       }
 
