@@ -118,6 +118,9 @@ describe("an agent that is back after a gap", () => {
     assert.deepEqual([stats.takeNewUnknown(), subject.types()], [[], []]);
     assert.match(explain(subject), /its bond is locked until/);
 
+    await resync(subject, openAt(world.now));
+    assert.equal(subject.journal.filter(({ kind }) => kind === "job-checked").length, 1);
+
     subject.mine([{ eventName: "JobSettled", args: { status: JobStatus.Inconclusive, results: [] } }]);
     subject.restart();
     assert.deepEqual([stats.listUnknown(), subject.types()], [[], []]);

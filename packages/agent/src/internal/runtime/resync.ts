@@ -1,6 +1,13 @@
 import { type BlockRef, type CheckedJob, type Gap, type GapPlan, matchesCheckedJob } from "@quorate/chain";
 import { type Address, type Hex, longestLock } from "@quorate/core";
-import { type AgentState, findPlace, foldChainFacts, getJobFacts, type JobState } from "../journal/state.ts";
+import {
+  type AgentState,
+  findPlace,
+  foldChainFacts,
+  getJobFacts,
+  hasUnknownTerms,
+  type JobState,
+} from "../journal/state.ts";
 import type { OrderKeeper } from "../orders/order-keeper.ts";
 import type { Unstamped } from "../performing/perform-ports.ts";
 import type { AgentPorts } from "./agent-ports.ts";
@@ -31,7 +38,7 @@ export async function resyncAgent(ports: AgentPorts, host: ResyncHost, gap: Gap)
 
   const unsettled = [...jobs.values()].filter((job) => !isSettled(job, horizons?.final?.number ?? gap.from - 1));
   const found = await Promise.all(unsettled.map((job) => checkJob(ports, job, gap.block)));
-  const changed = found.filter(({ job, checked }) => !matchesCheckedJob(getJobFacts(job), checked));
+  const changed = found.filter(hasChanged);
   for (const { job, checked } of changed) host.record({ kind: "job-checked", jobId: job.jobId, checked });
 
   const blockMs = gap.blockMs ?? chain?.blockMs ?? 1_000;
@@ -52,6 +59,11 @@ export async function resyncAgent(ports: AgentPorts, host: ResyncHost, gap: Gap)
 }
 
 type Found = { readonly job: JobState; readonly checked: CheckedJob };
+
+function hasChanged({ job, checked }: Found): boolean {
+  if (hasUnknownTerms(job)) return checked.phase !== job.checked?.phase;
+  return !matchesCheckedJob(getJobFacts(job, checked.block), checked);
+}
 
 function isSettled(job: JobState, block: number): boolean {
   return getJobFacts(job, block)?.settled !== undefined;
