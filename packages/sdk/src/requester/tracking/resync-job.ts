@@ -51,7 +51,9 @@ export async function resyncJob(
   );
 
   const isSettled = checked.phase === "accepted" || checked.phase === "inconclusive";
-  const saved = isSettled ? await foldEvidence(context, jobId) : selected;
+  // Only the terms that were read with have been compared with the contract's hash.
+  const verified = seen === undefined ? selected : undefined;
+  const saved = isSettled ? await foldEvidence(context, jobId) : verified;
   const openedBy = checked.progress?.openedAt ?? record?.request.expiry ?? 0;
   const lookUntil = seen === undefined ? openedBy : seen.openedAt + longestLock(seen.terms) + SETTLEMENT_GRACE_S;
   const found = { checked, saved, lookUntil, wasOpen: seen !== undefined };
