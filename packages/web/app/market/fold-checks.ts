@@ -7,14 +7,14 @@ import { foldLogs, type MarketModel, type Markets } from "./model.ts";
 export function foldLogsAndChecks(
   model: MarketModel,
   logs: readonly StoredLog[],
-  [check, ...laterChecks]: readonly StateCheck[],
   markets: Markets,
+  [check, ...laterChecks]: readonly StateCheck[],
 ): MarketModel {
   if (check === undefined) return foldLogs(model, logs, markets);
 
   const earlier = logs.filter(({ blockNumber }) => blockNumber <= check.block);
   const checked = foldCheck(foldLogs(model, earlier, markets), check);
-  return foldLogsAndChecks(checked, logs.slice(earlier.length), laterChecks, markets);
+  return foldLogsAndChecks(checked, logs.slice(earlier.length), markets, laterChecks);
 }
 
 /** What ended unseen leaves the model, like everything from before its first block. It would look unfinished. */

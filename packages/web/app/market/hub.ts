@@ -29,10 +29,9 @@ import { isAttended } from "../lib/attention.ts";
 import { tellChainIsBack } from "../lib/chain-is-back.ts";
 import { explain } from "../lib/explain.ts";
 import { countFirstVisitBlocks } from "./first-visit.ts";
-import { foldLogsAndChecks } from "./fold-checks.ts";
 import { type HistoryProgress, readHistory } from "./history.ts";
 import { Leadership } from "./leadership.ts";
-import { emptyModel, type MarketModel } from "./model.ts";
+import { emptyModel, foldLogs, type MarketModel } from "./model.ts";
 
 /** The newest block, as the app shows it. */
 export type Head = {
@@ -490,8 +489,9 @@ export class MarketHub {
 
         const { checks = [], missing } = (await readSetting<Gaps>(gapsSetting(this.options.key))) ?? {};
         const due = checks.filter(({ block }) => block > before.cursor && block <= reached);
+        const fold = due.length === 0 ? foldLogs : (await import("./fold-checks.ts")).foldLogsAndChecks;
         this.#set({
-          model: foldLogsAndChecks(before.model, logs, due, this.options),
+          model: fold(before.model, logs, this.options, due),
           cursor: reached,
           ...(missing?.to !== this.#state.missing?.to && { missing }),
         });
