@@ -36,9 +36,9 @@ function createEndpoint({ logsAt = [], refuses, keepsFrom = 0, isQuiet = false, 
     if (method === "eth_call") return call?.(params[1] === "latest" ? HEAD : Number(params[1]));
     const { address, fromBlock, toBlock } = params[0] as Record<string, string>;
     const [from, to] = [Number(fromBlock), Number(toBlock)];
-    if (address === undefined) return from < keepsFrom ? [] : [{}];
+    if (address === undefined && !isQuiet) return from < keepsFrom ? [] : [{}];
 
-    ranges.push([from, to]);
+    if (address !== undefined) ranges.push([from, to]);
     const refusal = refuses?.(to - from + 1, from);
     if (refusal) throw refusal;
     return logsAt
@@ -112,7 +112,10 @@ test("doesn't take an empty answer for pruned blocks as proof that nothing happe
   }
 
   assert.deepEqual(await search(createEndpoint({ logsAt }).client, 1), logsAt.toReversed());
-  assert.deepEqual(await search(createEndpoint({ logsAt, isQuiet: true }).client, 4_990), logsAt.toReversed());
+  assert.deepEqual(await search(createEndpoint({ logsAt, isQuiet: true }).client, 4_900), logsAt.toReversed());
+
+  const justPruned = createEndpoint({ logsAt: [4_950, ...logsAt], keepsFrom: 4_951, isQuiet: true });
+  await assertCode(search(justPruned.client, 4_900), "SEARCH_INCOMPLETE");
 });
 
 test("uses the configured range limit, or else that of a known RPC provider", async () => {

@@ -9,6 +9,7 @@ type Range = { readonly address: Address; readonly from: number; readonly to: nu
 
 /** Blocks at the start of a range that are inspected one by one for a sign of its history. */
 const CONSECUTIVE_BLOCKS = 16;
+const NEARBY_BLOCKS = 256;
 /** How clients word missing history, besides what `parseRpcLimitError` knows. */
 const HISTORY_MISSING =
   /header not found|block at number .* could not be found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
@@ -30,12 +31,10 @@ export async function keepsHistory(send: Send, { address, from, to }: Range): Pr
   try {
     let offset = 0;
     for (; from + offset <= to; offset = offset < CONSECUTIVE_BLOCKS ? offset + 1 : 2 * offset) {
-      const bloom = await readBloom(send, from + offset);
-      if (bloom === undefined) return false;
-      if (/^0x0*$/.test(bloom)) continue;
-
-      if (!(await hasAnyLog(send, from + offset))) return false;
-      break;
+      const hasLogs = await hasLogsOnChain(send, from + offset);
+      if (hasLogs && !(await hasAnyLog(send, from + offset))) return false;
+      if (hasLogs) break;
+      if (offset === CONSECUTIVE_BLOCKS && (await hasNearbyWitness(send, from))) return true;
     }
 
     // Some blocks were skipped. An endpoint with state that old is an archive.
@@ -47,14 +46,29 @@ export async function keepsHistory(send: Send, { address, from, to }: Range): Pr
   }
 }
 
-async function readBloom(send: Send, block: number): Promise<string | undefined> {
+/** On a quiet chain, whether the endpoint serves a log near the start of a range, with only empty blocks up to it. */
+async function hasNearbyWitness(send: Send, from: number): Promise<boolean> {
+  const blocks = {
+    fromBlock: numberToHex(Math.max(0, from - NEARBY_BLOCKS)),
+    toBlock: numberToHex(from + NEARBY_BLOCKS),
+  };
+  const logs = await send("eth_getLogs", blocks).catch(() => undefined);
+  const witness = Number(Array.isArray(logs) ? logs[0]?.blockNumber : undefined);
+  if (!(witness <= from + NEARBY_BLOCKS)) return false;
+
+  for (let block = from + CONSECUTIVE_BLOCKS + 1; block < witness; block++)
+    if (await hasLogsOnChain(send, block)) return false;
+  return true;
+}
+
+async function hasLogsOnChain(send: Send, block: number): Promise<boolean> {
   const header = await send("eth_getBlockByNumber", numberToHex(block), false);
-  if (header === null) return undefined;
+  if (header === null) throw new Error(`Block ${block}: header not found.`);
 
   const { number, logsBloom } = Object(header);
   if (Number(number) !== block || typeof logsBloom !== "string")
     throw new Error(`The RPC endpoint sent an invalid header for block ${block}.`);
-  return logsBloom;
+  return !/^0x0*$/.test(logsBloom);
 }
 
 async function hasAnyLog(send: Send, block: number): Promise<boolean> {
