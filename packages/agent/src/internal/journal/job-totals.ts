@@ -1,6 +1,6 @@
 // What status and earnings need of a job, as numbers that add up.
 import { type Address, Verdict } from "@quorate/core";
-import type { ChainFact, JournalEntry } from "./journal-entry.ts";
+import { type ChainFact, decodeEntry, type JournalEntry } from "./journal-entry.ts";
 
 /** One account's income in one token on one day. Amounts are in base units. */
 export type Income = {
@@ -18,14 +18,19 @@ export type Income = {
   readonly unknownJobs: number;
 };
 
-/** The journal steps that {@link listJobIncome} reads. */
+/** The journal steps that {@link listJobIncome} reads. The offer only matters if there's a `job-checked` among them. */
 export const incomeSteps: readonly string[] = [
   "chain-fact/JobOpened",
   "chain-fact/JobSettled",
   "chain-rolled-back",
   "job-checked",
-  "offer-fixed",
 ];
+
+/** Decodes the rows of a job that {@link listJobIncome} needs. */
+export function decodeIncomeRows(rows: readonly { readonly step: string; readonly body: string }[]): JournalEntry[] {
+  const steps = rows.some(({ step }) => step === "job-checked") ? [...incomeSteps, "offer-fixed"] : incomeSteps;
+  return rows.filter(({ step }) => steps.includes(step)).map(({ body }) => decodeEntry(body));
+}
 
 /** Stands for the agent's provider, in a job whose panel is unknown. */
 export const OWN_ACCOUNT: string = "own";

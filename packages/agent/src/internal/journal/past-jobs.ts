@@ -4,7 +4,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { inTransaction } from "@quorate/chain/sqlite";
 import { FatalError, type Hex } from "@quorate/core";
 import { decodeState, encodeState } from "@quorate/service";
-import { addIncome, type Income, incomeSteps, listJobIncome } from "./job-totals.ts";
+import { addIncome, decodeIncomeRows, type Income, listJobIncome } from "./job-totals.ts";
 import { decodeEntry, getJournalStep, type JournalEntry } from "./journal-entry.ts";
 
 /** `seq` is that of the job's last entry. A job that comes back has further entries in the journal. */
@@ -118,8 +118,8 @@ export function packJobs(db: DatabaseSync, jobIds: readonly Hex[]): void {
     insertPast.run(last.seq, jobId, last.step, was_hired, has_voted, is_settled, is_unknown, FORMAT, entries);
     removeRows.run(jobId);
 
-    addIncome(income, getIncome(all));
-    addIncome(income, getIncome(earlier), -1);
+    addIncome(income, listJobIncome(decodeIncomeRows(all)));
+    addIncome(income, listJobIncome(decodeIncomeRows(earlier)), -1);
   };
 
   inTransaction(db, () => {
@@ -127,10 +127,6 @@ export function packJobs(db: DatabaseSync, jobIds: readonly Hex[]): void {
     saveIncome(db, [...income.values()]);
     addCounts.run(counts.jobs, counts.done, counts.unknown);
   });
-}
-
-function getIncome(rows: readonly { readonly step: string; readonly body: string }[]): readonly Income[] {
-  return listJobIncome(rows.filter(({ step }) => incomeSteps.includes(step)).map(({ body }) => decodeEntry(body)));
 }
 
 /** Amounts can exceed SQLite's integers, so they're added here. */

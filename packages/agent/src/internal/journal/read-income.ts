@@ -10,7 +10,7 @@ import { createJobReader, readPastIncome } from "./past-jobs.ts";
  * @param since The start of a day, in Unix seconds.
  */
 export function readIncome(db: DatabaseSync, since: number): readonly Income[] {
-  const { hasPast, getPast } = createJobReader(db);
+  const { hasPast, getPast, getEntries } = createJobReader(db);
   const totals = new Map<string, Income>();
   if (hasPast) addIncome(totals, readPastIncome(db, since));
 
@@ -19,7 +19,8 @@ export function readIncome(db: DatabaseSync, since: number): readonly Income[] {
   for (const jobId of listRecentJobs(db, since)) {
     const past = getPast(jobId);
     const recent = select.all(jobId, ...incomeSteps).map(({ body }) => decodeEntry(body as string));
-    addIncome(totals, listJobIncome([...past, ...recent]));
+    const isWhole = past.length === 0 && recent.every(({ kind }) => kind !== "job-checked");
+    addIncome(totals, listJobIncome(isWhole ? recent : getEntries(jobId)));
     addIncome(totals, listJobIncome(past), -1);
   }
   return [...totals.values()].filter(({ day }) => day >= since);
