@@ -928,6 +928,20 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.match(await reasonsWith(known, two), /^its answer was accepted in \d+ of \d+ jobs that count$/);
     assert.match(await reasonsWith(madeUp, two), /^only one RPC endpoint or indexer reports its track record/);
     assert.match(await reasonsWith(known, oneNode), /^only one RPC endpoint or indexer reports its track record/);
+
+    const trackRecords = { read: async () => undefined, write: async () => {} };
+    const onDemand = async (client: MarketClient): Promise<string> => {
+      const [, listed] = panelOf() as [ScriptedProvider, ScriptedProvider];
+      const policy = { ...trustPolicy, allow: [{ provider: listed.address }] };
+      const by = requesterOf(chain, relays, [], { trustPolicy: policy, trackRecords, client });
+      const job = await by.requestJob({ prepared: smallPackage(), wishes: jobOptions(chain) });
+      await Promise.all([provider.offer(job), listed.offer(job)]);
+      const received = await collect(by, job.jobId, 2);
+      const diagnosis = await by.diagnoseOffers(job.jobId, received);
+      return diagnosis.map(({ message }) => message).join();
+    };
+    assert.doesNotMatch(await onDemand(two), /trust policy refused/);
+    assert.match(await onDemand(oneNode), /refused the offer of 0x\w+: its track record can't be confirmed: only one/);
   });
 
   test("a request can be announced on chain, and the wallet can be one that signs and sends by itself", async () => {

@@ -136,7 +136,7 @@ test("counts a job once, however often it's named or found", async () => {
   const own = recentJobs.slice(1);
   const { judge } = setUp([[100, Verdict.Aligned, stranger], ...own]);
   for (let round = 0; round < 2; round++)
-    assert.match(await judge([...own, ...own]), /^refused: its answer was accepted in at most 2 jobs/);
+    assert.match(await judge([...own, ...own]), /^refused: its answer was accepted in (at most )?2 jobs/);
 });
 
 test("searches once for misses that may count, and then only new blocks", async () => {

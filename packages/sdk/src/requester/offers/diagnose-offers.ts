@@ -1,4 +1,4 @@
-import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { type Address, type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
 import { getAccount } from "../../actions/get-account.ts";
 import { getFunds } from "../../actions/get-funds.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
@@ -95,15 +95,23 @@ export async function diagnoseOffers(
   if (absence !== undefined) found.push(absence);
 
   const offered = getCandidates(received);
-  const silent = comparison.takers.filter(({ provider }) => !hasAddress(offered, provider.profile.provider));
+  const distrusted = listRefusedRecords(context, received, offered);
+  const answered = [...offered, ...distrusted.keys()];
+  const silent = comparison.takers.filter(({ provider }) => !hasAddress(answered, provider.profile.provider));
   const refusals = describeRefusals(
     silent.map(({ provider }) => provider),
     jobId,
   );
-  if (refusals !== undefined) found.push({ code: "NO_ANSWER_YET", message: refusals });
+  const records = [...distrusted.values()].slice(0, MAX_NAMED_RECORDS);
+  if (refusals !== undefined || (records.length > 0 && (found.length > 0 || silent.length === 0)))
+    found.push({
+      code: "NO_ANSWER_YET",
+      message: [...records, ...(refusals === undefined ? [] : [refusals])].join(" "),
+    });
   if (found.length > 0) return found;
 
-  const cause = await diagnoseSilence(context, request, comparison.takers, silent, format);
+  const silence = await diagnoseSilence(context, request, comparison.takers, silent, format);
+  const cause = { ...silence, message: [...records, silence.message].join(" ") };
 
   // On other terms, somebody else could stand in.
   const wishes = { ...request, seats: Math.max(1, request.seats - offered.length) };
@@ -168,6 +176,29 @@ function diagnoseRefusals(received: readonly ReceivedOffer[]): OfferDiagnosis[] 
   const reasons = [...new Set(offers.flatMap(({ judgement }) => judgement.reasons))].join("; ");
   const message = `${offers.length} offers arrived, but your trust policy refused them all: ${reasons}.`;
   return [{ code: "ALL_OFFERS_REFUSED", message }];
+}
+
+const MAX_NAMED_RECORDS = 3;
+
+/** Says for each provider why its track record wasn't enough, unless {@link diagnoseRefusals} has. */
+function listRefusedRecords(
+  { policy }: RequesterContext,
+  received: readonly ReceivedOffer[],
+  accepted: readonly Address[],
+): ReadonlyMap<Address, string> {
+  const offers = received.filter((item) => item.kind === "offer");
+  if (!offers.some(({ judgement }) => judgement.accepted)) return new Map();
+
+  const refused = offers
+    .filter(({ newcomerDoubt }) => policy.accept === "history" || newcomerDoubt !== undefined)
+    .filter(({ faults, judgement }) => faults.length === 0 && !judgement.accepted && !judgement.onAllowList)
+    .filter(({ offer }) => !hasAddress(accepted, offer.provider));
+  return new Map(
+    refused.map(({ offer: { provider }, judgement }) => [
+      provider,
+      `Your trust policy refused the offer of ${provider}: ${judgement.reasons.join("; ")}.`,
+    ]),
+  );
 }
 
 /** Why no provider could run the job, at any price. */
