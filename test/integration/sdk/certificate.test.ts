@@ -335,6 +335,12 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
 
       assert.equal((await check(another, { accepts, rpc: [node.url] })).verdict, "unknown");
     }
+
+    // Without evidence or logs, a certificate can still be made for readers who have the logs.
+    node.change({ keepsLogs: 10 });
+    const hinted = await open().certify(publicJob);
+    node.change({ logRange: 3, keepsState: 10 });
+    assert.equal((await check(hinted, { accepts, rpc: [node.url] })).verdict, "accepted");
   });
 
   test("evidence that a reorg has outdated is refused, and replaced by the next certificate", async (t) => {

@@ -110,6 +110,19 @@ export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
   return await awaitEvent(client, find, { byBlock: hint, signal });
 }
 
+/** Looks briefly for a job's event from a block on. Undefined if that fails, which proves nothing. */
+export async function findJobLogAfter<Name extends "JobOpened" | "JobSettled">(
+  client: MarketClient,
+  jobId: Hex,
+  name: Name,
+  fromBlock: number,
+  signal: AbortSignal,
+): Promise<JobLog<Name> | undefined> {
+  const search = { isOldestFirst: true, maxRequests: QUICK_SEARCH_REQUESTS, signal };
+  const log = await findLog(client, [getSelector(name), jobId], fromBlock, search).catch(() => undefined);
+  return log === undefined ? undefined : decodeJobLog(client, log, name);
+}
+
 /** The phase of an open job. It's lower before that, and higher after settlement. */
 const OPEN = 1;
 

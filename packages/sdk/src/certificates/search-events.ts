@@ -1,6 +1,6 @@
 import { type QuorumReadResult, quorumRead } from "@quorate/chain";
 import type { Hex, PublicClient } from "viem";
-import { findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
+import { findJobLogAfter, findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
 import type { MarketClient } from "../client/market-client.ts";
 import { isRangeKept } from "../internal/reading/find-log.ts";
 import { getBlockHead } from "../internal/reading/head.ts";
@@ -73,6 +73,10 @@ async function findEvent<Name extends "JobOpened" | "JobSettled">(
 
   const isKept = await isRangeKept(client, { from: hint, to: hint }, head.number).catch(() => true);
   if (!isKept) return "pruned";
+
+  // A requester whose endpoint had pruned the events names the block of its request.
+  const later = name === "JobOpened" ? await findJobLogAfter(client, jobId, name, hint, signal) : undefined;
+  if (later !== undefined) return later;
 
   return await findJobLogNear(client, jobId, name, near).catch((error: unknown) => {
     if (!signal.aborted) throw error;

@@ -90,7 +90,15 @@ async function getBlocks(
   signal: AbortSignal | undefined,
 ): Promise<JobBlocks> {
   const saved = await readSavedEvidence(context, record.jobId);
-  return saved?.blocks ?? (await findJobBlocks(context, record, { signal }));
+  if (saved !== undefined) return saved.blocks;
+
+  try {
+    return await findJobBlocks(context, record, { signal });
+  } catch (error) {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    // The endpoint has pruned the events. These are only hints, from which a reader's endpoint can search.
+    return { opened: record.createdAtBlock, settled: record.createdAtBlock };
+  }
 }
 
 async function fetchShown(

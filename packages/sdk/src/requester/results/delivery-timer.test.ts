@@ -19,6 +19,7 @@ async function simulate(
     downAt = Number.POSITIVE_INFINITY,
     upAt = Number.POSITIVE_INFINITY,
     throws = false,
+    isPruned = false,
   },
 ) {
   let now = 0;
@@ -27,6 +28,7 @@ async function simulate(
 
   const getBlock = async ({ blockNumber = BigInt(100 + Math.floor((age + now) / blockTime)) } = {}) => {
     if (now >= downAt && now < upAt) throw new Error("the endpoint is down");
+    if (isPruned && blockNumber === 100n) throw new Error("pruned history unavailable");
     return { number: blockNumber, timestamp: blockNumber * BigInt(blockTime) };
   };
   const client = { chainId, public: { getBlock } };
@@ -82,4 +84,10 @@ test("a listener that throws doesn't end the wait for a delivery", async (t) => 
 
 test("on a chain without a preset, the first estimate uses its real block time", async (t) => {
   assert.equal((await simulate(t, { chainId: 31_337, blockTime: 6 })).waits[0], "finality 12");
+});
+
+test("doesn't wait for the finality of a block that the endpoint has dropped", async (t) => {
+  const { overdueAt, waits } = await simulate(t, { age: 1e7, isPruned: true });
+  assert.deepEqual([overdueAt, waits.length], [0, 1]);
+  assert.match(waits[0] ?? "", /^delivery/);
 });

@@ -1,4 +1,4 @@
-import { chainOf, getChainTimeouts } from "@quorate/chain";
+import { chainOf, getChainTimeouts, parseRpcLimitError } from "@quorate/chain";
 import { pause } from "@quorate/core";
 import type { Hex } from "viem";
 import { type BlockHead, getBlockHead } from "../../internal/reading/head.ts";
@@ -55,7 +55,14 @@ export async function waitForFinality(
 
   const readRemaining = async (): Promise<{ blocks: number; seconds: number; estimate: number }> => {
     const head = await getSharedHead({ client, pollIntervalMs: headIntervalMs });
-    block ??= blockNumber === undefined ? head : await getBlock(blockNumber);
+    try {
+      block ??= blockNumber === undefined ? head : await getBlock(blockNumber);
+    } catch (error) {
+      // A block that the endpoint has already dropped is long final.
+      const isDropped = parseRpcLimitError(error)?.kind === "pruned" && head.number > Number(blockNumber);
+      if (!isDropped) throw error;
+      return { blocks: 0, seconds: 0, estimate: 0 };
+    }
 
     // The shared head may be older than the block.
     const depth = Math.max(0, head.number - block.number);
