@@ -31,7 +31,7 @@ import { cacheHead } from "./tracking/cache-head.ts";
 import type { JobView } from "./tracking/job-view.ts";
 import { recoverJobs } from "./tracking/recover-job.ts";
 import { type ResumedJob, resumeJob } from "./tracking/resume-job.ts";
-import { type WatchJobOptions, watchJob } from "./tracking/watch-job.ts";
+import type { WatchJobOptions } from "./tracking/watch-job.ts";
 
 /** Options of {@link createRequester}. */
 export type RequesterOptions = {
@@ -218,8 +218,11 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
       const { openSelectedJob } = await import("./payment/open-selected-job.ts");
       return openSelectedJob(context, jobId, selection, call);
     },
-    watchJob: (jobId, call) => watchJob(context, jobId, call),
-    // So are those that come after the settlement.
+    // So are those that come after the payment.
+    async *watchJob(jobId, call) {
+      const { watchJob } = await import("./tracking/watch-job.ts");
+      yield* watchJob(context, jobId, call);
+    },
     async fetchResult(jobId, call) {
       const { fetchResult } = await import("./results/fetch-result.ts");
       return fetchResult(context, jobId, call);
