@@ -22,8 +22,13 @@ function read(state: object, commitmentChain = jobId): Promise<CheckedJob> {
     promotionOf: { seat: 2, promotedAt: 1_050 },
     commitmentChainOf: commitmentChain,
   };
-  const readContract = async ({ functionName, blockNumber }) =>
-    blockNumber === 77n ? results[functionName] : assert.fail();
+  const readContract = async ({
+    functionName,
+    blockNumber,
+  }: {
+    functionName: keyof typeof results;
+    blockNumber: bigint;
+  }) => (blockNumber === 77n ? results[functionName] : assert.fail());
   return readCheckedJob({ readContract } as never, { market: testAddress(1), jobId, block: 77, terms: opened.terms });
 }
 

@@ -18,9 +18,11 @@ const chain = new FakeChain("main", "full");
 chain.mine(...Array.from({ length: HEAD }, (_, index) => (EVENT_BLOCKS.includes(index + 1) ? 1 : 0)));
 
 const pruned = () => Object.assign(new Error("pruned history unavailable"), { code: 4444 });
-const isOld = (block) => typeof block === "number" && block > 0 && block < HEAD - KEPT_BLOCKS;
+const isOld = (block: unknown) => typeof block === "number" && block > 0 && block < HEAD - KEPT_BLOCKS;
 
 /** What an endpoint does with old logs and headers. */
+type Pruning = { logs(): Promise<never[]>; header?(): Promise<undefined> };
+
 const PRUNING = {
   refuses: { logs: () => Promise.reject(pruned()) },
   "answers with an empty list": { logs: async () => [] },
@@ -29,7 +31,7 @@ const PRUNING = {
   "has null for old blocks": { logs: async () => [], header: async () => undefined },
 };
 
-function prune(source: BlockSource, { logs, header }): BlockSource {
+function prune(source: BlockSource, { logs, header }: Pruning): BlockSource {
   return {
     ...source,
     logsRange: (from, ...rest) => (isOld(from) ? logs() : source.logsRange(from, ...rest)),
@@ -87,7 +89,7 @@ test("checks saved work once, before any block of a gap, and resumes at the bloc
 });
 
 test("reads a gap only as far as saved work needs it, and then the lookback", async () => {
-  const plan = { lookbackBlocks: 60, needsEvents: (cursor) => cursor.number < 30 };
+  const plan: GapPlan = { lookbackBlocks: 60, needsEvents: (cursor) => Number(cursor?.number) < 30 };
   const { events } = await comeBack([fakeSource(chain, "a")], plan);
 
   assert.deepEqual(events, [20, 30, 2_950, 2_999]);
@@ -113,7 +115,7 @@ test("skips recent blocks if they'd take many log requests", async () => {
 
 for (const [kind, pruning] of Object.entries(PRUNING)) {
   test(`comes back through an endpoint that ${kind}`, async () => {
-    const plan = { lookbackBlocks: 60, needsEvents: (cursor) => cursor.number < 100 };
+    const plan: GapPlan = { lookbackBlocks: 60, needsEvents: (cursor) => Number(cursor?.number) < 100 };
     const { gaps, events } = await comeBack([prune(fakeSource(chain, "a"), pruning)], plan);
 
     assert.equal(gaps.length, 1);
@@ -135,7 +137,7 @@ test("checks saved work when even recent logs are pruned", async () => {
 });
 
 test("takes old logs from the one endpoint that has them, unless two must agree", async () => {
-  const plan = { needsEvents: (cursor) => cursor.number < 30 };
+  const plan: GapPlan = { needsEvents: (cursor) => Number(cursor?.number) < 30 };
   const sources = () => [prune(fakeSource(chain, "a"), PRUNING.refuses), fakeSource(chain, "b")];
 
   assert.deepEqual((await comeBack(sources(), plan)).events, [20, 30, 2_999]);

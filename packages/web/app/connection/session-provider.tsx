@@ -1,4 +1,10 @@
-import { getPollIntervalMs, chainOf as profileOf, rpcTransport, viemBlockSource } from "@quorate/chain";
+import {
+  type BlockSource,
+  getPollIntervalMs,
+  chainOf as profileOf,
+  rpcTransport,
+  viemBlockSource,
+} from "@quorate/chain";
 import { markSignaturesPrivate } from "@quorate/core";
 import { getWalletCapabilities, isContractAccount, type MarketClient } from "@quorate/sdk";
 import {

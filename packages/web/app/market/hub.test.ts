@@ -251,7 +251,7 @@ describe("a visitor who returns after the endpoint has pruned the gap", () => {
     lastDeclineAt: 0,
     bySet: false,
   };
-  const readContract = async ({ functionName, args: [jobId] }) => {
+  const readContract = async ({ functionName, args: [jobId] }: { functionName: string; args: readonly string[] }) => {
     if (functionName !== "jobState") return testHash(1);
     return jobId === ended ? { phase: 2 } : { ...NO_PROGRESS, phase: 1, openedAt: BEGIN + 1_820, committed: 0b10 };
   };
@@ -270,7 +270,7 @@ describe("a visitor who returns after the endpoint has pruned the gap", () => {
         if (from > chain.height - 100) return chain.logs(from, to);
         return kind === "refuses" ? Promise.reject(Object.assign(new Error("pruned"), { code: 4444 })) : [];
       };
-      const clients = { jobs: { public: { readContract } } } as HubOptions["clients"];
+      const clients = { jobs: { public: { readContract } } } as unknown as HubOptions["clients"];
       const options = network(chain, { sources: [chain.source("node.example", { logsRange })], clients });
       const first = open(options);
       assert.equal((await until(first, upTo(200))).model.jobs.size, 2);
@@ -279,11 +279,12 @@ describe("a visitor who returns after the endpoint has pruned the gap", () => {
       chain.height = 5_000;
       for (const tab of ["the one that reads the gap", "a later one"]) {
         const hub = open(options);
-        const { model, missing, problem, ...state } = await until(hub, upTo(5_000));
+        const state = await until(hub, upTo(5_000));
+        const { model, missing, problem } = state;
         hub.stop();
 
         assert.deepEqual([problem, missing?.to], [undefined, 4_949], tab);
-        assert.deepEqual(known({ ...state, model }), [...tens(150, 200), ...tens(4_950, 5_000)]);
+        assert.deepEqual(known(state), [...tens(150, 200), ...tens(4_950, 5_000)]);
         assert.deepEqual(
           [...model.jobs].map(([jobId, { facts }]) => [jobId, facts.committed]),
           [[abandoned, [1]]],

@@ -3,12 +3,14 @@ import { describe, it } from "node:test";
 import type { CheckedJob } from "@quorate/chain";
 import { JobStatus, longestLock, Outcome } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
+import type { Envelope } from "@quorate/wire";
 import { encodeAbiParameters, keccak256, parseAbiParameters } from "viem";
 import { buildPolicy, FakeRelays, fakeReader } from "../../testing/ports.ts";
 import { seated, TestAgent } from "../../testing/test-agent.ts";
 import { World } from "../../testing/world.ts";
 import { isPaymentUnknown } from "../journal/state.ts";
 import { explainJob } from "../monitoring/explain.ts";
+import type { Unstamped } from "../performing/perform-ports.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import { JobStats } from "./agent-status.ts";
 import { resyncAgent } from "./resync.ts";
@@ -23,22 +25,22 @@ const NOTHING = {
   lastDeclineAt: 0,
   bySet: false,
 };
-const ACCEPTED = { phase: "accepted", outcome: Outcome.Ok, resultHashPrefix: testHash(0xa).slice(0, 56) } as const;
+const ACCEPTED = { phase: "accepted", outcome: Outcome.Ok, resultHashPrefix: `0x${"a".repeat(54)}` } as const;
 
 /** Has the agent find its job in this state, at the next block. */
-async function resync(subject: TestAgent, state: Partial<CheckedJob>, { locked = 0n, messages = [] } = {}) {
+async function resync(subject: TestAgent, state: Partial<CheckedJob>, { locked = 0n, messages = [] as object[] } = {}) {
   const { world } = subject;
   const block = world.head.number + 1;
   const checked = { block, phase: "none", outcome: 0, resultHashPrefix: "0x", agreeing: 0, ...state } as CheckedJob;
   const relays = new FakeRelays();
-  relays.messages.push(...messages);
+  relays.messages.push(...(messages as Envelope[]));
 
   const reader = fakeReader({ job: async () => checked, locked: async () => locked });
   const ports = { ...world.settings, policy: buildPolicy(), reader, relays: relays.client() };
   const host = {
     keeper: undefined,
     getState: () => subject.state,
-    record: (entry) => subject.record({ ...entry, at: world.now }),
+    record: (entry: Unstamped) => subject.record({ ...entry, at: world.now }),
     mayHaveBondsLocked: () => true,
   };
   return await resyncAgent(ports as unknown as AgentPorts, host, {
@@ -61,6 +63,7 @@ function passMonth(subject: TestAgent): void {
 }
 
 const getJob = (subject: TestAgent) => subject.state.jobs.get(subject.world.jobId) ?? assert.fail();
+const getOpenedAt = ({ world }: TestAgent) => world.factsAt()?.openedAt ?? assert.fail();
 const explain = (subject: TestAgent) => explainJob(subject.world.settings.provider, subject.journal)?.summary ?? "";
 const openAt = (openedAt: number, progress = {}) =>
   ({ phase: "open", progress: { ...NOTHING, openedAt, ...progress } }) as const;
@@ -82,7 +85,7 @@ describe("an agent that is back after a gap", () => {
   it("looks for a taken offer's opening until the offer's expiry, and then for the job's end", async () => {
     const subject = offered();
     const { world } = subject;
-    const { expiry } = getJob(subject).offer;
+    const { expiry } = getJob(subject).offer ?? assert.fail();
     const { needsEvents } = await resync(subject, { ...ACCEPTED, block: 1_000 });
     assert.deepEqual(
       [expiry - 1, expiry].map((time) => needsEvents?.(cursorAt(time))),
@@ -131,7 +134,7 @@ describe("an agent that is back after a gap", () => {
 
   it("settles an abandoned job with the terms from its journal, and doesn't vote", async () => {
     const subject = seated();
-    const { openedAt } = subject.world.factsAt();
+    const openedAt = getOpenedAt(subject);
     await resync(subject, openAt(openedAt, { committed: [1], lastCommitAt: openedAt + 50 }));
     passMonth(subject);
 
@@ -146,7 +149,7 @@ describe("an agent that is back after a gap", () => {
     it(`${delivers ? "delivers" : "doesn't deliver"} for a job that was settled unseen ${delivers ? "with" : "against"} its vote`, async () => {
       const subject = seated();
       subject.vote(`0x${vote.toString(16).repeat(64)}`);
-      await resync(subject, { ...ACCEPTED, resultHashPrefix: `0x${"a".repeat(54)}` });
+      await resync(subject, ACCEPTED);
       passMonth(subject);
 
       assert.deepEqual(subject.types(), delivers ? ["delete-keys", "deliver"] : ["delete-keys"]);
@@ -169,13 +172,14 @@ describe("an agent that is back after a gap", () => {
       const claims = [{ place: 1, commitment: testHash(0xbad) }, onChain[0], ...(hasAll ? [onChain[2]] : [])];
       const messages = claims.map((body) => ({ kind: "commitment", topic: world.jobId, body }));
 
-      const state = openAt(world.factsAt().openedAt, { committed: [0, 1, 2], lastCommitAt: world.now });
+      const state = openAt(getOpenedAt(subject), { committed: [0, 1, 2], lastCommitAt: world.now });
       await resync(subject, { ...state, terms: { hash: testHash(1), commitmentChain } }, { messages });
       subject.mine([], world.now + 200);
       subject.bury();
 
       assert.ok(subject.find("publish-opening"));
-      assert.deepEqual(subject.transaction("reveal")?.call.commitments, hasAll ? onChain : [onChain[1]]);
+      const call = subject.transaction("reveal")?.call;
+      assert.deepEqual(call?.name === "reveal" && call.commitments, hasAll ? onChain : [onChain[1]]);
     });
   }
 
@@ -192,7 +196,7 @@ describe("an agent that is back after a gap", () => {
     const lookBack = async (extra: bigint) => {
       const subject = seated(new World({ token: testAddress(0x70ce) }));
       const locked = subject.world.request.bond + extra;
-      return (await resync(subject, openAt(subject.world.factsAt().openedAt), { locked })).lookbackBlocks;
+      return (await resync(subject, openAt(getOpenedAt(subject)), { locked })).lookbackBlocks;
     };
 
     assert.deepEqual([await lookBack(0n), await lookBack(1n)], [450, 7 * 43_200]);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type BlockHeader, type BlockSource, chainOf } from "@quorate/chain";
+import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain";
 import { untilAborted } from "@quorate/core";
 import { recordingLogger, testHash, until } from "@quorate/testkit";
 import { stubProver } from "../../testing/stub-prover.ts";
@@ -41,7 +41,7 @@ async function comeBack(world: World, changes: Partial<ChainReader> = {}) {
     logger,
     sources: [source],
     // The first final block then comes before the checked one.
-    config: { ...world.config(), chain: { ...chainOf("optimism"), depth: 60 } },
+    config: { ...world.config(), chain: { ...(chainOf("optimism") as ChainProfile), depth: 60 } },
     reader: { ...world.market.reader(new Map()), ...changes },
     outbox: { ...world.outbox, run: untilAborted, pending: () => [] } as never,
   });
@@ -73,7 +73,7 @@ for (const status of ["answered", "expired"] as const) {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
-    Object.assign(world.market.statusOf(quote), { status });
+    Object.assign(world.market.statusOf(quote) ?? assert.fail(), { status });
 
     assert.equal((await comeBack(world)).questions[status], 1);
   });
@@ -93,8 +93,8 @@ for (const [what, change, isCurrent] of [
 ] as const) {
   test(`learns that its root ${what}`, async () => {
     using world = await World.start();
-    const { root } = world.domain.status().datasets[0];
-    const publishedAt = world.state.db.prepare("SELECT published_at FROM publication").get()?.published_at;
+    const root = world.domain.status().datasets[0]?.root ?? assert.fail();
+    const publishedAt = world.state.db.prepare("SELECT published_at FROM publication").get()?.published_at as number;
     const { datasets } = await comeBack(world, {
       root: async () => ({ publishedAt, supersededAt: 0, revoked: false, ...change }),
     });
@@ -105,7 +105,7 @@ for (const [what, change, isCurrent] of [
 
 test("learns that the root it had sent was published in the gap", async () => {
   using world = await World.start();
-  const { root } = world.domain.status().datasets[0];
+  const root = world.domain.status().datasets[0]?.root ?? assert.fail();
   world.state.db.exec("UPDATE publication SET published_at = NULL");
   const { datasets } = await comeBack(world, {
     root: async () => ({ publishedAt: startS + 9, supersededAt: 0, revoked: false }),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import type { BlockHeader, BlockSource } from "@quorate/chain";
+import type { BlockHeader, BlockSource, RawLog } from "@quorate/chain";
 import {
   hashTerms,
   isQuorateError,
@@ -14,7 +14,7 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import { buildPlaces, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
-import { encodeAbiParameters, encodeEventTopics, getAbiItem } from "viem";
+import { type Abi, type AbiEvent, encodeAbiParameters, encodeEventTopics, getAbiItem, type Hex } from "viem";
 import { judgeJob } from "../../jobs/verify-job.ts";
 import type { RequesterContext } from "../context.ts";
 import { watchJob } from "./watch-job.ts";
@@ -38,14 +38,15 @@ const header = (number: number): BlockHeader => ({
   verified: true,
 });
 
-function buildLog(name: string, args: object, blockNumber: number) {
-  const data = getAbiItem({ abi: jobMarketAbi, name }).inputs.filter(({ indexed }) => !indexed);
+function buildLog(name: string, args: Record<string, unknown>, blockNumber: number): RawLog {
+  const event = getAbiItem({ abi: jobMarketAbi as Abi, name }) as AbiEvent;
+  const data = event.inputs.filter(({ indexed }) => !indexed);
   return {
     address: testDomain.market,
-    topics: encodeEventTopics({ abi: jobMarketAbi, eventName: name, args: { jobId, ...args } }),
+    topics: encodeEventTopics({ abi: [event], args: { jobId, ...args } }) as Hex[],
     data: encodeAbiParameters(
       data,
-      data.map((input) => args[input.name]),
+      data.map((input) => args[input.name ?? ""]),
     ),
     blockNumber,
     blockHash: header(blockNumber).hash,
@@ -71,7 +72,7 @@ const settleAt = (block: number) => {
 };
 
 /** The first view of a year-old job, and how many log requests it took. */
-async function look(state: object, logs: readonly object[], saved: object = { selection }) {
+async function look(state: object, logs: readonly RawLog[], saved: object = { selection }) {
   let searches = 0;
   const source: BlockSource = {
     name: "endpoint",
@@ -85,7 +86,7 @@ async function look(state: object, logs: readonly object[], saved: object = { se
       return logs.filter(({ blockNumber }) => blockNumber >= from && blockNumber <= to);
     },
   };
-  const readContract = async ({ functionName, args }) => {
+  const readContract = async ({ functionName, args }: { functionName: string; args: readonly Hex[] }) => {
     if (functionName === "jobState")
       return { declined: 0, opened: 0, used: 0, lastDeclineAt: 0, bySet: false, ...state };
     return args[1] === hashTerms(termsOf(request, 0, places)) ? testHash(9) : ZERO_HASH;
@@ -151,7 +152,7 @@ test("an abandoned job can be settled with its saved panel", async () => {
 for (const [what, saved] of [
   ["isn't saved", {}],
   ["is another one", { selection: { ...selection, offers: selection.offers.toReversed() } }],
-]) {
+] as const) {
   test(`says that an open job's payment stays in escrow if its panel ${what}`, async () => {
     await assert.rejects(
       look(OPEN, [], saved),
