@@ -1,7 +1,7 @@
 // A Geth that makes its own blocks, with a public chain's ID and block time. It has no peers, and looks for none.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ChainProfile } from "@quorate/chain";
 import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
@@ -11,12 +11,14 @@ import {
   type Chain,
   createPublicClient,
   createWalletClient,
+  fromRlp,
   type Hex,
   http,
   numberToHex,
   type PublicClient,
   parseEther,
   type Transport,
+  toRlp,
   type WalletClient,
 } from "viem";
 import { generatePrivateKey, privateKeyToAccount, privateKeyToAddress } from "viem/accounts";
@@ -32,6 +34,13 @@ const VERSION = "v1.17.10";
 export const BLOCK_GAS = 60_000_000n;
 const MIN_TIP_WEI = 1_000_000;
 
+/** How many recent blocks its indexes of transactions and logs cover, instead of 2,350,000. */
+const INDEXED_BLOCKS = 64;
+
+/** The tables of old blocks that `geth prune-history` truncates. */
+const PRUNED_TABLES = ["bodies", "receipts"];
+const INDEX_ENTRY_BYTES = 6;
+
 type Wallet = WalletClient<Transport, Chain, Account>;
 
 export type Geth = {
@@ -42,6 +51,8 @@ export type Geth = {
   getWallet(key: Hex): Wallet;
   stop(): Promise<void>;
   start(): Promise<void>;
+  /** Deletes all blocks so far with their receipts, and keeps their headers. It makes no more blocks afterwards. */
+  pruneHistory(): Promise<void>;
 };
 
 /** Builds Geth unless it's in `.cache`, and returns the program's path. */
@@ -67,19 +78,37 @@ export async function startGeth(user: User, { chainId, blockMs }: ChainProfile):
   const getWallet = (key: Hex): Wallet => createWalletClient({ ...settings, account: privateKeyToAccount(key) });
 
   const line = [
-    `./geth --datadir data --dev --dev.period ${blockMs / 1_000} --miner.gasprice ${MIN_TIP_WEI}`,
+    `./geth --datadir data --history.transactions ${INDEXED_BLOCKS} --history.logs ${INDEXED_BLOCKS}`,
     "--nodiscover --maxpeers 0 --nat none --ipcdisable",
     `--http --http.addr 127.0.0.1 --http.port ${port} --http.corsdomain '*'`,
   ].join(" ");
+  let mode = `--dev --dev.period ${blockMs / 1_000} --miner.gasprice ${MIN_TIP_WEI}`;
   let running: Running;
   async function start(): Promise<void> {
-    running = user.open(line, { cwd });
+    running = user.open(`${line} ${mode}`, { cwd });
     await running.waitFor(/HTTP server started/);
     // It refuses to look up transactions until it has indexed them.
     await until(async () => (await client.request({ method: "eth_syncing" } as never)) === false, {
       timeoutMs: 60_000,
     });
     assert.equal(await client.request({ method: "net_peerCount" }), "0x0");
+  }
+
+  async function pruneHistory(): Promise<void> {
+    const firstKept = (await client.getBlockNumber({ cacheTime: 0 })) + 1n;
+    const freezer = join(cwd, "data/geth/chaindata/ancient/chain");
+    // Once a minute, Geth moves the final blocks there.
+    const countFrozen = (): number => statSync(join(freezer, "receipts.cidx")).size / INDEX_ENTRY_BYTES - 1;
+    await until(() => countFrozen() > firstKept, { what: "Geth's freezer", timeoutMs: 300_000, everyMs: 1_000 });
+
+    const { hash } = await client.getBlock({ blockNumber: firstKept });
+    await running.stop();
+    for (const table of PRUNED_TABLES) setTail(join(freezer, `${table}.meta`), firstKept);
+
+    // `--dev` can't open a pruned database. It also kept Geth from listening for peers.
+    writeFileSync(join(cwd, "offline.toml"), '[Node.P2P]\nListenAddr = ""\nNoDial = true\n');
+    mode = `--config offline.toml --networkid ${chainId} --authrpc.port 0 --history.chain ${firstKept}:${hash}`;
+    await start();
   }
 
   await start();
@@ -89,8 +118,23 @@ export async function startGeth(user: User, { chainId, blockMs }: ChainProfile):
     wallet: getWallet(key),
     getWallet,
     start,
+    pruneHistory,
     stop: async () => void (await running.stop()),
   };
+}
+
+/**
+ * Does to a table what `geth prune-history` does, which only runs once 90,000 more blocks have been made.
+ *
+ * @param file - The table's metadata: its version, tail and flush offset in RLP, padded with zeros.
+ */
+function setTail(file: string, tail: bigint): void {
+  const padded = readFileSync(file);
+  const listLength = (padded[0] as number) - 0xc0;
+  const fields = fromRlp(padded.subarray(0, 1 + listLength)) as readonly Hex[];
+
+  padded.set(toRlp(fields.with(1, numberToHex(tail)), "bytes"));
+  writeFileSync(file, padded);
 }
 
 async function initialize(user: User, cwd: string, chainId: number, key: Hex): Promise<void> {

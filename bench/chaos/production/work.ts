@@ -119,16 +119,26 @@ export async function restoreAndImport(rehearsal: Rehearsal): Promise<void> {
   await Promise.all([check(rehearsal, "ada", "declined"), check(rehearsal, "juergen", "yes")]);
 }
 
-/** A stranger checks the certificate of every job that the requester has, and reruns it. Returns their number. */
-export async function checkCertificates({ market }: Rehearsal): Promise<number> {
+/** Certifies every job that the requester has, and returns the files. */
+export async function certifyJobs({ market }: Rehearsal): Promise<readonly string[]> {
   const requester = getMember(market, "Lender");
+  const { jobs } = await runJson(requester, "job list");
+
+  const files: string[] = [];
+  for (const { jobId } of jobs) {
+    await requester.run(`job certify ${jobId} --show everything --evidence --out ${jobId}.json`);
+    files.push(`${jobId}.json`);
+  }
+  await checkCertificates(market, files, "--again");
+  return files;
+}
+
+/** A stranger accepts each only if the founders gave its result. */
+export async function checkCertificates(market: Market, files: readonly string[], flags: string): Promise<void> {
   const providers = PROVIDERS.map((name) => market.accounts.get(name)).join(" ");
 
-  const { jobs } = await runJson(requester, "job list");
-  for (const { jobId } of jobs) {
-    await requester.run(`job certify ${jobId} --show everything --out ${jobId}.json`);
-    const { stdout } = await requester.run(`check ${jobId}.json ${asStranger(market)} --again --provider ${providers}`);
-    assert.match(stdout, /^Accepted by/m);
+  for (const file of files) {
+    const line = `check ${file} ${asStranger(market)} --provider ${providers} ${flags}`;
+    assert.match((await getMember(market, "Lender").run(line.trim())).stdout, /^Accepted by/m);
   }
-  return jobs.length;
 }

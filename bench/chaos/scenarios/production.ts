@@ -4,14 +4,15 @@ import { requirePrograms } from "../../../scripts/test/requirements.ts";
 import { createUser } from "../../../test/e2e/support/user.ts";
 import { holdCeremonyOnce } from "../production/ceremony.ts";
 import { installGeth } from "../production/geth.ts";
+import { checkWithoutHistory } from "../production/history.ts";
 import { createLender, setUpSignIn, startLender } from "../production/lender.ts";
 import { admitMembers, joinMembers, launch, startKeepers } from "../production/market.ts";
 import { checkMoney, leave, readOutcome } from "../production/money.ts";
 import { startParts } from "../production/parts.ts";
 import {
+  certifyJobs,
   checkAndBackUp,
   checkBehindStuckNonce,
-  checkCertificates,
   restoreAndImport,
   runJobs,
   workInFullBlocks,
@@ -60,7 +61,7 @@ export async function run({ isJson, say }: ScenarioOptions): Promise<void> {
 
   begin("a payment is priced out, and the data provider is restored and imports a second month");
   const [certificates] = await Promise.all([
-    workInFullBlocks(rehearsal).then(() => checkCertificates(rehearsal)),
+    workInFullBlocks(rehearsal).then(() => certifyJobs(rehearsal)),
     restoreAndImport(rehearsal),
   ]);
 
@@ -74,6 +75,9 @@ export async function run({ isJson, say }: ScenarioOptions): Promise<void> {
   const { jobs, checks, orders } = production;
   const expected = { done: jobs, answered: checks, delivered: orders, wrong: 0, paidTwice: 0, bondsLost: 0 };
   assert.deepEqual(production, { ...production, ...expected });
-  assert.equal(certificates, jobs);
+  assert.equal(certificates.length, jobs);
   await checkMoney(rehearsal);
+
+  begin("Geth's history is deleted");
+  await checkWithoutHistory(market, certificates);
 }

@@ -73,7 +73,7 @@ const defaultErrors = {
   range: { code: -32_602, message: "block range is too large" },
   logs: { code: -32_005, message: "query returned more than 10000 results" },
   pruned: { code: 4444, message: "pruned history unavailable" },
-  state: { code: -32_000, message: "historical state is not available" },
+  state: { code: -32_000, message: `historical state ${"0".repeat(64)} is not available` },
 } as const satisfies NodeRules["says"];
 
 /** Methods that read state, with the position of their block parameter. */

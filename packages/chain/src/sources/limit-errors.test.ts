@@ -26,6 +26,7 @@ const providerErrors: readonly (readonly [number, string, RpcLimitError | undefi
   [402, "You have reached your daily credit limit. To continue, upgrade your plan", { kind: "plan" }],
   [429, "Monthly capacity limit exceeded.", { kind: "plan" }],
   [4444, "pruned history unavailable", { kind: "pruned" }],
+  [-32_000, `historical state ${"0a".repeat(32)} is not available`, { kind: "pruned" }],
   [-32_000, "missing trie node 12 (path )", { kind: "pruned" }],
   [-32_601, "the method eth_getBlockReceipts does not exist/is not available", { kind: "missing" }],
   [-32_000, "block range extends beyond current head block", undefined],
