@@ -14,6 +14,7 @@ const SCENARIOS = new Map<string, () => Promise<Scenario>>([
   ["standby", () => import("./scenarios/standby.ts")],
   ["succession", () => import("./scenarios/succession.ts")],
   ["upgrade", () => import("./scenarios/upgrade.ts")],
+  ["years", () => import("./scenarios/years.ts")],
 ]);
 const DEFAULT_PORT = 38_545;
 const SMOKE_SEED = 4;
@@ -27,6 +28,7 @@ const USAGE = `usage: npm run chaos [-- [faults] options]
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
        npm run chaos -- succession [--json]                 newcomers take over a market from all its founders
        npm run chaos -- upgrade [--from <quorate>]          each release is replaced while jobs are under way
+       npm run chaos -- years [--from <release>] [--json]   a market ages by two years behind pruning endpoints
 
   --seed <number>   plans the faults; random when absent, printed in any case
   --jobs <number>   jobs of a run (default: enough for every kind of fault)

@@ -91,6 +91,9 @@ const BROWSER_PARTS = 2;
 /** These build on the scenarios of `e2e launch` and `e2e presets`, and have no smaller size. */
 const E2E_WRAPPERS = ["bench launch", "chaos presets", "chaos production"];
 
+/** A second launched market would take each shard of `.ci/run` over its budget. */
+const RELEASE_CHECKS = ["chaos years"];
+
 const findFiles = (pattern: string): readonly string[] =>
   globSync(pattern, { cwd: root, exclude: (path) => path.includes("node_modules") }).sort();
 
@@ -182,7 +185,7 @@ function listSmokeSteps(): readonly Step[] {
   const scenarios = listNames("bench/chaos/scenarios").map((name) =>
     createSmokeStep(`chaos ${name}`, `bench/chaos/main.ts ${name}`),
   );
-  return [...benchmarks, ...scenarios].filter(({ name }) => !E2E_WRAPPERS.includes(name));
+  return [...benchmarks, ...scenarios].filter(({ name }) => ![...E2E_WRAPPERS, ...RELEASE_CHECKS].includes(name));
 }
 
 export function listSteps(): readonly Step[] {

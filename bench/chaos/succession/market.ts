@@ -4,21 +4,23 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import { chainOf } from "@quorate/chain";
+import { type ChainProfile, chainOf } from "@quorate/chain";
 import { freePorts } from "@quorate/testkit";
 import { type Address, getAddress, parseEther, parseGwei } from "viem";
 import { createParty, type Party } from "../../../test/e2e/launch/guide.ts";
 import { createAuthorityFile, writeRecords } from "../../../test/e2e/launch/play.ts";
 import { type Chain, type Scope, startChain } from "../../../test/e2e/presets/chain.ts";
 import { PASSPHRASE } from "../../../test/e2e/presets/member.ts";
-import { createUser, type Running } from "../../../test/e2e/support/user.ts";
+import { createUser, type Running, type User } from "../../../test/e2e/support/user.ts";
+
+export const PRESET: ChainProfile = chainOf("optimism-sepolia") ?? assert.fail();
 
 export const BASE_FEE: bigint = parseGwei("0.005");
 
 /** Test dollars for one coin. */
 export const COIN_RATE = 3_000n;
 
-const FAUCET = parseEther("0.05");
+export const FAUCET: bigint = parseEther("0.05");
 
 export type Member = Party & { readonly address: Address; start(words: string): Running };
 
@@ -26,13 +28,19 @@ export type Provider = Member & { readonly agent: Address; readonly process: Run
 
 export type Server = { readonly url: string; readonly process: Running };
 
-export type Market = {
-  readonly chain: Chain;
+/** A market on any chain. */
+export type Launched = {
   readonly link: string;
   readonly address: Address;
   readonly token: Address;
-  readonly launcher: Member;
+  /** The RPC URLs that its servers give to browsers, separated by spaces. */
+  readonly publicRpc: string;
   readonly firstServer: Server;
+};
+
+export type Market = Launched & {
+  readonly chain: Chain;
+  readonly launcher: Member;
   /** Creates an account with a faucet's gas. */
   addMember(name: string): Promise<Member>;
 };
@@ -40,7 +48,7 @@ export type Market = {
 export async function launchMarket(scope: Scope): Promise<Market> {
   const user = await createUser();
   scope.after(() => user.stop());
-  const chain = await startChain(scope, chainOf("optimism-sepolia") ?? assert.fail(), []);
+  const chain = await startChain(scope, PRESET, []);
   chain.setBaseFee(BASE_FEE);
   const authority = createAuthorityFile(user);
 
@@ -48,23 +56,34 @@ export async function launchMarket(scope: Scope): Promise<Market> {
     const party = await createParty(user, chain, name, new Map(), authority);
     const { address } = JSON.parse(await party.run("quorate account new main --json"));
     await chain.anvil.test.setBalance({ address, value: FAUCET });
-
-    const options = { cwd: party.folder, env: { ...party.env, QUORATE_PASSPHRASE: PASSPHRASE } };
-    return { ...party, address, start: (words) => user.open(`quorate ${words}`, options) };
+    return toMember(user, party, address);
   };
 
   const launcher = await addMember("Aurora");
-  const url = await findUrl();
-  const launch = `launch optimism-sepolia --rpc $RPC --url ${url} --public-rpc ${chain.anvil.url}`;
-  const { link, market: address, token } = JSON.parse(await launcher.run(`quorate ${launch} --yes --json`));
-
-  const firstServer = await startServer(chain, launcher, url);
-  return { chain, link, address, token, launcher, firstServer, addMember };
+  return { ...(await launch(launcher, chain.anvil.url)), chain, launcher, addMember };
 }
 
-export async function startServer({ anvil }: Chain, operator: Member, given?: string): Promise<Server> {
+export function toMember(user: User, party: Party, address: Address): Member {
+  const options = { cwd: party.folder, env: { ...party.env, QUORATE_PASSPHRASE: PASSPHRASE } };
+  return { ...party, address, start: (words) => user.open(`quorate ${words}`, options) };
+}
+
+export async function launch(launcher: Member, publicRpc: string): Promise<Launched> {
+  const url = await findUrl();
+  const line = `launch ${PRESET.name} --rpc $RPC --url ${url} --public-rpc ${publicRpc}`;
+  const { link, market: address, token } = JSON.parse(await launcher.run(`quorate ${line} --yes --json`));
+
+  const firstServer = await startServer({ publicRpc }, launcher, url);
+  return { link, address, token, publicRpc, firstServer };
+}
+
+export async function startServer(
+  { publicRpc }: Pick<Launched, "publicRpc">,
+  operator: Member,
+  given?: string,
+): Promise<Server> {
   const url = given ?? (await findUrl());
-  const process = operator.start(`serve --url ${url} --public-rpc ${anvil.url}`);
+  const process = operator.start(`serve --url ${url} --public-rpc ${publicRpc}`);
   await process.waitFor(/Members join with/);
   return { url, process };
 }
@@ -77,11 +96,11 @@ export async function hangServer({ url, process }: Server): Promise<() => void> 
   return () => silent.close().closeAllConnections();
 }
 
-export async function joinAsRequester({ link }: Market, member: Member): Promise<void> {
+export async function joinAsRequester({ link }: Launched, member: Member): Promise<void> {
   await member.run(`quorate join ${link} --rpc $RPC --yes; quorate trust founders`);
 }
 
-export async function joinAsProvider({ link }: Market, member: Member): Promise<Provider> {
+export async function joinAsProvider({ link }: Launched, member: Member): Promise<Provider> {
   const role = `--provider --name ${member.name} --coin-rate ${COIN_RATE}`;
   await member.run(`quorate join ${link} --rpc $RPC ${role} --no-start --yes; quorate trust founders`);
 
@@ -93,15 +112,21 @@ export async function joinAsProvider({ link }: Market, member: Member): Promise<
   return { ...member, agent: getAddress(`0x${address.slice(-40)}`), process };
 }
 
-/** Returns its URL. */
-export async function joinAsDataProvider({ link }: Market, member: Member): Promise<string> {
+export async function joinAsDataProvider({ link }: Launched, member: Member): Promise<Server> {
   const url = await findUrl();
   writeRecords(member);
 
   const role = `--data-provider payroll.json --records payroll.csv --name ${member.name} --url ${url}`;
   await member.run(`quorate join ${link} --rpc $RPC ${role} --no-start --yes`);
-  await member.start("data-provider start").waitFor(/Answering at/);
-  return url;
+
+  const process = member.start("data-provider start");
+  await process.waitFor(/Answering at/);
+  return { url, process };
+}
+
+/** Names members as founders, for `network admit`. */
+export function nameAll(members: readonly Member[]): string {
+  return members.map(({ name, address }) => `${name}=${address}`).join(" ");
 }
 
 /** The first founder proposes a change. Only the last one's vote may adopt it. */

@@ -14,6 +14,7 @@ import {
   launchMarket,
   type Market,
   type Member,
+  nameAll,
   type Provider,
   startServer,
   voteFor,
@@ -37,9 +38,6 @@ const MAX_WELCOMED_JOBS = 16;
 /** Shorter than any default window, so that it never makes a working provider late. */
 const CLOCK_STEP_S = 120;
 
-const nameAll = (members: readonly Member[]): string =>
-  members.map(({ name, address }) => `${name}=${address}`).join(" ");
-
 /** The smoke run has three jobs and one query: its newcomers are voted in after one job. */
 export async function playSuccession(scope: Scope, { isSmoke, say }: ScenarioOptions): Promise<Succession> {
   say("Aurora launches a market with four founders");
@@ -50,13 +48,13 @@ export async function playSuccession(scope: Scope, { isSmoke, say }: ScenarioOpt
   const founding = [launcher, ...(await Promise.all(["Borealis", "Cirrus", "Dorado"].map(addMember)))];
   await voteFor(`${nameAll(founding)} ${lender.address} ${harbor.address}`, [launcher]);
 
-  const [founders, url] = await Promise.all([
+  const [founders, { url }] = await Promise.all([
     startProviders(market, work, founding),
     joinAsDataProvider(market, harbor),
     joinAsRequester(market, lender),
   ]);
   const [aurora, borealis, cirrus, dorado] = founders as readonly [Provider, ...Three];
-  const secondServer = await startServer(chain, borealis);
+  const secondServer = await startServer(market, borealis);
 
   const runBoth = async (flags = ""): Promise<void> => {
     if (!isSmoke) await Promise.all([work.runJob(lender, flags), work.runQuery(lender, harbor, url)]);
@@ -85,7 +83,7 @@ export async function playSuccession(scope: Scope, { isSmoke, say }: ScenarioOpt
   if (!isSmoke) await earnRecords(work, lender, newcomers);
 
   say("The other founders vote the newcomers in");
-  await startServer(chain, newcomers[0]);
+  await startServer(market, newcomers[0]);
   await voteFor(nameAll(newcomers), [borealis, cirrus, dorado]);
   await confirmFounders([lender, borealis, cirrus, dorado, ...newcomers]);
 

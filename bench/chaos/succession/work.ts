@@ -7,7 +7,7 @@ import { consentInBrowser } from "../../../test/e2e/launch/browser.ts";
 import { find } from "../../../test/e2e/launch/play.ts";
 import { COIN_RATE, type Market, type Member, type Provider } from "./market.ts";
 
-const PERSON = '--name "Ada Sample" --birth-date 1990-05-17 --document "X-123 456"';
+export const PERSON = '--name "Ada Sample" --birth-date 1990-05-17 --document "X-123 456"';
 
 /** Wei per base unit of the test token, at a rate of 1. */
 const WEI_PER_UNIT = 10n ** 12n;

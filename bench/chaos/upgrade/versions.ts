@@ -50,7 +50,7 @@ async function packToday(folder: string): Promise<string> {
 }
 
 /** Builds a release's tarball as its workflow did, with its own lockfile. That takes minutes, so it's cached. */
-async function packRelease(release: Release): Promise<string> {
+export async function packRelease(release: Release): Promise<string> {
   const name = `quorate-${release}.tgz`;
 
   const build = (target: string): void => {

@@ -10,6 +10,7 @@ import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
 import type { Chain } from "../presets/chain.ts";
 import { walletScripts } from "../web/support/wallet.ts";
+import type { WalletSettings } from "../web/support/wallet-page.ts";
 import type { Party } from "./guide.ts";
 
 export async function withPage<T>(name: string, story: (page: Page) => Promise<T>): Promise<T> {
@@ -42,29 +43,31 @@ export function consentInBrowser(link: string, code: string, getAnswer: () => Pr
   });
 }
 
-/** A visitor with only gas opens the link, mints tokens, trusts the founders, and gets a draw's result. */
+/** A visitor with only gas gets a draw's result. */
 export async function payInBrowser({ id: chainId, anvil }: Chain, link: string): Promise<void> {
   const privateKey = generatePrivateKey();
   const owner = privateKeyToAddress(privateKey);
   await anvil.test.setBalance({ address: owner, value: parseEther("0.05") });
 
-  await withPage("job", async (page) => {
-    for (const script of await walletScripts({ privateKey, owner, chainId, rpc: anvil.url }))
-      await page.addInitScript(script);
-    await page.goto(link);
-    await press(page, "Connect a wallet");
-    await page.getByRole("dialog").getByRole("button", { name: "Connect Test Wallet" }).click();
+  await withPage("job", (page) => payOnFirstVisit(page, link, { privateKey, owner, chainId, rpc: anvil.url }));
+}
 
-    await page.goto(new URL("/#/account", link).href);
-    await press(page, "Get test dollars");
-    await page.getByRole("banner").getByText(/5,000/).waitFor();
+/** Opens the link, mints tokens, trusts the founders, and gets a draw's result. */
+export async function payOnFirstVisit(page: Page, link: string, wallet: WalletSettings): Promise<void> {
+  for (const script of await walletScripts(wallet)) await page.addInitScript(script);
+  await page.goto(link);
+  await press(page, "Connect a wallet");
+  await page.getByRole("dialog").getByRole("button", { name: "Connect Test Wallet" }).click();
 
-    await page.goto(new URL("/#/request?program=draw&example=yes", link).href);
-    await press(page, "Trust the founding providers");
-    await press(page, /^Pay .+ and start$/);
-    await page.getByText("3 of 3 providers agreed").first().waitFor();
-    await page.getByText("Ada, Fola and Chloe win.").waitFor();
-  });
+  await page.goto(new URL("/#/account", link).href);
+  await press(page, "Get test dollars");
+  await page.getByRole("banner").getByText(/5,000/).waitFor();
+
+  await page.goto(new URL("/#/request?program=draw&example=yes", link).href);
+  await press(page, "Trust the founding providers");
+  await press(page, /^Pay .+ and start$/);
+  await page.getByText("3 of 3 providers agreed").first().waitFor();
+  await page.getByText("Ada, Fola and Chloe win.").waitFor();
 }
 
 const PANDAS_SCRIPT = `# /// script

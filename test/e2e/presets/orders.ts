@@ -10,7 +10,7 @@ import { newAddress } from "../support/holders.ts";
 import type { Market } from "./market.ts";
 import { type Member, runCleanly, TIMEOUT_MS } from "./member.ts";
 
-const PROGRAM = `import { readInput, writeResult } from "./quorate-abi.js";
+export const PROGRAM = `import { readInput, writeResult } from "./quorate-abi.js";
 writeResult("uint256", [2n * readInput("uint256")[0]]);`;
 /** Of each consumer and keeper, in whole tokens. */
 const DEPOSIT = 20n;

@@ -76,11 +76,13 @@ export type UserOptions = {
   readonly hasEmptyCache?: boolean;
   /** If this process is root, runs the commands as `nobody`, whose caches are empty. */
   readonly dropsRoot?: boolean;
+  /** The package to install instead of this checkout's. */
+  readonly tarball?: string | undefined;
 };
 
 /** Creates a user with a copy of the installed package. Commands download what else they need with npm. */
-export async function createUser({ hasEmptyCache = false, dropsRoot = false }: UserOptions = {}): Promise<User> {
-  const tarball = await getTarball();
+export async function createUser(options: UserOptions = {}): Promise<User> {
+  const { hasEmptyCache = false, dropsRoot = false, tarball = await getTarball() } = options;
   const home = realpathSync(mkdtempSync(join(tmpdir(), "quorate-user-")));
   const folder = join(home, "work");
   const prefix = join(home, "node");
