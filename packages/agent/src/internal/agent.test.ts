@@ -221,3 +221,23 @@ test("skips blocks while idle, but not while a bond that it can't explain is loc
   stop.abort(new Error("the test is over"));
   await running;
 });
+
+test("claims a bond whose probation ended while it was away as soon as it has caught up", async (t) => {
+  const stop = new AbortController();
+  t.after(() => stop.abort(new Error("the test is over")));
+  const submitted: string[] = [];
+  const submit = async ({ key }: { key: string }) => void submitted.push(key);
+  const agent = createTestAgent({
+    chain: chainOf("optimism") as ChainProfile,
+    sources: [fakeSource(() => 200)],
+    reader: fakeReader({ locked: async () => 0n, probation: async () => 1, isReturnable: async () => true }),
+    policy: buildPolicy({ finality: { endpoints: 1 } }),
+    outbox: { run: untilAborted, pending: () => [], status: () => undefined, submit } as unknown as AgentOutbox,
+    relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
+  });
+  const running = agent.run(stop.signal);
+
+  assert.match(await until(() => submitted[0]), /^treasury\/claim\/.*\/1$/);
+  stop.abort(new Error("the test is over"));
+  await running;
+});

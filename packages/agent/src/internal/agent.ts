@@ -288,7 +288,8 @@ class ProviderAgent implements Agent {
       ...(this.#ports.chain === undefined
         ? []
         : [this.#polling.watchBonds(signal), this.#polling.watchForWork(signal)]),
-      treasury.run(signal),
+      // Its first poll would otherwise find no chain time, and the next one can be a quarter of an hour later.
+      caughtUp.then(() => treasury.run(signal)),
       caughtUp.then(() => keepJournalCompact({ db: this.#ports.db, logger, isIdle }, signal)),
       caughtUp.then(() => this.#keeper?.run(signal) ?? untilAborted(signal)),
     ];
