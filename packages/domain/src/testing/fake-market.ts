@@ -219,7 +219,8 @@ export class FakeMarket {
         return { status: asked.status === "answered" ? QuestionStatus.Answered : QuestionStatus.Expired, deadline: 0 };
       },
       root: async () => ({ publishedAt: 0, supersededAt: 0, revoked: false }),
-      locked: async () => this.questions().reduce((sum, { status, quote }) => sum + (status === "pending" ? quote.bond : 0n), 0n),
+      locked: async () =>
+        this.questions().reduce((sum, { status, quote }) => sum + (status === "pending" ? quote.bond : 0n), 0n),
       codeHash: async (verifier) => this.codeHash ?? keccak256(verifier),
       free: async () => this.free,
       reserve: async () => 0n,

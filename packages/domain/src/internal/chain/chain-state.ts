@@ -49,7 +49,9 @@ export function createChainState(ports: {
   const { provider, datasets, publications, questions, logger = silentLogger } = ports;
   const { db } = ports.state;
   // A check is stored before its block is read, and a rollback of earlier blocks doesn't concern it.
-  const dropEvents = db.prepare("DELETE FROM chain_event WHERE block > ? AND block <= (SELECT max(number) FROM chain_block)");
+  const dropEvents = db.prepare(
+    "DELETE FROM chain_event WHERE block > ? AND block <= (SELECT max(number) FROM chain_block)",
+  );
   const dropChecks = db.prepare(`DELETE FROM chain_event WHERE log_index = ${CHECK_INDEX}`);
   const waitingCheck = db.prepare(`SELECT 1 FROM chain_event WHERE log_index = ${CHECK_INDEX} AND block > ?`);
   const dropBlocks = db.prepare("DELETE FROM chain_block WHERE number > ?");

@@ -23,11 +23,7 @@ const CATCH_UP_MS = 30_000;
  *
  * @param hasWork Whether a late event could cost money.
  */
-export function createPollingPolicy(
-  { blockMs }: ChainProfile,
-  clock: Clock,
-  hasWork: () => boolean,
-): PollingPolicy {
+export function createPollingPolicy({ blockMs }: ChainProfile, clock: Clock, hasWork: () => boolean): PollingPolicy {
   let wasCalm = false;
   let wokenAt = Number.NEGATIVE_INFINITY;
   return {

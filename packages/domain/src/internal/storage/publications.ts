@@ -110,7 +110,9 @@ export function createPublications(
     `UPDATE publication SET superseded_at = ? WHERE dataset_id = ? AND root = ? AND published_at IS NOT NULL
      AND superseded_at IS NULL`,
   );
-  const selectPublishedAt = db.prepare("SELECT max(published_at) AS at FROM publication WHERE dataset_id = ? AND root = ?");
+  const selectPublishedAt = db.prepare(
+    "SELECT max(published_at) AS at FROM publication WHERE dataset_id = ? AND root = ?",
+  );
   const setPublished = db.prepare("UPDATE publication SET published_at = ?, superseded_at = NULL WHERE id = ?");
   const setRevoked = db.prepare("UPDATE publication SET revoked = 1 WHERE dataset_id = ? AND root = ?");
   const dropChanges = db.prepare(
