@@ -1,12 +1,18 @@
 import { type Gap, type GapPlan, matchesCheckedJob, readCheckedJob } from "@quorate/chain";
 import { longestLock, QuestionStatus } from "@quorate/core";
 import { getStanding, readQuestion } from "@quorate/sdk/actions";
-import { isRangeKept } from "@quorate/sdk/internal";
+import { isRangeKept, type NetworkClients } from "@quorate/sdk/internal";
 import { type BlockRange, type Gaps, gapsSetting, type StateCheck } from "../data/gaps.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
 import { countRecentBlocks } from "./first-visit.ts";
-import type { HubOptions } from "./hub.ts";
 import type { MarketModel } from "./model.ts";
+
+type Options = {
+  readonly key: string;
+  readonly chainId: number;
+  readonly firstVisitBlocks: number;
+  readonly clients: Pick<NetworkClients, "jobs" | "queries">;
+};
 
 /** How long after the last possible deadline the end of a job or question is still looked for. */
 const GRACE_S = 3_600;
@@ -16,12 +22,7 @@ const GRACE_S = 3_600;
  *
  * @param readsAll Whether the whole gap is wanted.
  */
-export async function resyncIndex(
-  options: HubOptions,
-  model: MarketModel,
-  gap: Gap,
-  readsAll: boolean,
-): Promise<GapPlan> {
+export async function resyncIndex(options: Options, model: MarketModel, gap: Gap, readsAll: boolean): Promise<GapPlan> {
   const { key, clients } = options;
   const { from, block } = gap;
 
@@ -44,8 +45,9 @@ export async function resyncIndex(
   return { lookbackBlocks, needsEvents: (cursor) => cursor !== undefined && cursor.timestamp < until };
 }
 
-async function checkState({ clients, market }: HubOptions, model: MarketModel, block: number): Promise<StateCheck> {
+async function checkState({ clients }: Options, model: MarketModel, block: number): Promise<StateCheck> {
   const { jobs: client, queries } = clients;
+  const { market } = client;
   const openJobs = [...model.jobs.values()].filter(({ facts }) => facts.settled === undefined);
   const openQuestions = [...model.questions.values()].filter(({ end }) => end === undefined);
   const probations = model.probations.filter(({ ended }) => ended === undefined);
