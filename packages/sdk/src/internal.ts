@@ -57,6 +57,7 @@ export { judgeJob } from "./jobs/verify-job.ts";
 export { failover } from "./legacy/failover.ts";
 export * from "./legacy/internal-names.ts";
 export { findLockedPackage } from "./legacy/locked-version.ts";
+export { readHistory } from "./legacy/read-history.ts";
 export { guessSpacedNames } from "./legacy/spaced-names.ts";
 export { chooseFileNames, type NameChoice } from "./load/choose-file-names.ts";
 export { renameFiles, type SpacedNames } from "./load/file-names.ts";
