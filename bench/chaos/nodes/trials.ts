@@ -1,9 +1,17 @@
 // At any endpoint, the follower and a first visit to the web app must reach the head without gaps and keep up with it.
 import "fake-indexeddb/auto";
 import { setTimeout as wait } from "node:timers/promises";
-import { type ChainProfile, createFollower, getPollIntervalMs, memoryStore, viemBlockSource } from "@quorate/chain";
+import {
+  type ChainProfile,
+  createFollower,
+  getPollIntervalMs,
+  memoryStore,
+  rpcTransport,
+  viemBlockSource,
+} from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
 import { type LimitedNode, type NodeRules, seededRandom, startLimitedNode } from "@quorate/testkit";
+import { createPublicClient } from "viem";
 import { holdAttention } from "../../../packages/web/app/lib/attention.ts";
 import { MarketHub } from "../../../packages/web/app/market/hub.ts";
 import { type Endpoint, getEndpointRules } from "./endpoints.ts";
@@ -178,6 +186,10 @@ async function visit(
     fromBlock: 1,
     firstVisitBlocks: CATCH_UP_BLOCKS,
     sources: urls.map((url) => viemBlockSource(url)),
+    clients: {
+      jobs: { chainId, market: chain.market, public: createPublicClient({ transport: rpcTransport(urls) }) },
+      queries: undefined,
+    },
   });
   const release = holdAttention();
   hub.start();

@@ -279,7 +279,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     t.after(() => node.close());
     const newbie = await newcomer(market);
     const { provider } = newbie;
-    const others = [await market.provider(), await market.provider()];
+    const others = [await market.provider(), await market.provider()] as const;
     const job = await market.request({ commitWindow: 3_000, revealWindow: 2_000 });
     const policy = { finality: { mode: "depth", depth: 2, seconds: 2, endpoints: 1 }, retentionSeconds: 90_000 };
     await using victim = await Victim.start(
@@ -307,10 +307,12 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
 
     for (const { place, commitment } of (await market.facts(job.jobId))?.commitments ?? []) {
       const { account } = others[place - 1] ?? {};
+      if (account === undefined) continue;
+
       const createdAt = Math.floor(Date.now() / 1_000);
-      const body = { provider: account?.address, place, commitment };
+      const body = { provider: account.address, place, commitment };
       const draft = { kind: "set-commitment" as const, topic: job.jobId, body, createdAt, expiry: createdAt + 3_600 };
-      if (account !== undefined) await market.relays.publish(await signEnvelope(draft, account, market.domain));
+      await market.relays.publish(await signEnvelope(draft, account, market.domain));
     }
 
     await market.anvil.rpc("anvil_mine", 1_100, 1);
