@@ -27,6 +27,8 @@ export type JobLog<Name extends MarketEvent["name"]> = {
 
 /** How many log requests to try before bisecting for the block that opened a job. */
 const QUICK_SEARCH_REQUESTS = 24;
+/** How many log requests to try before checking that the endpoint has the blocks at all. */
+const NEARBY_REQUESTS = 4;
 
 /**
  * Finds an event that a job has at most once. It's for one-off lookups: use a follower to react to events over time.
@@ -42,7 +44,7 @@ export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
 ): Promise<JobLog<Name> | undefined> {
   const { client } = context;
   const topics = [getSelector(name), jobId];
-  const quick = findLog(client, topics, fromBlock, { isOldestFirst: true, maxRequests: QUICK_SEARCH_REQUESTS });
+  const quick = findLog(client, topics, fromBlock, { isOldestFirst: true, maxRequests: NEARBY_REQUESTS });
 
   // A job's events come soon after its request. If they're pruned, a longer search would only cost more with age.
   const log = await quick.catch(async (error: unknown) => {

@@ -1,5 +1,5 @@
 import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
-import { FatalError, type Hex, pauseUnlessAborted, RetryableError } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError, pauseUnlessAborted, RetryableError } from "@quorate/core";
 import { getJob, promoteSpares, settleJob } from "@quorate/sdk/actions";
 import { judgeJob, needsSecondPanel } from "@quorate/sdk/internal";
 import { getVerdictName, type Run } from "@quorate/sdk/jobs";
@@ -8,8 +8,8 @@ import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";
 import { formatTable } from "../../output/output.ts";
-import { getRequester } from "../client.ts";
-import { readSavedJob } from "../store/saved-jobs.ts";
+import { type ClientNeeds, getRequester } from "../client.ts";
+import { hasSavedJob, readSavedJob } from "../store/saved-jobs.ts";
 import { describeMoney, describeStatus, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
 /**
@@ -21,7 +21,8 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
   const { signal } = context;
   let last: JobView | undefined;
   const showView = showViews(context);
-  for await (const view of requester.watchJob(jobId, { signal })) {
+  const saved = await readSavedJob(context.home, jobId);
+  for await (const view of requester.watchJob(jobId, { signal, requestedIn: saved?.createdAtBlock })) {
     if (view.statusName === "none" && last === undefined) await requireOpen(context, jobId);
     showView(view);
     last = view;
@@ -123,8 +124,11 @@ export function findContinuation(
  */
 export async function settle(context: Context, jobId: Hex): Promise<void> {
   const { output, signal } = context;
-  const requester = await getRequester(context, { signs: false, watches: jobId });
-  const view = await readCurrentView(requester, jobId, signal);
+  const view = await readCurrentView(context, jobId, { signs: false, watches: jobId }).catch((error: unknown) => {
+    // Without the job's events, its panel is only in its encrypted record.
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE") || !hasSavedJob(context.home, jobId)) throw error;
+    return readCurrentView(context, jobId, { signs: true, continues: jobId });
+  });
   if (view?.statusName === "accepted" || view?.statusName === "inconclusive") {
     output.result({ jobId, status: view.statusName }, [`Settled already: ${describeStatus(view)}.`]);
     return;
@@ -160,8 +164,12 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
 }
 
 /** The current state, which is the first view that a watch yields. */
-async function readCurrentView(requester: Requester, jobId: Hex, signal: AbortSignal): Promise<JobView | undefined> {
-  for await (const view of requester.watchJob(jobId, { signal, selfHelp: "off" })) return view;
+async function readCurrentView(context: Context, jobId: Hex, needs: ClientNeeds): Promise<JobView | undefined> {
+  const { home, signal } = context;
+  const requester = await getRequester(context, needs);
+  const requestedIn = (await readSavedJob(home, jobId))?.createdAtBlock;
+
+  for await (const view of requester.watchJob(jobId, { signal, requestedIn, selfHelp: "off" })) return view;
   signal.throwIfAborted();
   return undefined;
 }

@@ -1,5 +1,8 @@
+import { isQuorateError } from "@quorate/core";
 import type { Hex } from "viem";
-import { findOpening } from "../../actions/job-logs.ts";
+import { getJob } from "../../actions/get-job.ts";
+import { findJobLog, findOpening } from "../../actions/job-logs.ts";
+import { isRangeKept } from "../../internal/reading/find-log.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import type { RequesterContext } from "../context.ts";
 
@@ -7,12 +10,27 @@ import type { RequesterContext } from "../context.ts";
  * Finds a block before which the job has no events, from the key store or else from its `JobOpened` event. For an
  * unopened job, it's the latest block.
  *
- * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ * @param requestedIn The block of the job's request, if the caller knows it. The search then starts there.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
-export async function findJobBlock(context: RequesterContext, jobId: Hex): Promise<number> {
-  const record = await context.keyStore.get(jobId);
+export async function findJobBlock(context: RequesterContext, jobId: Hex, requestedIn?: number): Promise<number> {
+  const { client, keyStore } = context;
+  const record = await keyStore.get(jobId);
   if (record !== undefined) return record.createdAtBlock;
+
   // Read the head first, so that a job that opens between the two reads comes after it.
-  const head = await getBlockHead(context.client);
-  return (await findOpening(context, jobId))?.blockNumber ?? head.number;
+  const { number: head } = await getBlockHead(client);
+  const from = requestedIn ?? context.fromBlock;
+  try {
+    if (requestedIn === undefined) return (await findOpening(context, jobId))?.blockNumber ?? head;
+    if ((await getJob(client, { jobId })).phase === "none") return head;
+    return (await findJobLog(context, jobId, "JobOpened", from))?.blockNumber ?? from;
+  } catch (error) {
+    const isPruned =
+      isQuorateError(error, "SEARCH_INCOMPLETE") && !(await isRangeKept(client, { from, to: head }, head));
+    if (!isPruned) throw error;
+
+    // A watch from that far back begins with the contract's state.
+    return from;
+  }
 }

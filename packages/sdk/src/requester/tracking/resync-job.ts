@@ -85,8 +85,8 @@ function foldAroundGap(jobId: Hex, job: Findings, events: readonly PlacedEvent[]
   throw new FatalError(
     "SEARCH_INCOMPLETE",
     `Job ${jobId} is still open, but your RPC endpoints have pruned the event with its providers, and they aren't ` +
-      "saved here. Its payment stays in escrow until it's settled. Settle it where it was paid for, or use an RPC " +
-      "endpoint that keeps all events.",
+      "saved here. Its payment stays in escrow until it's settled. Run `quorate job settle` where it was paid for, " +
+      "or use an RPC endpoint that keeps all events.",
     { details: { jobId } },
   );
 }

@@ -25,6 +25,8 @@ import { type KeeperPlan, planKeeperAction } from "./plan-keeper-action.ts";
 export type WatchJobOptions = {
   /** Ends the iteration. */
   readonly signal?: AbortSignal;
+  /** The block of the job's request. Without it or the job's record, the opening is searched from the head back. */
+  readonly requestedIn?: number | undefined;
   /** Overrides the requester's keeper fallback. */
   readonly selfHelp?: KeeperFallback;
   /** Throws `TRANSACTION_REPLACED` once the payment can't be mined. Default: waits for another until the request expires. */
@@ -52,7 +54,7 @@ export async function* watchJob(
   if (options.signal?.aborted) stop();
   const { signal } = controller;
   const pulse = new Pulse();
-  const fromBlock = await findJobBlock(context, jobId);
+  const fromBlock = await findJobBlock(context, jobId, options.requestedIn);
 
   let update: JobUpdate | undefined;
   let failure: { readonly error: unknown } | undefined;
