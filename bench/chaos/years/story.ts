@@ -94,13 +94,13 @@ async function comeBack(world: World, firstDay: FirstDay): Promise<void> {
   const resumeJobs = async (): Promise<void> => {
     // The agents have to start while the abandoned job still locks their bonds.
     const areReady = (await agents).every(Boolean);
-    await tally.countReturn("the requester learns how one job ended, and has another's refund", () =>
-      finishJobs(world, firstDay),
-    );
-    if (!areReady) return;
+    await tally.countReturn("the requester has the abandoned job's refund", () => refundJob(world, firstDay));
+    const lookingUp = tally.countReturn("the requester learns how a job ended", () => lookUpJob(world, firstDay));
+    if (!areReady) return void (await lookingUp);
 
+    const runNewJob = () => tally.measure("job run", Lender, () => runJob(Lender, 5));
     await Promise.all([
-      tally.attempt("a new job is delivered", () => tally.measure("job run", Lender, () => runJob(Lender, 5))),
+      lookingUp.then(() => tally.attempt("a new job is delivered", runNewJob)),
       tally.attempt("a keeper delivers a new order", () => firstDay.order(2)),
       tally.countReturn("the web app shows the old job, and runs a new one", firstDay.visitor.comeBack),
     ]);
@@ -108,14 +108,16 @@ async function comeBack(world: World, firstDay: FirstDay): Promise<void> {
   await Promise.all([resumeQueries(), resumeBackend(), resumeJobs()]);
 }
 
-async function finishJobs(world: World, { cast: { Lender }, finishedJob, abandonedJob }: FirstDay): Promise<void> {
-  const watch = (): Promise<string> => Lender.run(`quorate job watch ${finishedJob} --json`);
-  assert.equal(JSON.parse(await world.tally.measure("job watch", Lender, watch)).statusName, "accepted");
-
+async function lookUpJob({ tally }: World, { cast: { Lender }, finishedJob }: FirstDay): Promise<void> {
   // Relays keep a result for eight days.
   const getResult = (): Promise<string> => Lender.run(`! quorate job result ${finishedJob} 2>&1`);
-  assert.match(await world.tally.measure("job result, not fetched before", Lender, getResult), /RESULT_EXPIRED/);
+  assert.match(await tally.measure("job result, not fetched before", Lender, getResult), /RESULT_EXPIRED/);
 
+  const watch = (): Promise<string> => Lender.run(`quorate job watch ${finishedJob} --json`);
+  assert.equal(JSON.parse(await tally.measure("job watch", Lender, watch)).statusName, "accepted");
+}
+
+async function refundJob(world: World, { cast: { Lender }, abandonedJob }: FirstDay): Promise<void> {
   // An agent may have settled it already.
   const log = await Lender.run(`quorate job settle ${abandonedJob} 2>&1 || true`);
   const { refunded = 0n } = (await getSettlement(world, abandonedJob)) ?? {};
