@@ -29,6 +29,8 @@ const MIN_REFRESH_INTERVAL_MS = 2_000;
 const MAX_FINAL_AGE_S = 180;
 /** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
 const COSTLY_LOG_RANGE = 100;
+/** The most that common endpoints search at once. A keeper reads a whole day of blocks when it starts. */
+const MAX_BATCH_BLOCKS = 10_000;
 /** How long the agent follows every block when it expects an event. */
 const STAY_ACTIVE_MS = 60_000;
 /** How often to recheck bonds that are still locked although this data folder has no work. */
@@ -87,6 +89,7 @@ export class PollingPolicy {
     return {
       sparse: true,
       blockMs: chain.blockMs,
+      maxRange: MAX_BATCH_BLOCKS,
       tipBlocks: Math.max(policy.finality.depth, policy.confirmations, chain.depth),
       isCalm: () => {
         const isCalm = this.#mayRest();
