@@ -283,7 +283,7 @@ describe("a visitor who returns after the endpoint has pruned the gap", () => {
         const { model, missing, problem } = state;
         hub.stop();
 
-        assert.deepEqual([problem, missing?.to], [undefined, 4_949], tab);
+        assert.deepEqual([problem, missing?.to], [undefined, 4_988], tab);
         assert.deepEqual(known(state), [...tens(150, 200), ...tens(4_950, 5_000)]);
         assert.deepEqual(
           [...model.jobs].map(([jobId, { facts }]) => [jobId, facts.committed]),

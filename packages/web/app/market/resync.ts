@@ -32,9 +32,11 @@ export async function resyncIndex(options: Options, model: MarketModel, gap: Gap
     await updateGaps(key, (gaps) => ({ ...gaps, checks: [...gaps.checks.filter((each) => each.block < from), check] }));
 
   const lookbackBlocks = readsAll ? Number.POSITIVE_INFINITY : countRecentBlocks(options, gap);
-  const range = { from: Math.max(from, block - lookbackBlocks), to: block };
-  const isKept = await isRangeKept(clients.jobs, range, block).catch(() => false);
-  if (!isKept) await noteMissing(key, range);
+  // Once blocks are skipped, the history is known to be incomplete, and asking what the endpoint keeps tells no more.
+  const range = { from, to: block };
+  const isComplete =
+    block - from <= lookbackBlocks && (await isRangeKept(clients.jobs, range, block).catch(() => false));
+  if (!isComplete) await noteMissing(key, range);
 
   const jobs = check.jobs.flatMap(([jobId]) => model.jobs.get(jobId)?.facts ?? []);
   const deadlines = [
