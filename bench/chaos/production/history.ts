@@ -29,7 +29,7 @@ export async function checkWithoutHistory(market: Market, certificates: readonly
 }
 
 /** Compares Geth's answers with those of a simulated endpoint, whose own chain has everything. */
-export async function checkPrunedAnswers({ url }: Geth, log: OldLog): Promise<void> {
+async function checkPrunedAnswers({ url }: Geth, log: OldLog): Promise<void> {
   const { address, blockHash, transactionHash } = log;
   const block = numberToHex(log.blockNumber);
   const refused: readonly Call[] = [
