@@ -52,7 +52,10 @@ async function fetchFromAny(
 ): Promise<FollowedBlock[]> {
   const { pool } = context;
   const paused = new Set(pool.entries.filter((entry) => !pool.usable().includes(entry)));
-  const available = supporters.filter((entry) => !paused.has(entry));
+  // A source that lags by a few blocks may be the only one that still has old logs.
+  const isOld = request.head.number - request.to > RECENT_BLOCKS;
+  const lagging = isOld ? pool.entries.filter(({ head }) => (head?.number ?? -1) >= request.to) : [];
+  const available = [...new Set([...supporters, ...lagging])].filter((entry) => !paused.has(entry));
 
   const what = `blocks ${request.from} to ${request.to}`;
   let lastError: unknown = new SourceUnavailableError("every endpoint", what, undefined);

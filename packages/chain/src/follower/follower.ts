@@ -5,7 +5,7 @@ import type { Batch, BlockHeader, BlockRef, ChainWarning } from "../types.ts";
 import { type BlockFetcher, ChainMovedError, createBlockFetcher } from "./block-fetcher.ts";
 import { Cadence } from "./cadence.ts";
 import { ChainWatch } from "./chain-watch.ts";
-import { GapCrossing, RECENT_BLOCKS } from "./gap.ts";
+import { type Failure, GapCrossing, RECENT_BLOCKS } from "./gap.ts";
 import { configError, type FollowerOptions, type ResolvedFollowerOptions, resolveOptions } from "./options.ts";
 import { type Agreed, isRangeLimit, SourcePool } from "./pool.ts";
 import {
@@ -302,7 +302,8 @@ class ChainFollower<T> implements Follower {
     const from = (tail.at(-1)?.number ?? config.fromBlock - 1) + 1;
     const view = { ...this.#watch.getPace(), from, head: agreed.head.number, logRange: getLogRange(agreed) };
     try {
-      await this.#gaps?.begin({ ...view, isCalm: this.#state?.isCalm === true }, signal);
+      const error = await this.#gaps?.begin({ ...view, isCalm: this.#state?.isCalm === true }, signal);
+      if (error !== undefined) this.#options.logger.warn("follower.state-not-checked", { error });
     } catch (error) {
       throw new SourceUnavailableError("Every endpoint", "a read of the contracts' state", error);
     }
@@ -342,8 +343,8 @@ class ChainFollower<T> implements Follower {
             return { type: "failed", tooLarge: output.deep };
           }
 
-          const isPruned = isQuorateError(error, "HISTORY_PRUNED");
-          if (this.#gaps?.noteFailure(output.from, agreed.head.number, isPruned) === true) {
+          const failure = this.#classifyFailure(error);
+          if (this.#gaps?.noteFailure(output.from, agreed.head.number, failure, this.#options.clock.now()) === true) {
             this.#options.logger.warn("follower.logs-pruned", { from: output.from, to: output.to, error });
             return { type: "delivered" };
           }
@@ -357,6 +358,11 @@ class ChainFollower<T> implements Follower {
       default:
         return output satisfies never;
     }
+  }
+
+  #classifyFailure(error: unknown): Failure {
+    if (!isQuorateError(error, "HISTORY_PRUNED")) return "other";
+    return this.#pool.usable().length === this.#pool.entries.length ? "pruned" : "pruned-at-some";
   }
 
   /** Reads the chain's header at a delivered block's height. One that is pruned is too old for a reorg. */

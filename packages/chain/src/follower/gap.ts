@@ -37,14 +37,22 @@ export type GapView = {
   readonly isCalm: boolean;
 };
 
-/** An empty answer only means "no events" for blocks this recent. Reth's `--full`, the least generous, keeps 10,064. */
+/** A follower that has more unread blocks than this is in a gap. */
 export const RECENT_BLOCKS = 1_024;
+/** An empty answer means "no events" for blocks this recent. Reth's `--full`, the least generous, keeps 10,064. */
+export const KEPT_BLOCKS = 8_192;
 /** Nethermind keeps the state of 64 blocks, and the chain moves on while it's read. */
 const MAX_STATE_DEPTH = 48;
 /** Up to this many log requests cost about as much as a check. */
 const CHEAP_LOG_REQUESTS = 8;
-/** Endpoints word their refusals in many ways, so old blocks that fail on this many polls in a row count as pruned. */
-const MAX_FAILED_POLLS = 5;
+/**
+ * How long old blocks have to fail before they're skipped, by {@link Failure}. A skip is for good, so a rate limit or an
+ * archive endpoint's short outage mustn't cause one. But endpoints word their refusals in many ways, or just time out.
+ */
+const PATIENCE_MS = { pruned: 0, "pruned-at-some": 30_000, other: 300_000 } as const;
+
+/** Why blocks couldn't be read. With `pruned-at-some`, the other endpoints couldn't be asked. */
+export type Failure = keyof typeof PATIENCE_MS;
 
 type Crossing = {
   /** The block whose state was checked. */
@@ -62,16 +70,26 @@ export class GapCrossing {
   #crossing: Crossing | undefined;
   #isFirstPoll = true;
   #isCheckDue = false;
-  #failedPolls = 0;
+  #failingSince: number | undefined;
 
   constructor(resync: Resync) {
     this.#resync = resync;
   }
 
-  /** Begins a poll. After a gap, it has the consumer check its work first. */
-  async begin(view: GapView, signal: AbortSignal): Promise<void> {
-    if (this.#needsCheck(view)) await this.#check(view, signal);
-    this.#isFirstPoll = false;
+  /**
+   * Begins a poll. After a gap, it has the consumer check its work first.
+   *
+   * @returns The error of a check that failed, if the gap is short enough to be read from its logs instead.
+   */
+  async begin(view: GapView, signal: AbortSignal): Promise<unknown> {
+    try {
+      if (this.#needsCheck(view)) await this.#check(view, signal);
+      this.#isFirstPoll = false;
+      return undefined;
+    } catch (error) {
+      if (this.#isCheckDue || view.head - view.from > KEPT_BLOCKS) throw error;
+      return error;
+    }
   }
 
   #needsCheck({ from, head, tipBlocks, logRange, isCalm }: GapView): boolean {
@@ -109,11 +127,11 @@ export class GapCrossing {
    *
    * @returns Whether they will be skipped.
    */
-  noteFailure(from: number, head: number, isPruned: boolean): boolean {
-    this.#failedPolls += 1;
-    const isHopeless = head - from > RECENT_BLOCKS && this.#failedPolls >= MAX_FAILED_POLLS;
-    if (!isPruned && !isHopeless) return false;
-    this.#failedPolls = 0;
+  noteFailure(from: number, head: number, failure: Failure, nowMs: number): boolean {
+    if (failure === "other" && head - from <= KEPT_BLOCKS) return false;
+
+    this.#failingSince ??= nowMs;
+    if (Math.abs(nowMs - this.#failingSince) < PATIENCE_MS[failure]) return false;
 
     const crossing = this.#crossing;
     if (crossing === undefined || from + 1 >= crossing.tip) {
@@ -134,7 +152,7 @@ export class GapCrossing {
    * @returns Whether its rollback has voided the check, which must be repeated before the next batch.
    */
   noteBatch(rolledBackTo: number | undefined): boolean {
-    this.#failedPolls = 0;
+    this.#failingSince = undefined;
     if (rolledBackTo !== undefined && rolledBackTo < (this.#crossing?.checked ?? 0)) this.#isCheckDue = true;
     return this.#isCheckDue;
   }
