@@ -123,3 +123,17 @@ test("doesn't let lagging endpoints hide a locked bond", async () => {
   assert.equal(await read([lagging, lagging, current], 2), 5n);
   assert.equal(await read([lagging, lagging], 2), 0n);
 });
+
+test("reads a job's state while one of two endpoints is down, but not if they differ", async () => {
+  const read = async (...phases: readonly (number | "down")[]) => {
+    const clients = phases.map((phase) => {
+      const readContract = async () => (phase === "down" ? assert.fail() : { phase });
+      return { readContract, request: () => Promise.reject(new Error("no quorum")) };
+    });
+    const job = createChainReader(clients as never, testDomain, 2).job(testHash(1), 16, undefined);
+    return (await job.catch(() => undefined))?.phase;
+  };
+
+  assert.deepEqual(await Promise.all([read(2, "down"), read(2, 2, "down")]), ["accepted", "accepted"]);
+  assert.deepEqual(await Promise.all([read(2, 3), read(2, "down", "down")]), [undefined, undefined]);
+});

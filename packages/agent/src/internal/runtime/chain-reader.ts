@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { jobMarketAbi } from "@quorate/abi";
 import {
   agreeing,
@@ -132,7 +133,10 @@ export function createChainReader(
       };
       return anyEndpoint ? preferTruthy(clients.map(read)) : ask(read);
     },
-    job: (jobId, block, terms) => ask((client) => readCheckedJob(client, { ...domain, jobId, block, terms })),
+    job: (jobId, block, terms) => {
+      const read = (client: PublicClient) => readCheckedJob(client, { ...domain, jobId, block, terms });
+      return ask(read).catch((error: unknown) => readDespiteOutage(clients.map(read), error));
+    },
     reserve: (provider, agent, token) =>
       ask((client) => client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] })),
     offerKey: async (hash, jobId, provider) =>
@@ -185,6 +189,21 @@ export function decodeAgentEvent(log: RawLog, timestamp: number): AgentEvent | u
   }
   if (event?.name === "JobAnnounced") return { eventName: event.name, ...event.args };
   return event && jobEventOf(event, timestamp);
+}
+
+/**
+ * Settles for as many endpoints as the follower does: two, or one of fewer than three. Waiting for one that is down
+ * would cost the bond of a job that has to be revealed.
+ */
+async function readDespiteOutage<T>(reads: readonly Promise<T>[], error: unknown): Promise<T> {
+  const answers = (await Promise.allSettled(reads)).flatMap((read) =>
+    read.status === "fulfilled" ? [read.value] : [],
+  );
+  const [first] = answers;
+
+  const isEnough = answers.length >= (reads.length < 3 ? 1 : 2);
+  if (first === undefined || !isEnough || !answers.every((answer) => isDeepStrictEqual(answer, first))) throw error;
+  return first;
 }
 
 /** Returns false or zero only if every endpoint that answers says so. */

@@ -174,6 +174,14 @@ describe("an agent that is back after a gap", () => {
 
       const state = openAt(getOpenedAt(subject), { committed: [0, 1, 2], lastCommitAt: world.now });
       await resync(subject, { ...state, terms: { hash: testHash(1), commitmentChain } }, { messages });
+
+      // After a second gap, the relays have nothing, and a peer has revealed.
+      const openings = [{ place: 1, outcome: Outcome.Ok, resultHash: testHash(0) }];
+      await resync(subject, {
+        ...state,
+        progress: { ...state.progress, openings },
+        terms: { hash: testHash(1), commitmentChain },
+      });
       subject.mine([], world.now + 200);
       subject.bury();
 

@@ -87,7 +87,7 @@ async function findCommitments(
   { jobId, vote, ...job }: JobState,
   { progress, terms }: CheckedJob,
 ): Promise<CheckedJob["commitments"]> {
-  const facts = getJobFacts(job);
+  const facts = foldChainFacts(job.chain);
   const own = facts && findPlace(facts, provider);
   if (facts === undefined || own === undefined || vote === undefined || terms === undefined) return undefined;
 
@@ -97,7 +97,7 @@ async function findCommitments(
 
   const envelopes = await relays.list(jobId, { signal: AbortSignal.timeout(RELAY_TIMEOUT_MS) }).catch(() => []);
   const mine = missing.includes(own) ? [{ place: own, commitment: vote.commitment }] : [];
-  const candidates = [...mine, ...listClaimedCommitments(envelopes)];
+  const candidates = [...mine, ...(job.checked?.commitments ?? []), ...listClaimedCommitments(envelopes)];
   return recoverCommitments({ jobId, ...terms, known, missing }, candidates) ?? [...known, ...mine];
 }
 
