@@ -158,7 +158,7 @@ async function lead(
       },
     };
 
-    const reader = createChainReader(clients, { chainId, market });
+    const reader = createChainReader(clients, { chainId, market }, config.finality.agreement);
     let onCaughtUp = (): void => {};
     const caughtUp = new Promise<void>((resolve) => {
       onCaughtUp = resolve;

@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import { type RawLog, readDataFeePerGas, revertData, withTimeout } from "@quorate/chain";
 import type { Address, Hex, MarketDomain, QuestionStatus, Quote } from "@quorate/core";
-import { recoverSigner } from "@quorate/core";
+import { RetryableError, recoverSigner } from "@quorate/core";
 import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/actions";
 import { encodeState } from "@quorate/service";
 import {
@@ -85,8 +85,13 @@ const REQUEST_TIMEOUT_MS = 10_000;
  * Creates a reader for the query market.
  *
  * @param clients One per RPC endpoint, preferred first.
+ * @param agreement How many must agree on the state after a gap. Default: the follower's.
  */
-export function createChainReader(clients: readonly PublicClient[], domain: MarketDomain): ChainReader {
+export function createChainReader(
+  clients: readonly PublicClient[],
+  domain: MarketDomain,
+  agreement: number = clients.length < 3 ? 1 : 2,
+): ChainReader {
   const market = { address: domain.market, abi: queryMarketAbi } as const;
   const at = (block: number) => ({ ...market, blockNumber: BigInt(block) });
   const poll = createPoll(clients);
@@ -95,6 +100,17 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
     const groups = [...Map.groupBy(await poll(question), (answer) => encodeState(answer)).values()];
     const [most] = groups.reduce((best, group) => (group.length > best.length ? group : best));
     return most as T;
+  };
+  /** A gap's state takes the place of its events, so one endpoint's word never outweighs another's. */
+  const readAgreed = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
+    const answers = await poll(question);
+    const groups = [...Map.groupBy(answers, (answer) => encodeState(answer)).values()];
+    const agreed = groups.find(({ length }) => length >= agreement && 2 * length > answers.length);
+    if (agreed !== undefined) return agreed[0] as T;
+    throw new RetryableError(
+      "NODES_DISAGREE",
+      "Too few RPC endpoints agree on the contract's state. Check their URLs.",
+    );
   };
   /** The balance that at least half of the endpoints confirm, so that no promise relies on just one. */
   const readConfirmedBalance = async (question: (client: PublicClient) => Promise<bigint>): Promise<bigint> => {
@@ -113,13 +129,13 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       return { provider, graceS, publisher };
     },
     question: async ({ provider, query }, block) => {
-      const [status, deadline] = await readMajority((client) =>
+      const [status, deadline] = await readAgreed((client) =>
         client.readContract({ ...at(block), functionName: "questionOf", args: [provider, query] }),
       );
       return { status: status as QuestionStatus, deadline };
     },
     root: async (dataset, root, block) => {
-      const [publishedAt, supersededAt, revoked] = await readMajority((client) =>
+      const [publishedAt, supersededAt, revoked] = await readAgreed((client) =>
         client.readContract({ ...at(block), functionName: "rootOf", args: [dataset, root] }),
       );
       return { publishedAt, supersededAt, revoked };

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain";
-import { untilAborted } from "@quorate/core";
-import { recordingLogger, testHash, until } from "@quorate/testkit";
+import { QuestionStatus, untilAborted } from "@quorate/core";
+import { recordingLogger, testDomain, testHash, until } from "@quorate/testkit";
 import { stubProver } from "../../testing/stub-prover.ts";
 import { startS, World } from "../../testing/world.ts";
 import { createDomain } from "../domain.ts";
-import type { ChainReader } from "./chain-reader.ts";
+import { type ChainReader, createChainReader } from "./chain-reader.ts";
 
 const MONTH_OF_BLOCKS = 1_296_000;
 
@@ -112,4 +112,27 @@ test("learns that the root it had sent was published in the gap", async () => {
   });
 
   assert.equal(datasets[0]?.root, root);
+});
+
+test("takes a question's state only from a majority of the answers, and from enough of them", async () => {
+  const { None, Pending } = QuestionStatus;
+  const read = (statuses: readonly (number | "down")[]) => {
+    const clients = statuses.map((status) => ({
+      readContract: async () => (status === "down" ? assert.fail() : [status, 0]),
+    }));
+    const question = createChainReader(clients as never, testDomain).question(
+      { provider: testDomain.market, query: 1n },
+      1,
+    );
+    return question.then(
+      ({ status }) => status,
+      ({ code }) => code,
+    );
+  };
+
+  assert.deepEqual(await Promise.all([read([None, Pending, Pending]), read(["down", Pending])]), [Pending, Pending]);
+  assert.deepEqual(await Promise.all([read([None, Pending]), read([None, "down", "down"])]), [
+    "NODES_DISAGREE",
+    "NODES_DISAGREE",
+  ]);
 });
