@@ -68,7 +68,8 @@ function toLogs([block, verdict, requester = me]: Job) {
   ];
 }
 
-function setUp(jobs: readonly Job[], endpoints = 2) {
+/** @param withLogs How many of the endpoints answer log requests. */
+function setUp(jobs: readonly Job[], endpoints = 2, withLogs = endpoints) {
   const chain = { jobs, head: HEAD, fork: 0, keepsFrom: 0, isSilent: false, searches: 0, saved: "" };
   const standingOf = getAbiItem({ abi: jobMarketAbi, name: "standingOf" });
 
@@ -99,7 +100,11 @@ function setUp(jobs: readonly Job[], endpoints = 2) {
       .filter((log) => log.topics.every((topic, at) => (first.topics?.[at] ?? topic).includes(topic)));
   };
 
-  const transports = Array.from({ length: endpoints }, () => custom({ request }, { retryCount: 0 }));
+  const withoutLogs: typeof request = (call) =>
+    call.method === "eth_getLogs" ? Promise.reject(new Error("down")) : request(call);
+  const transports = Array.from({ length: endpoints }, (_, index) =>
+    custom({ request: index < withLogs ? request : withoutLogs }, { retryCount: 0 }),
+  );
   const node = createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) as PublicClient;
   const client: MarketClient = { public: node, chainId: 1, market };
   const progress: number[] = [];
@@ -130,6 +135,13 @@ test("decides without a search if the contract's counters or the named jobs are 
   const proven = setUp([[100, Verdict.Aligned], ...recentJobs]);
   assert.equal(await proven.judge(recentJobs), "accepted: its answer was accepted in at least 3 jobs that count");
   assert.deepEqual([young.chain.searches, proven.chain.searches], [0, 0]);
+});
+
+test("doesn't take one endpoint's word for the jobs, although two have confirmed the counters", async () => {
+  const { chain, judge } = setUp(recentJobs, 2, 1);
+
+  assert.match(await judge(recentJobs), /^refused/);
+  assert.doesNotMatch(chain.saved, new RegExp(testHash(490_000)));
 });
 
 test("counts a job once, however often it's named or found", async () => {

@@ -72,7 +72,12 @@ export async function readTrackRecord(client: MarketClient, query: TrackRecordQu
   if (isFutile || applyHistoryRule(policy.history, blank) !== "open") return blank;
 
   const scope = { chainId: client.chainId, market: client.market, isConfirmed: sure };
-  return (await quorumRead(client, (reader) => readJobsUntilDecided(reader, query, standing, scope))).value;
+  const readJobs = async (reader: MarketClient): Promise<ProviderHistory> => {
+    // If all endpoints but one fail from here on, its word must be neither used nor saved as confirmed.
+    const hasLostQuorum = sure && client.agreement !== 1 && reader.public === client.public;
+    return hasLostQuorum ? blank : await readJobsUntilDecided(reader, query, standing, scope);
+  };
+  return (await quorumRead(client, readJobs)).value;
 }
 
 async function readJobsUntilDecided(
