@@ -37,9 +37,12 @@ export function createDeploymentFinder(blocks: Blocks): FindDeployment {
     return await readAt(node, hints.get(hash), hash);
   }
 
-  return async (node, hash) =>
-    (await node.getTransaction({ hash }).catch(ignoreRpcError)) ??
-    (await turns.run(() => findInBlocks(node, hash.toLowerCase() as Hex)));
+  return async (node, hash) => {
+    const indexed = await node.getTransaction({ hash }).catch(ignoreRpcError);
+    // An endpoint may still serve a pending transaction that another one has replaced.
+    const isMined = indexed !== undefined && indexed.blockNumber !== null;
+    return isMined ? indexed : await turns.run(() => findInBlocks(node, hash.toLowerCase() as Hex));
+  };
 }
 
 /** Reads no block twice. */

@@ -144,6 +144,16 @@ test("finds the deployments without a transaction index, and reads each block on
   );
 });
 
+test("a creation that was never mined confirms nothing", async () => {
+  const indexed = createEndpoint();
+  const getTransaction = async (asked: { hash: Hex }) => ({
+    ...(await indexed.getTransaction(asked)),
+    blockNumber: null,
+  });
+
+  assert.deepEqual(await countConfirmations(jobsOnly, { ...createUnindexed({}, []), getTransaction }), [0]);
+});
+
 test("an endpoint with old blocks confirms, whatever the one before it lacks or hides", async () => {
   const hiding = createUnindexed({}, []);
   const misleading = createUnindexed({}, [1_000, 1_001, 1_002]);
