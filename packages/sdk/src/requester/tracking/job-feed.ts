@@ -123,13 +123,14 @@ export class JobFeed {
     // Loaded on demand, because most jobs are watched from their start.
     const { resyncJob } = await import("./resync-job.ts");
 
-    // A watcher may join while the others' jobs are checked.
+    // All at once, because endpoints keep a block's state only briefly. More watchers may join meanwhile.
     const checked = new Set<Hex>();
-    for (const jobId of this.#watchers.values()) {
-      if (checked.has(jobId)) continue;
+    const listUnchecked = (): Hex[] => [...new Set(this.#watchers.values())].filter((jobId) => !checked.has(jobId));
+    const check = async (jobId: Hex): Promise<void> => {
       checked.add(jobId);
       this.#resynced.set(jobId.toLowerCase(), await resyncJob(context, jobId, this.#getEvents(jobId), block));
-    }
+    };
+    while (listUnchecked().length > 0) await Promise.all(listUnchecked().map(check));
 
     const needsEvents: GapPlan["needsEvents"] = (cursor) =>
       [...this.#resynced].some(([jobId, job]) => job.lacksEvents(this.#getEvents(jobId), cursor));
