@@ -1,9 +1,9 @@
-import { escrowOf, Outcome, type Package, termsOf } from "@quorate/core";
+import { escrowOf, Outcome, type Package, termsOf, Verdict, ZERO_HASH } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Hex } from "viem";
 import { explain } from "../requester/context.ts";
 import type { JobRecord } from "../requester/storage/record.ts";
-import type { JobView } from "../requester/tracking/job-view.ts";
+import type { JobView, SeatView } from "../requester/tracking/job-view.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "./client.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
@@ -104,10 +104,13 @@ async function tryRun(
 /** How a settled job ended, given what an honest provider votes, if that's known. */
 export function judgeJob(view: JobView, localVote: JobRecord["localVote"]): NonNullable<RunAttempt["end"]> {
   const isComputed = (outcome: number | undefined): boolean => outcome === Outcome.Ok || outcome === Outcome.Failed;
-  const isWrong = (vote: { readonly outcome?: number; readonly resultHash?: Hex }): boolean =>
-    localVote !== undefined &&
-    isComputed(vote.outcome) &&
-    !(vote.outcome === localVote.outcome && vote.resultHash === localVote.resultHash);
+  const isWrong = ({ outcome, resultHash, verdict }: SeatView): boolean => {
+    if (localVote === undefined || !isComputed(outcome)) return false;
+
+    // A vote whose event is pruned has no hash. One that really had none is malformed, and counts as a report.
+    const isHashUnknown = resultHash === ZERO_HASH && verdict !== Verdict.Reported;
+    return outcome !== localVote.outcome || (!isHashUnknown && resultHash !== localVote.resultHash);
+  };
 
   const getOutcome = (): AttemptOutcome => {
     const accepted = getAcceptedVote(view);

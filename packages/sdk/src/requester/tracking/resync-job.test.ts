@@ -160,3 +160,11 @@ for (const [what, saved] of [
     );
   });
 }
+
+test("doesn't call a provider dishonest because the hash of its vote is pruned", async () => {
+  const { view } = await look({ ...OPEN, opened: 1, classes: 0 }, []);
+
+  assert.equal(view.panel[0]?.outcome, Outcome.Ok);
+  assert.deepEqual(judgeJob(view, { outcome: Outcome.Ok, resultHash }).dishonest, []);
+  assert.deepEqual(judgeJob(view, { outcome: Outcome.Failed, resultHash }).dishonest, [places[0]?.provider]);
+});
