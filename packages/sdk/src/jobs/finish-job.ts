@@ -5,7 +5,7 @@ import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { drive } from "./engine/drive.ts";
 import { dropRequest, readPartStatus } from "./engine/request.ts";
 import { toRun } from "./engine/saved-state.ts";
-import { type Attempt, getCurrent, getDishonest, getSpent, type RunState } from "./engine/state.ts";
+import { type Attempt, getCost, getCurrent, getDishonest, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { hasLocalResult, isNew, type JobSession } from "./job-session.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
@@ -69,7 +69,7 @@ function toOutput(state: RunState, result: CheckedResult): RunOutput {
     confirmed,
     verified,
     recomputed,
-    cost: getSpent(state),
+    ...getCost(state),
     dishonest: getDishonest(state),
     run: toRun(state),
   };

@@ -11,7 +11,7 @@ import { type Claim, requireLock } from "./engine/claim.ts";
 import { getBatchKey, getRunKey } from "./engine/identity.ts";
 import { readPartStatus } from "./engine/request.ts";
 import { loadState, toRun } from "./engine/saved-state.ts";
-import { type Attempt, getCurrent, getSpent, type RunState } from "./engine/state.ts";
+import { type Attempt, getCost, getCurrent, type RunState } from "./engine/state.ts";
 import {
   cancelReservation,
   eraseReservation,
@@ -33,6 +33,8 @@ export type RunStatus = {
   readonly jobId?: Hex;
   /** What its settled jobs cost, as far as a call has followed them. In base units, without gas. */
   readonly cost?: bigint;
+  /** Set if a job's events were pruned. `cost` is then an upper bound. */
+  readonly pruned?: true;
   readonly run?: Run;
 };
 
@@ -48,7 +50,7 @@ export async function getRun(client: JobClient, id: string, signal?: AbortSignal
     const isRepeated = status === "canceled" && state.finishedAt !== undefined && reserved === "unpaid";
     if (isRepeated) return { id, status: "unpaid" };
 
-    return withPlainJson({ id, status, jobId: getLatest(state).jobId, cost: getSpent(state), run: toRun(state) });
+    return withPlainJson({ id, status, jobId: getLatest(state).jobId, ...getCost(state), run: toRun(state) });
   } catch (error) {
     if (!isQuorateError(error, "RUN_ERASED")) throw error;
     return { id, status: "erased" };

@@ -175,6 +175,8 @@ export type RunOutput = {
   readonly recomputed: boolean;
   /** What all jobs of the run cost, in base units, without gas. */
   readonly cost: bigint;
+  /** Set if a job's events were pruned. `cost` is then an upper bound. */
+  readonly pruned?: true;
   /** Providers of any of its jobs that revealed something other than the local run's result. */
   readonly dishonest: readonly Address[];
   readonly run: Run;

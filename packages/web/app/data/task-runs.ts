@@ -30,7 +30,7 @@ export type TaskRun = {
   /** Whether the total that was shown includes second panels. */
   readonly secondPanel?: boolean | undefined;
   /** Absent until `runBatch` has worked on it. */
-  readonly progress?: Pick<BatchProgress, "checked" | "dishonest" | "isFinished" | "lost"> | undefined;
+  readonly progress?: Pick<BatchProgress, "checked" | "dishonest" | "isFinished" | "lost" | "pruned"> | undefined;
   /** Jobs by index. Each is saved before it's paid for. */
   readonly jobs: Readonly<Record<number, Hex>>;
   /** Every job that was requested, including those that were replaced. Absent where an earlier release began the batch. */
@@ -140,14 +140,14 @@ export function getResultCache(id: string): NonNullable<BatchOptions["cache"]> {
 
 /** @throws FatalError `STORAGE_UNAVAILABLE` */
 export async function saveProgress(network: string, id: string, progress: BatchProgress): Promise<void> {
-  const { jobs, opened, costs, leftOut, checked, dishonest, isFinished, lost } = progress;
+  const { jobs, opened, costs, leftOut, checked, dishonest, isFinished, lost, pruned } = progress;
   await changeRun(network, id, ({ requested }) => ({
     jobs,
     opened,
     costs,
     leftOut: Object.keys(leftOut).map(Number),
     requested: requested && [...new Set([...requested, ...Object.values(jobs)])],
-    progress: { checked, dishonest, isFinished, lost },
+    progress: { checked, dishonest, isFinished, lost, ...(pruned && { pruned }) },
   }));
 }
 

@@ -20,6 +20,7 @@ import { fetchData } from "../request/origins.ts";
 import { pinProgram } from "../request/pin-program.ts";
 import { parseCommitWindow } from "../request/request.ts";
 import { saveFiles } from "../result/save-result.ts";
+import { describeCost } from "../run/progress.ts";
 import { identifyWork } from "./identify-work.ts";
 import { readLatest, requireUnchanged, saveLatest } from "./latest-map.ts";
 import { describeChecks, explainProblem } from "./map-events.ts";
@@ -173,7 +174,7 @@ async function reportBatch(
   },
 ): Promise<void> {
   const { batch, problems, sized, wanted, results } = outcome;
-  const { cost, leftOut, checked, jobCount, dishonest } = batch;
+  const { cost, pruned, leftOut, checked, jobCount, dishonest } = batch;
   const checks = describeChecks(context, batch);
   const known = Object.entries(leftOut).map(([index, why]) => [wanted[Number(index)] as number, why] as const);
   const reasons = await explainFailures(context, sized, work, results, new Map(known));
@@ -183,23 +184,28 @@ async function reportBatch(
     const advice = batch.problems.every(({ error }) => isQuorateError(error, "JOB_FAILED"))
       ? "Fix the program, then run the same command with --retry."
       : "Run the same command again for the rest.";
+    const paid = pruned
+      ? `Its settled jobs cost ${describeCost(batch, token)}.`
+      : `You have paid at least ${token.format(cost)} so far.`;
     throw new RetryableError(
       "MAP_UNFINISHED",
-      `${summary}. ${[...new Set(problems), ...checks].join(" ")}\nYou have paid at least ` +
-        `${token.format(cost)} so far. ${advice}`,
+      `${summary}. ${[...new Set(problems), ...checks].join(" ")}\n${paid} ${advice}`,
     );
   }
 
   const tasks = results.length;
   const failed = results.filter((result) => result?.kind === "failed").length;
-  const lines = [`${summary}. You paid ${token.format(cost)} ${isRetry ? "for the retry" : "in all"}.`, ...checks];
+  const lines = [
+    `${summary}. You paid ${describeCost(batch, token)} ${isRetry ? "for the retry" : "in all"}.`,
+    ...checks,
+  ];
   if (failed > 0) {
     lines.push(
       "The table says why the others failed. Fix their input or the program, then run the same command with --retry.",
     );
   }
   context.output.result(
-    { folder, tasks, done: tasks - failed, failed, cost, jobs: jobCount, checked, dishonest },
+    { folder, tasks, done: tasks - failed, failed, cost, pruned, jobs: jobCount, checked, dishonest },
     lines,
   );
 }

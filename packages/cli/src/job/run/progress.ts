@@ -266,6 +266,11 @@ function describeTimeLeft({ statusName, head, panel, revealAt, revealDeadline }:
   );
 }
 
+/** Writes what jobs cost. Without their events, only an upper bound is known. */
+export function describeCost({ cost, pruned }: { cost: bigint; pruned?: boolean | undefined }, token: Token): string {
+  return `${pruned === true ? "at most " : ""}${token.format(cost)}`;
+}
+
 /** Where the money of a settled job went. */
 export function describeMoney({ money, pruned }: JobView, token: Token): string {
   if (pruned !== undefined) {

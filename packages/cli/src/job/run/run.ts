@@ -31,7 +31,7 @@ import { type OutOptions, requireDestination } from "../result/save-result.ts";
 import { findJobId, findSdkFolder, readSavedJob } from "../store/saved-jobs.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
-import { describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
+import { describeCost, describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
 
 /** `job resume` */
 export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
@@ -176,8 +176,8 @@ export async function followRun(
     if (event.type === "requested") context.output.progress(describeOffersWait(context, parseWait(options)));
   };
   const onResult = async (result: RunOutput): Promise<void> => {
-    const { cost, dishonest, run } = result;
-    const members = { cost, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
+    const { cost, pruned, dishonest, run } = result;
+    const members = { cost, pruned, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
     await deliverResult(context, result.jobId, () => showResult(context, result, options, getPackage, members));
   };
 
@@ -193,7 +193,8 @@ export async function followRun(
     const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
     if (saved !== undefined && isFinalError(error)) {
       forgetRun(context.home, jobId);
-      context.output.step(`You paid ${token.format(getRunCost(saved))}.`);
+      const pruned = saved.attempts.some(({ end }) => end?.pruned);
+      context.output.step(`You paid ${describeCost({ cost: getRunCost(saved), pruned }, token)}.`);
     }
     await reportDishonestProviders(context, saved?.attempts ?? [], options);
 
@@ -202,13 +203,14 @@ export async function followRun(
   }
 }
 
-function describeEnd({ jobId, verified, cost, run }: RunOutput, token: Token): string {
+function describeEnd({ jobId, verified, cost, pruned, run }: RunOutput, token: Token): string {
   const check = verified
     ? "matches the chain and your own run"
     : "matches the chain, and wasn't compared with a run of your own";
   return (
     `The result of job ${shortId(jobId)} ${check}. ` +
-    `You paid ${token.format(cost)}${run.attempts.length > 1 ? " for both panels" : ""}.`
+    `You paid ${describeCost({ cost, pruned }, token)}${run.attempts.length > 1 ? " for both panels" : ""}.` +
+    (pruned ? " Your RPC endpoints have pruned the exact cost, and any refund is in your balance." : "")
   );
 }
 

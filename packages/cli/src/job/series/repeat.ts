@@ -20,6 +20,7 @@ import { pinProgram } from "../request/pin-program.ts";
 import type { RequestOptions } from "../request/request.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
 import { type CertifyOptions, howToCheck, NO_EVIDENCE_NOTE, parseShows } from "../result/result.ts";
+import { describeCost } from "../run/progress.ts";
 import { advise, getRunOptions } from "../run/run.ts";
 import { PERIOD, requireFolder, resolveFiles } from "./period-files.ts";
 import { publishSeries, readSeries, type Series } from "./series.ts";
@@ -105,7 +106,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
           ...call,
           ...publishSeries(folder, series, now, howToCheck(network, "FILE")),
           onEvent(event) {
-            if (event.type === "periodDone") output.step(`${event.period}: computed for ${token.format(event.cost)}`);
+            if (event.type === "periodDone") output.step(`${event.period}: computed for ${describeCost(event, token)}`);
             else if (event.type === "periodFailed")
               output.warn((advise(context, event.error, "open") as Error).message);
             else call.onEvent?.(event);

@@ -1,16 +1,16 @@
 import type { Hex } from "viem";
-import { getCurrent, getDishonest, getSpent, hasFailed, isEmptyPart, type RunState } from "../engine/state.ts";
+import { getCost, getCurrent, getDishonest, hasFailed, isEmptyPart, type RunState } from "../engine/state.ts";
 import type { BatchProgress } from "./types.ts";
 
 /** The public form of a batch's run. */
 export function getBatchProgress(state: RunState): BatchProgress {
   const dishonest = getDishonest(state);
-  const cost = getSpent(state);
+  const spent = getCost(state);
 
   const jobs: Record<number, Hex> = {};
   const costs: Record<number, bigint> = {};
   const opened: number[] = [];
-  let lost = cost;
+  let lost = spent.cost;
   let checked = 0;
   for (const part of state.parts.keys()) {
     if (isEmptyPart(state, part)) costs[part] = 0n;
@@ -30,7 +30,7 @@ export function getBatchProgress(state: RunState): BatchProgress {
     opened,
     costs,
     leftOut: { ...state.split?.leftOut },
-    cost,
+    ...spent,
     lost,
     maxTotal: state.maxTotal,
     checked,

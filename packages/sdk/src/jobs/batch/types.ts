@@ -58,6 +58,8 @@ export type BatchProgress = {
   readonly leftOut: Readonly<Record<number, string>>;
   /** The cost of all settled jobs. */
   readonly cost: bigint;
+  /** Set if a job's events were pruned. The costs are then upper bounds. */
+  readonly pruned?: true;
   /** The part of `cost` that went to jobs without usable results. */
   readonly lost: bigint;
   readonly maxTotal: bigint;

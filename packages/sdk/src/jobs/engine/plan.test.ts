@@ -142,3 +142,12 @@ test("a later call with a higher rate adds to the sample, and one with the same 
   });
   assert.deepEqual(sizes, [2, 2, 10, 10, 20]);
 });
+
+test("a batch's cost is marked as an upper bound once one job's events are pruned", () => {
+  const known = settle("result", 120n);
+  const pruned = { ...known, end: known.end && { ...known.end, cost: 300n, pruned: true as const } };
+
+  const { cost, pruned: isMarked } = getBatchProgress(createBatch([known], [pruned]));
+  assert.deepEqual([cost, isMarked], [420n, true]);
+  assert.equal("pruned" in getBatchProgress(createBatch([known])), false);
+});

@@ -139,6 +139,12 @@ export function getSpent({ parts, split }: Pick<RunState, "parts" | "split">): b
   return parts.flat().reduce((sum, { end }) => sum + (end?.cost ?? 0n), split?.lostEarlier ?? 0n);
 }
 
+/** {@link getSpent} for users, who must be told if it's only an upper bound. */
+export function getCost(state: Pick<RunState, "parts" | "split">): { readonly cost: bigint; readonly pruned?: true } {
+  const isPruned = state.parts.flat().some(({ end }) => end?.pruned);
+  return { cost: getSpent(state), ...(isPruned && { pruned: true }) };
+}
+
 /** What the run has cost, plus the most that its unsettled jobs still can. */
 export function getCommitted(state: RunState): bigint {
   return state.parts.flat().reduce((sum, { end, maxCost }) => sum + (end ? 0n : maxCost), getSpent(state));

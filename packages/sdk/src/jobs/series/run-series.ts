@@ -46,7 +46,8 @@ export type SeriesParameters = {
 export type SeriesEvent = { readonly period: string } & (
   | RunEvent
   | { readonly type: "periodFailed"; readonly error: QuorateError }
-  | { readonly type: "periodDone"; readonly cost: bigint }
+  /** With `pruned`, its job's events were pruned, and `cost` is an upper bound. */
+  | { readonly type: "periodDone"; readonly cost: bigint; readonly pruned?: true }
 );
 
 /** Callbacks and timeouts of a series. `confirm` is asked before each period's first payment. */
@@ -173,7 +174,7 @@ async function runPeriods(series: SeriesCall, periods: Iterable<string>): Promis
         continue;
       }
       done.push(period);
-      options.onEvent?.({ type: "periodDone", period, cost: series.state.periods[period]?.cost ?? 0n });
+      options.onEvent?.({ type: "periodDone", period, ...(await getPeriodCost(series, period)) });
     } catch (error) {
       if (options.signal?.aborted || !isQuorateError(error)) throw error;
 
@@ -185,6 +186,12 @@ async function runPeriods(series: SeriesCall, periods: Iterable<string>): Promis
 
   if (failure !== undefined) throw failure;
   return { done, missing };
+}
+
+async function getPeriodCost({ client, state }: SeriesCall, period: string): Promise<{ cost: bigint; pruned?: true }> {
+  const { jobId, cost = 0n } = state.periods[period] ?? {};
+  const run = jobId && (await findRun(client.runStore, jobId));
+  return { cost, ...(run?.attempts.some(({ end }) => end?.pruned) && { pruned: true }) };
 }
 
 function createPorts(series: SeriesCall, period: string): PeriodPorts {

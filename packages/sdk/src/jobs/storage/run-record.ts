@@ -48,7 +48,7 @@ function hasJob({ attempts, replaced = [] }: Run, jobId: Hex): boolean {
   return attempts.some((job) => job.jobId === id) || replaced.includes(id);
 }
 
-/** What the settled jobs of a run have cost, in base units, without gas. */
+/** What the settled jobs of a run have cost, in base units, without gas. A `pruned` job counts with its whole escrow. */
 export function getRunCost({ attempts }: Pick<Run, "attempts">): bigint {
   return attempts.reduce((sum, { end }) => sum + (end?.cost ?? 0n), 0n);
 }

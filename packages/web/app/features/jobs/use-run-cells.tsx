@@ -12,7 +12,12 @@ export function useRunCells(): NonNullable<ComponentProps<typeof JobTable>["cell
     job({ facts: { jobId, terms } }) {
       const run = findRun(jobId);
       if (run === undefined || run.attempts.length < 2) return <JobLink jobId={jobId} />;
-      const cost = <Amount value={getRunCost(run)} token={terms.token} />;
+      const cost = (
+        <>
+          {run.attempts.some(({ end }) => end?.pruned) ? "at most " : ""}
+          <Amount value={getRunCost(run)} token={terms.token} />
+        </>
+      );
 
       const renderRound = (): ReactNode => {
         if (run.attempts[0]?.jobId === jobId) return <span className="soft small">First of two rounds</span>;

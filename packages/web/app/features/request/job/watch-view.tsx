@@ -1,5 +1,5 @@
 import { isSettled, JobStatus } from "@quorate/core";
-import { getJobCost, getJobOutcome } from "@quorate/sdk/jobs";
+import { getJobCost, getJobOutcome, type RunAttempt } from "@quorate/sdk/jobs";
 import type { JobView } from "@quorate/sdk/steps";
 import type { ReactNode } from "react";
 import { lazy, Suspense } from "react";
@@ -82,11 +82,7 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
         <Card title={isSecond ? "Second round" : "Who took part"}>
           <div className="stack">
             <LanesView view={view} differing={end?.dishonest} />
-            <Payment
-              view={view}
-              isOwn={record !== undefined}
-              firstCost={isSecond ? run?.attempts[0]?.end?.cost : undefined}
-            />
+            <Payment view={view} isOwn={record !== undefined} first={isSecond ? run?.attempts[0]?.end : undefined} />
           </div>
         </Card>
       );
@@ -130,23 +126,25 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
 function Payment({
   view,
   isOwn,
-  firstCost,
+  first,
 }: {
   readonly view: JobView;
   readonly isOwn: boolean;
   /** Set if this job is a second round. */
-  readonly firstCost: bigint | undefined;
+  readonly first: RunAttempt["end"];
 }): ReactNode {
   const { terms, money } = view;
   if (terms === undefined) return;
   const amount = (value = 0n): ReactNode => <Amount value={value} token={terms.token} />;
-  const [total, held, back] = [getJobCost(view) + (firstCost ?? 0n), money.escrow, money.refunded].map(amount);
+  const [total, held, back] = [getJobCost(view) + (first?.cost ?? 0n), money.escrow, money.refunded].map(amount);
+  const bound = first?.pruned ? "at most " : "";
 
   const renderBreakdown = (): ReactNode => {
-    if (firstCost !== undefined)
+    if (first !== undefined)
       return (
         <>
-          {amount(firstCost)} for the first round + {held} held for the second − {back} back in your balance
+          {bound}
+          {amount(first.cost)} for the first round + {held} held for the second − {back} back in your balance
         </>
       );
 
@@ -166,7 +164,12 @@ function Payment({
 
   return (
     <div>
-      <p>{isOwn ? <strong>You paid {total}</strong> : <strong>The job cost {total}</strong>}</p>
+      <p>
+        <strong>
+          {isOwn ? "You paid" : "The job cost"} {bound}
+          {total}
+        </strong>
+      </p>
       <p className="soft small">{renderBreakdown()}</p>
     </div>
   );

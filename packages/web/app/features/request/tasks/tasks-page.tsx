@@ -208,7 +208,8 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
         {ended.length === 0 && total === 0n ? undefined : (
           <div className="stack-tight">
             <p>
-              {isDone ? "You paid" : "Paid so far:"} <Amount value={total} token={wishes.token} />
+              {isDone ? "You paid" : "Paid so far:"} {run.progress?.pruned ? "at most " : ""}
+              <Amount value={total} token={wishes.token} />
               {isDone && run.purseState === "empty" ? ". What was left is back in your wallet." : "."}
             </p>
             {lost === 0n ? undefined : (
