@@ -7,6 +7,8 @@ import { createPublicClient, custom, encodeFunctionResult, fallback, numberToHex
 import { findOpening } from "../../actions/job-logs.ts";
 import { listAgents } from "../../actions/list-agents.ts";
 import type { MarketClient } from "../../client/market-client.ts";
+import type { RequesterContext } from "../../requester/context.ts";
+import { findJobBlock } from "../../requester/tracking/find-job-block.ts";
 import { findLog, findLogs, type SearchOptions } from "./find-log.ts";
 
 /** A year of Base. */
@@ -48,6 +50,13 @@ function createEndpoint({ logsAt = [], refuses, keepsFrom = 0, isQuiet = false, 
   const transport = custom({ request: async ({ method, params }) => answer(method, params) }, { retryCount: 0 });
   const client = { public: createPublicClient({ transport }) as PublicClient, chainId: 1, market: testAddress(1) };
   return { client, ranges, answer };
+}
+
+function encodeJobState(phase: number): string {
+  const counts = { seats: 0, quorum: 0, agreeing: 0, committed: 0, declined: 0, opened: 0, used: 0, classes: 0 };
+  const times = { openedAt: 0, lastCommitAt: 0, lastDeclineAt: 0, bySet: false, callbackPending: false };
+  const result = { phase, outcome: 0, resultHash: pad("0x", { size: 27 }), ...counts, ...times };
+  return encodeFunctionResult({ abi: jobMarketAbi, functionName: "jobState", result });
 }
 
 async function search(client: MarketClient, fromBlock: number, how: SearchOptions = {}, found: number[] = []) {
@@ -96,6 +105,9 @@ test("searches all that a pruned endpoint has, from either end", async () => {
     message: /left out blocks 1 to 15799399. Your RPC endpoint doesn't keep them/,
   });
   assert.equal((await findLog(client, [], 1, { isOldestFirst: true }))?.blockNumber, HEAD - 600);
+  await assert.rejects(search(client, 1, { isOldestFirst: true, maxRequests: 3 }), {
+    message: /doesn't keep the oldest/,
+  });
 });
 
 test("doesn't take an empty answer for pruned blocks as proof that nothing happened", async () => {
@@ -141,21 +153,25 @@ test("uses the configured range limit, or else that of a known RPC provider", as
 });
 
 test("skips the search for an unopened job, and finds an old one by bisecting contract state", async () => {
-  const makeState = (phase: number): string => {
-    const counts = { seats: 0, quorum: 0, agreeing: 0, committed: 0, declined: 0, opened: 0, used: 0, classes: 0 };
-    const times = { openedAt: 0, lastCommitAt: 0, lastDeclineAt: 0, bySet: false, callbackPending: false };
-    const result = { phase, outcome: 0, resultHash: pad("0x", { size: 27 }), ...counts, ...times };
-    return encodeFunctionResult({ abi: jobMarketAbi, functionName: "jobState", result });
-  };
-  const never = createEndpoint({ call: () => makeState(0) });
+  const never = createEndpoint({ call: () => encodeJobState(0) });
   assert.deepEqual([await findOpening({ ...never, fromBlock: 1 }, testHash(1)), never.ranges], [undefined, []]);
   const old = createEndpoint({
-    call: (block) => makeState(block < 1_234_567 ? 0 : 2),
+    call: (block) => encodeJobState(block < 1_234_567 ? 0 : 2),
     refuses: (length) => length > 10 && tenBlocks,
   });
   // This endpoint has no log for it, so the full search follows.
   await assertCode(findOpening({ ...old, fromBlock: 1 }, testHash(1)), "SEARCH_INCOMPLETE");
   assert.deepEqual(old.ranges[24], [1_234_567, 1_234_567]);
+});
+
+test("a watch starts at the request's block if the endpoint refuses its logs, however recent", async () => {
+  const { client } = createEndpoint({
+    call: () => encodeJobState(1),
+    refuses: (_, from) => from < HEAD - 100 && { code: 4444, message: "pruned history unavailable" },
+  });
+  const context = { client, keyStore: { get: async () => undefined }, fromBlock: 1 } as unknown as RequesterContext;
+
+  assert.equal(await findJobBlock(context, testHash(1), HEAD - 2_000), HEAD - 2_000);
 });
 
 test("reports known agents even if the search doesn't finish", async () => {

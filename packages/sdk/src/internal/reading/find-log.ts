@@ -72,6 +72,7 @@ export async function* findLogs(
   // The remaining range.
   let [first, last] = [fromBlock, head];
   let oldestFound = head + 1;
+  let isStartPruned = false;
 
   const incomplete = (why: string, cause?: unknown): FatalError =>
     new FatalError(
@@ -82,8 +83,10 @@ export async function* findLogs(
     );
   const beforeRound: LogSearch<RpcLog>["beforeRound"] = ({ requests, blocksLeft, pageBlocks }) => {
     const isInfeasible = requests >= MAX_REQUESTS.hopeless && requests + blocksLeft / pageBlocks > MAX_REQUESTS.whole;
-    if (isInfeasible || requests >= maxRequests)
-      throw incomplete(`Your RPC endpoint searches ${pageBlocks} at a time, so the rest would take too long.`);
+    if (!isInfeasible && requests < maxRequests) return;
+
+    if (isStartPruned) throw incomplete("Your RPC endpoint doesn't keep the oldest of them.");
+    throw incomplete(`Your RPC endpoint searches ${pageBlocks} at a time, so the rest would take too long.`);
   };
   const fetchPage = (from: number, to: number): Promise<readonly RpcLog[]> => {
     const blocks = { fromBlock: numberToHex(from), toBlock: numberToHex(to) };
@@ -109,6 +112,7 @@ export async function* findLogs(
       signal?.throwIfAborted();
       if (parseRpcLimitError(error)?.kind !== "pruned") throw toContractError(error);
       if (isNewestFirst) throw incomplete("Your RPC endpoint doesn't keep them.", error);
+      isStartPruned = true;
     }
   }
 

@@ -26,9 +26,8 @@ export async function findJobBlock(context: RequesterContext, jobId: Hex, reques
     if ((await getJob(client, { jobId })).phase === "none") return head;
     return (await findJobLog(context, jobId, "JobOpened", from))?.blockNumber ?? from;
   } catch (error) {
-    const isPruned =
-      isQuorateError(error, "SEARCH_INCOMPLETE") && !(await isRangeKept(client, { from, to: head }, head));
-    if (!isPruned) throw error;
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    if (requestedIn === undefined && (await isRangeKept(client, { from, to: head }, head))) throw error;
 
     // A watch from that far back begins with the contract's state.
     return from;
