@@ -345,7 +345,7 @@ class ChainFollower<T> implements Follower {
 
           const failure = this.#classifyFailure(error);
           if (this.#gaps?.noteFailure(output.from, agreed.head.number, failure, this.#options.clock.now()) === true) {
-            this.#options.logger.warn("follower.logs-pruned", { from: output.from, to: output.to, error });
+            this.#options.logger.info("follower.logs-pruned", { from: output.from, to: output.to, error });
             return { type: "delivered" };
           }
 
