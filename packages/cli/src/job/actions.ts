@@ -8,7 +8,7 @@ import { getJobClient } from "./client.ts";
 import { mapProgram, resumeMap } from "./map/map.ts";
 import type { MapOptions } from "./map/map-jobs.ts";
 import { diagnose, type OfferOptions, parseWait, requireTrust, requireYes } from "./request/panel.ts";
-import { describeOutcome, settle, watch } from "./run/follow.ts";
+import { describeOutcome, settle, watch, withPanel } from "./run/follow.ts";
 import { describeSelection, showOffer } from "./run/progress.ts";
 import { getJobToken, withResumeHint } from "./run/run.ts";
 import { type RepeatOptions, repeat } from "./series/repeat.ts";
@@ -36,12 +36,14 @@ export async function showOffers(context: Context, job: string, options: OfferOp
 /** `job watch` */
 export async function watchJob(context: Context, job: string): Promise<void> {
   const jobId = findJobId(context.home, job);
-  const { requester, runStore } = await getJobClient(context, { signs: false, watches: jobId });
-  const view = await watch(context, requester, jobId).catch((error: unknown) => {
-    throw withResumeHint(context, error, "watch", `job watch ${jobId}`);
+  const { view, run } = await withPanel(context, jobId, async ({ requester, runStore }) => {
+    const view = await watch(context, requester, jobId).catch((error: unknown) => {
+      throw withResumeHint(context, error, "watch", `job watch ${jobId}`);
+    });
+    return { view, run: await findRun(runStore, jobId) };
   });
+
   const isOurs = hasSavedJob(context.home, jobId);
-  const run = await findRun(runStore, jobId);
   const lines = describeOutcome(context, view, await getJobToken(context, jobId), isOurs, run);
   context.output.result({ ...view, attempts: run?.attempts }, lines);
 }

@@ -2,13 +2,13 @@ import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { FatalError, type Hex, isQuorateError, pauseUnlessAborted, RetryableError } from "@quorate/core";
 import { getJob, promoteSpares, settleJob } from "@quorate/sdk/actions";
 import { judgeJob, needsSecondPanel } from "@quorate/sdk/internal";
-import { getVerdictName, type Run } from "@quorate/sdk/jobs";
+import { getVerdictName, type JobClient, type Run } from "@quorate/sdk/jobs";
 import type { JobView, Requester } from "@quorate/sdk/steps";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";
 import { formatTable } from "../../output/output.ts";
-import { type ClientNeeds, getRequester } from "../client.ts";
+import { getJobClient } from "../client.ts";
 import { hasSavedJob, readSavedJob } from "../store/saved-jobs.ts";
 import { describeMoney, describeStatus, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
@@ -32,6 +32,16 @@ export async function watch(context: Context, requester: Requester, jobId: Hex):
     throw new RetryableError("JOB_UNSEEN", `Watching job ${jobId} stopped before the chain was read. Watch it again.`);
   }
   return last;
+}
+
+/** Reads a job without a passphrase, unless its events are pruned: then only its encrypted record has the panel. */
+export async function withPanel<T>(context: Context, jobId: Hex, read: (client: JobClient) => Promise<T>): Promise<T> {
+  try {
+    return await read(await getJobClient(context, { signs: false, watches: jobId }));
+  } catch (error) {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE") || !hasSavedJob(context.home, jobId)) throw error;
+    return await read(await getJobClient(context, { signs: false, continues: jobId }));
+  }
 }
 
 /** How often to poll before a sent opening counts as missing. The RPC endpoint may be a few blocks behind. */
@@ -96,6 +106,9 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
 
   const { outcome } = run?.attempts[0]?.end ?? judgeJob(view, undefined);
   const way = needsSecondPanel(outcome) ? findContinuation(context, run, jobId, "result") : undefined;
+  // Without events there's no table of providers, which would show how the job ended.
+  if (view.pruned !== undefined) lines.push(`Settled: ${describeStatus(view)}.`);
+
   return [...lines, describeMoney(view, token), ending(), ...(way === undefined ? [] : [way.text])];
 }
 
@@ -124,11 +137,7 @@ export function findContinuation(
  */
 export async function settle(context: Context, jobId: Hex): Promise<void> {
   const { output, signal } = context;
-  const view = await readCurrentView(context, jobId, { signs: false, watches: jobId }).catch((error: unknown) => {
-    // Without the job's events, its panel is only in its encrypted record.
-    if (!isQuorateError(error, "SEARCH_INCOMPLETE") || !hasSavedJob(context.home, jobId)) throw error;
-    return readCurrentView(context, jobId, { signs: true, continues: jobId });
-  });
+  const view = await withPanel(context, jobId, ({ requester }) => readCurrentView(context, requester, jobId));
   if (view?.statusName === "accepted" || view?.statusName === "inconclusive") {
     output.result({ jobId, status: view.statusName }, [`Settled already: ${describeStatus(view)}.`]);
     return;
@@ -164,9 +173,8 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
 }
 
 /** The current state, which is the first view that a watch yields. */
-async function readCurrentView(context: Context, jobId: Hex, needs: ClientNeeds): Promise<JobView | undefined> {
+async function readCurrentView(context: Context, requester: Requester, jobId: Hex): Promise<JobView | undefined> {
   const { home, signal } = context;
-  const requester = await getRequester(context, needs);
   const requestedIn = (await readSavedJob(home, jobId))?.createdAtBlock;
 
   for await (const view of requester.watchJob(jobId, { signal, requestedIn, selfHelp: "off" })) return view;
