@@ -49,7 +49,8 @@ type Script = {
   /** Default: every provider offers at its usual price. */
   offer?(provider: ScriptedProvider, job: { jobId: Hex; request: Request }): Promise<void>;
   readonly voters: "seats" | "all";
-  answer(place: Place): Promise<Answer>;
+  /** Undefined leaves the job open. */
+  answer(place: Place): Promise<Answer | undefined>;
   /** Runs before the results are delivered. */
   onSettled?(jobId: Hex): Promise<void>;
 };
@@ -62,7 +63,9 @@ export type Misbehave = (job: {
   readonly provider: Address;
   readonly pkg: Package;
   readonly panel: readonly Address[];
-}) => { readonly runs?: Package; readonly reports?: boolean; readonly withholds?: boolean } | undefined;
+}) =>
+  | { readonly runs?: Package; readonly reports?: boolean; readonly withholds?: boolean; readonly abandons?: boolean }
+  | undefined;
 
 /** Serves requests by running their programs, until the signal aborts. */
 export function serveConcurrently(
@@ -77,6 +80,8 @@ export function serveConcurrently(
     async answer({ provider, panel, fetchPackage }) {
       const pkg = await fetchPackage();
       const fault = misbehave?.({ provider: provider.address, pkg, panel }) ?? {};
+      if (fault.abandons) return undefined;
+
       const run = fault.reports ? undefined : await runPackage(fault.runs ?? pkg);
 
       if (run?.kind === "failed") return { result: encodeFailure(run), outcome: Outcome.Failed };
@@ -189,6 +194,7 @@ export async function completeJob(
     const provider = providers.find((each) => each.address === address) ?? assert.fail(`${address} is unknown`);
     const key = await provider.unwrap(jobId, keyWraps[place] as Hex);
     const answer = await script.answer({ provider, panel, fetchPackage: () => downloadPackage(relays, request, key) });
+    if (answer === undefined) return;
 
     const vote = provider.vote(jobId, key, answer.result, answer.outcome);
     await provider.commit(terms, place, vote);
