@@ -40,7 +40,7 @@ export type GapView = {
 /** A follower that has more unread blocks than this is in a gap. */
 export const RECENT_BLOCKS = 1_024;
 /** An empty answer means "no events" for blocks this recent. Reth's `--full`, the least generous, keeps 10,064. */
-export const KEPT_BLOCKS = 8_192;
+const KEPT_BLOCKS = 8_192;
 /** Nethermind keeps the state of 64 blocks, and the chain moves on while it's read. */
 const MAX_STATE_DEPTH = 48;
 /** Up to this many log requests cost about as much as a check. */
