@@ -19,7 +19,7 @@ const jobGroups = {
     "seats quorum spares shadows welcome-newcomers accept-probation offers second-panel no-second-panel two-first",
   Payment: "price token max-total bond settlement-fee no-result-fee standby",
   Draws: "announce seed-from",
-  "Result and progress": "out overwrite show label public no-preview verbose",
+  "Result and progress": "out overwrite show label public evidence no-preview verbose",
   Deadlines: "wait offer-window commit-window reveal-window",
   "On chain": "set-votes no-set-votes callback callback-gas via",
   Limits: LIMITS,
