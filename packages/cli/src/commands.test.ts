@@ -309,9 +309,10 @@ test("provider status falls back to local data while the RPC endpoint is down", 
   const settings = { version: 1, provider: testAddress(5), agentKey: "agent", isolation: "process" };
   const health = { host: "127.0.0.1", port: 0 };
   writeFileSync(join(state, "provider", "provider.json"), JSON.stringify({ ...settings, health }));
+  const jobCounts = { done: 0, notHired: 0, underWay: 0, unknown: 0 };
   assert.deepEqual(await call(["provider", "status"], state), {
     code: 0,
-    value: { provider: testAddress(5), agent: testAddress(7), jobs: [], waiting: [] },
+    value: { provider: testAddress(5), agent: testAddress(7), jobs: [], jobCounts, waiting: [] },
   });
 
   mkdirSync(join(state, "provider", "data"));

@@ -107,10 +107,8 @@ test("lists a provider's places, and says what became of each bond", () => {
   const facts = model.jobs.get(job)?.facts;
   assert.ok(facts);
   assert.equal(describeSeat(facts, 1, BEGIN).bond, "quarantined");
-  const late = describeSeat(facts, 2, BEGIN);
-  assert.equal(late.bond, "returned", "nobody opened anything in these logs: nothing is burnt");
-  const someOpened = { ...facts, openings: [{ place: 0, outcome: 1, resultHash: testHash(0x42) }] };
-  assert.equal(describeSeat(someOpened, 2, BEGIN).bond, "burnt");
+  assert.equal(describeSeat(facts, 2, BEGIN).bond, "burnt", "the settlement shows that place 0 revealed");
+  assert.equal(describeSeat({ ...facts, openings: [] }, 2, BEGIN).bond, "returned", "nobody revealed");
 });
 
 test("the stage of a job follows the time of the chain", () => {
