@@ -6,20 +6,16 @@ export { type Policy, policySchema } from "./internal/config/policy.ts";
 export {
   type ChainFact,
   type CloseReason,
-  decodeEntry,
   duties,
-  type EntryKind,
-  encodeEntry,
   type FactEventName,
   factEvents,
   getJournalStep,
-  type JournalEntry,
   journalSteps,
   type OfferRecord,
   type TransactionDuty,
 } from "./internal/journal/journal-entry.ts";
 export type { JobCounts, KnownJob } from "./internal/journal/known-jobs.ts";
-export { applyMessage, type Message, reduce } from "./internal/journal/reduce.ts";
+export { applyMessage, reduce } from "./internal/journal/reduce.ts";
 export type {
   AgentState,
   BlockRef,
@@ -91,3 +87,4 @@ export {
   stepOf,
   turnOf,
 } from "./legacy/deprecated.ts";
+export { decodeEntry, type EntryKind, encodeEntry, type JournalEntry, type Message } from "./legacy/entries.ts";

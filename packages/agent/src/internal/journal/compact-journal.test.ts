@@ -113,7 +113,7 @@ test("counts a payment whose events were pruned as unknown, not as zero", (t) =>
   const checked = { block: 9_000, phase: "accepted", outcome: 1, resultHashPrefix: "0x", agreeing: 2 } as const;
   const check = { kind: "job-checked", jobId: world.jobId, at: 1_200, checked } as const;
   store.append(copy([check, closing], 1));
-  store.append(copy([world.offerFixed(), check, { ...closing, why: "history-pruned" }], 501));
+  store.append(copy([world.offerFixed(), check, { ...closing, pruned: true }], 501));
 
   const before = read();
   assert.deepEqual(before.counts, { jobs: JOBS + 1, done: JOBS - 1, unknown: 1, unsettled: [] });

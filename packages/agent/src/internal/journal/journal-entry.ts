@@ -121,10 +121,17 @@ export type JournalEntry =
   /** The offer's key seed was deleted. */
   | EntryOf<"keys-deleted", object>
   /** The job is finished, and any result was deleted. */
-  | EntryOf<"job-closed", { readonly why: CloseReason }>;
+  | EntryOf<"job-closed", Closing>;
 
-/** Why a job was closed. With `history-pruned`, it was opened and settled unseen, with or without this provider. */
-export type CloseReason = "offer-expired" | "not-chosen" | "settled" | "history-pruned";
+/** Why a job was closed. */
+export type CloseReason = "offer-expired" | "not-chosen" | "settled";
+
+/** How a job ended for the agent. */
+export type Closing = {
+  readonly why: CloseReason;
+  /** Set if it was opened and settled unseen, with or without this provider. */
+  readonly pruned?: true;
+};
 
 /** Kind of a journal entry. */
 export type EntryKind = JournalEntry["kind"];

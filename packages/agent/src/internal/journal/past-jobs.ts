@@ -32,7 +32,7 @@ export const MILESTONE_COLUMNS: string = `
   max(step = 'vote-fixed') AS has_voted,
   max(CASE step WHEN 'job-checked' THEN body ->> '$.checked.phase' IN ('accepted', 'inconclusive')
     ELSE step = 'chain-fact/JobSettled' END) AS is_settled,
-  max(CASE step WHEN 'job-closed' THEN body ->> '$.why' = 'history-pruned' ELSE 0 END) AS is_unknown`;
+  max(CASE step WHEN 'job-closed' THEN body ->> '$.pruned' IS TRUE ELSE 0 END) AS is_unknown`;
 
 /** A number of jobs. They're done if the provider had a place and they're settled. */
 export type Counts = Record<"jobs" | "done" | "unknown", number>;

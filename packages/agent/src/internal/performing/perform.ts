@@ -71,13 +71,15 @@ export function createPerformer(ports: PerformPorts): (effect: Effect, signal: A
         return deliver(ports, job, effect, signal);
       case "delete-keys":
         return ports.record({ kind: "keys-deleted", jobId: job.jobId }, () => ports.store.deleteSeed(job.jobId));
-      case "close":
+      case "close": {
+        const { why, pruned } = effect;
         phases.delete(job.jobId);
         published.forget(job.jobId);
-        return ports.record({ kind: "job-closed", jobId: job.jobId, why: effect.why }, () => {
+        return ports.record({ kind: "job-closed", jobId: job.jobId, why, ...(pruned && { pruned }) }, () => {
           ports.store.deleteSeed(job.jobId);
           ports.store.deleteResult(job.jobId);
         });
+      }
       default:
         return effect satisfies never;
     }

@@ -1,5 +1,5 @@
 import type { CarriedCommitment, Hex, Opening, PlacedCommitment, Terms } from "@quorate/core";
-import type { CloseReason, TransactionDuty } from "../journal/journal-entry.ts";
+import type { Closing, TransactionDuty } from "../journal/journal-entry.ts";
 import type { Answer } from "../performing/vote-guard.ts";
 
 /** A side effect that the state calls for. */
@@ -48,7 +48,7 @@ export type Effect =
   /** Delete the seed of the offer's key. */
   | EffectOf<"delete-keys">
   /** Delete the result and forget the job. */
-  | EffectOf<"close", { readonly why: CloseReason }>;
+  | EffectOf<"close", Closing>;
 
 type EffectOf<Type extends string, Body = object> = Body & {
   readonly type: Type;

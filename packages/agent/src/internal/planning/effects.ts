@@ -127,7 +127,7 @@ function isAfterCommitting({ status }: StatusView): boolean {
 /** Every call needs a job's terms, so only others can end it. It's kept until they have, because it may lock a bond. */
 function planUnknownJob({ jobId, checked }: JobState, { final }: Horizons): Effect[] {
   const isOver = checked !== undefined && checked.phase !== "open" && checked.block <= (final?.number ?? -1);
-  return isOver ? [{ type: "close", jobId, key: `${jobId}/close`, why: "history-pruned" }] : [];
+  return isOver ? [{ type: "close", jobId, key: `${jobId}/close`, why: "settled", pruned: true }] : [];
 }
 
 /** Plans an offer whose job hasn't been opened yet. */

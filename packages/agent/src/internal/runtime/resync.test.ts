@@ -128,7 +128,7 @@ describe("an agent that is back after a gap", () => {
     subject.restart();
     assert.deepEqual([stats.listUnknown(), subject.types()], [[], []]);
     subject.bury();
-    assert.equal(subject.find("close")?.why, "history-pruned");
+    assert.partialDeepStrictEqual(subject.find("close"), { why: "settled", pruned: true });
     assert.equal(isPaymentUnknown(getJob(subject)), true);
   });
 
