@@ -146,3 +146,16 @@ test("delivers the same blocks after a restart, and stops retrying once a relay 
   store.deleteResult(jobId);
   assert.equal(store.getSealedResult(jobId), undefined);
 });
+
+test("records whether a closed job was settled unseen", async () => {
+  const entries: Unstamped[] = [];
+  const ports = { logger: recordingLogger(), record: (entry: Unstamped) => void entries.push(entry) };
+  const state = () => ({ jobs: new Map([[jobId, emptyJob(jobId)]]) });
+  const perform = createPerformer({ ...ports, state } as unknown as PerformPorts);
+
+  await perform({ type: "close", jobId, key: "close", why: "settled" }, signal);
+  await perform({ type: "close", jobId, key: "close", why: "settled", pruned: true }, signal);
+
+  const closed = { kind: "job-closed", jobId, why: "settled" };
+  assert.deepEqual(entries, [closed, { ...closed, pruned: true }]);
+});
