@@ -13,6 +13,7 @@ import { dropRequest, readPartStatus } from "../engine/request.ts";
 import {
   type Attempt,
   getCommitted,
+  getCost,
   getCurrent,
   getDishonest,
   getSpent,
@@ -129,7 +130,7 @@ async function raiseTotal(
   const needed = getNeeded(state, options, jobs);
   if (limit !== undefined && limit < needed) {
     if (reason === "retry") return;
-    throw budgetTooLow({ needed, maxTotal: limit, jobs, spent: getSpent(state) }, call);
+    throw budgetTooLow({ needed, maxTotal: limit, jobs, spent: getCost(state) }, call);
   }
 
   const committed = getCommitted(state);

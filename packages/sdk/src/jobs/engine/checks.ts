@@ -7,7 +7,7 @@ import type { JobOptions } from "../../requester/request/job-options.ts";
 import { getMaxJobCost } from "../pricing/budget.ts";
 import type { RunOptions } from "../types.ts";
 import type { Session } from "./session.ts";
-import { getSpent } from "./state.ts";
+import { getCost, type RunCost } from "./state.ts";
 
 /** The part of a session that says who pays, and in what. */
 type Payer = Pick<Session, "context" | "options" | "call"> & { readonly state: Pick<Session["state"], "parts"> };
@@ -18,19 +18,26 @@ export function formatAmount(amount: bigint, { diagnose }: Pick<RunOptions, "dia
 }
 
 /** Says where the money is when a job is refused. `spent` is what the earlier jobs of its run have cost. */
-export function describeUnpaid(spent: bigint, call: Pick<RunOptions, "diagnose">): string {
-  if (spent === 0n) return "You haven't paid for it.";
-  return `You haven't paid for it. Earlier jobs of this run cost ${formatAmount(spent, call)}.`;
+export function describeUnpaid(spent: RunCost | undefined, call: Pick<RunOptions, "diagnose">): string {
+  if (spent === undefined || spent.cost === 0n) return "You haven't paid for it.";
+
+  const cost = `${spent.pruned ? "at most " : ""}${formatAmount(spent.cost, call)}`;
+  return `You haven't paid for it. Earlier jobs of this run cost ${cost}.`;
 }
 
-type Shortfall = { readonly needed: bigint; readonly maxTotal: bigint; readonly jobs: number; readonly spent?: bigint };
+type Shortfall = {
+  readonly needed: bigint;
+  readonly maxTotal: bigint;
+  readonly jobs: number;
+  readonly spent?: RunCost;
+};
 
 /** The error for a total that doesn't cover a run's next jobs. */
 export function budgetTooLow(
-  { needed, maxTotal, jobs, spent = 0n }: Shortfall,
+  { needed, maxTotal, jobs, spent }: Shortfall,
   call: Pick<RunOptions, "diagnose">,
 ): FatalError {
-  const single = spent === 0n ? "The job alone" : "With the next job, the run";
+  const single = (spent?.cost ?? 0n) === 0n ? "The job alone" : "With the next job, the run";
   return new FatalError(
     "BUDGET_TOO_LOW",
     `${jobs === 1 ? single : "The jobs of this batch"} can cost ${formatAmount(needed, call)}, ` +
@@ -70,7 +77,7 @@ export async function requireFunds(session: Payer, options: JobOptions, jobId: H
   throw new RetryableError(
     "FUNDS_MISSING",
     `The job can need ${formatAmount(needed, call)}, and you have ${formatAmount(available, call)}, ` +
-      `so no provider will answer. ${describeUnpaid(getSpent(state), call)} Add funds and try again, or ask for less.`,
+      `so no provider will answer. ${describeUnpaid(getCost(state), call)} Add funds and try again, or ask for less.`,
     { details: { ...(jobId && { jobId }), needed: String(needed), available: String(available) } },
   );
 }

@@ -18,9 +18,9 @@ import {
   type Attempt,
   type AttemptEnd,
   getCommitted,
+  getCost,
   getCurrent,
   getDishonest,
-  getSpent,
   type RunState,
 } from "./state.ts";
 
@@ -59,7 +59,7 @@ export function describeOpening(session: PanelSession, part: number): Omit<JobTo
     getRules: (record) => getPanelRules(session, part, record),
     approve: (record, selection) => approvePanel(session, part, record, selection),
     reserve: (jobId, escrow) =>
-      reserveDailyBudget(session.client, { jobId, escrow, spent: getSpent(session.state) }, session.call),
+      reserveDailyBudget(session.client, { jobId, escrow, spent: getCost(session.state) }, session.call),
     fitsBudget: (escrow) => getTotalWith(session.state, part, escrow) <= session.state.maxTotal,
     isInBatch: session.state.parts.length > 1,
     pendingPayment: session.call.pendingPayment,
@@ -145,7 +145,7 @@ async function approvePanel(
 
   const escrow = getPanelEscrow(request, selection);
   const needed = getTotalWith(state, part, escrow);
-  const spent = getSpent(state);
+  const spent = getCost(state);
   if (needed > state.maxTotal)
     throw budgetTooLow({ needed, maxTotal: state.maxTotal, jobs: state.parts.length, spent }, call);
 

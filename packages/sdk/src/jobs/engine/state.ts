@@ -139,8 +139,11 @@ export function getSpent({ parts, split }: Pick<RunState, "parts" | "split">): b
   return parts.flat().reduce((sum, { end }) => sum + (end?.cost ?? 0n), split?.lostEarlier ?? 0n);
 }
 
+/** What a run's settled jobs have cost. With `pruned`, it's an upper bound. */
+export type RunCost = { readonly cost: bigint; readonly pruned?: true };
+
 /** {@link getSpent} for users, who must be told if it's only an upper bound. */
-export function getCost(state: Pick<RunState, "parts" | "split">): { readonly cost: bigint; readonly pruned?: true } {
+export function getCost(state: Pick<RunState, "parts" | "split">): RunCost {
   const isPruned = state.parts.flat().some(({ end }) => end?.pruned);
   return { cost: getSpent(state), ...(isPruned && { pruned: true }) };
 }

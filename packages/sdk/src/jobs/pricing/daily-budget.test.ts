@@ -199,3 +199,13 @@ test("a damaged record stops payments, but not a paid job", async () => {
   await assert.rejects(reserve(2, 1n), { code: "RUN_DAMAGED" });
   await assert.doesNotReject(recordJobEnd(connect(), testHash(3), "settled", undefined));
 });
+
+test("a refusal gives the cost of a run's pruned jobs as an upper bound", async () => {
+  const client = setUp().connect();
+
+  await assert.rejects(reserveDailyBudget(client, { escrow: 11n, spent: { cost: 4n } }, {}), /cost 4 base units/);
+  await assert.rejects(
+    reserveDailyBudget(client, { escrow: 11n, spent: { cost: 4n, pruned: true } }, {}),
+    /cost at most 4 base units/,
+  );
+});

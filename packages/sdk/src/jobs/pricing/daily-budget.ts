@@ -7,6 +7,7 @@ import { storedEscrow } from "../../requester/payment/open-selected-job.ts";
 import { requireRecord } from "../../requester/tracking/recover-job.ts";
 import { getRequesterContext, type JobClient } from "../client.ts";
 import { describeUnpaid, formatAmount } from "../engine/checks.ts";
+import type { RunCost } from "../engine/state.ts";
 import { tryPaymentLock } from "../runtime.ts";
 import type { RunOptions } from "../types.ts";
 import { DAY_MS, type Entry, type Ledger, markSettled, sumEntries, updateLedger } from "./daily-ledger.ts";
@@ -17,7 +18,7 @@ type Payment = {
   readonly jobId?: Hex;
   readonly escrow: bigint;
   /** What the earlier jobs of its run have cost. */
-  readonly spent?: bigint;
+  readonly spent?: RunCost;
 };
 
 /**
@@ -28,7 +29,7 @@ type Payment = {
  */
 export async function reserveDailyBudget(
   client: JobClient,
-  { jobId, escrow, spent = 0n }: Payment,
+  { jobId, escrow, spent }: Payment,
   call: Call,
 ): Promise<void> {
   const budget = client.dailyJobBudget;
@@ -80,7 +81,7 @@ async function releaseUnpaid(client: JobClient, ledger: Ledger, missing: bigint,
 
 function requireRoom(
   others: readonly Entry[],
-  { needed, budget, spent }: Readonly<Record<"needed" | "budget" | "spent", bigint>>,
+  { needed, budget, spent }: { readonly needed: bigint; readonly budget: bigint; readonly spent: RunCost | undefined },
   call: Call,
 ): void {
   const problem = `The job needs ${formatAmount(needed, call)}, and the daily budget of ${formatAmount(budget, call)}`;
