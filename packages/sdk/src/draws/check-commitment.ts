@@ -2,6 +2,7 @@ import { quorumRead } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import type { FixedDraw, SeedSource } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
+import { readHeader } from "../internal/reading/header.ts";
 import { read } from "../internal/reading/read.ts";
 import { type Beacon, getBeacons, getRoundFrom, verifyRound } from "./beacons.ts";
 import { isDrawName } from "./draw-name.ts";
@@ -60,9 +61,7 @@ export async function checkCommitment(
 
 async function isFirstBlock(client: PublicClient, block: bigint, time: number, hash: string): Promise<boolean> {
   const { value } = await read(
-    quorumRead(client, (reader) =>
-      Promise.all([reader.getBlock({ blockNumber: block - 1n }), reader.getBlock({ blockNumber: block })]),
-    ),
+    quorumRead(client, (reader) => Promise.all([readHeader(reader, block - 1n), readHeader(reader, block)])),
   );
   const [before, decides] = value;
   return before.timestamp < time && decides.timestamp >= time && decides.hash === `0x${hash}`;

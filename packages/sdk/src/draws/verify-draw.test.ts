@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DRAW_LATER, drawNote, drawSource, type SeedSource } from "@quorate/programs";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
-import { type Hex, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
+import { type Hex, numberToHex, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
 import { failWith, hangUp } from "../testing/fake-chain.ts";
 import {
   BY_BEACON,
@@ -78,6 +78,21 @@ test("a typed seed, a check without a chain and a chain that hangs prove nothing
 
   const client = { ...createDrawChain(BY_BLOCK), getCode: () => new Promise<never>(() => {}) };
   assert.equal((await verify(BY_BLOCK, { client, signal: AbortSignal.abort() })).state, "unknown");
+});
+
+test("a block's draw is checked by its headers once the endpoint has dropped the blocks", async () => {
+  const whole = createDrawChain(BY_BLOCK);
+  const getBlock = failWith(new Error("pruned history unavailable"));
+  const request = async ({ params }: { params: [Hex] }) => {
+    const { hash, timestamp } = await whole.getBlock({ blockNumber: BigInt(params[0]) });
+    return { hash, timestamp: numberToHex(timestamp) };
+  };
+  const check = async (source: SeedSource, others: object) =>
+    (await verify(source, { client: { ...whole, getBlock, ...others } as PublicClient })).state;
+
+  assert.equal(await check(BY_BLOCK, { request }), "passed");
+  assert.equal(await check({ ...BY_BLOCK, block: 101n }, { request }), "refused");
+  assert.equal(await check(BY_BLOCK, { request: async () => null }), "unknown");
 });
 
 // Before the registry, a transaction with a note locked a draw.

@@ -1,7 +1,7 @@
-import { findQuorateError } from "@quorate/chain";
-import { type Address, type Hex, numberToHex, type PublicClient } from "viem";
+import type { Address, Hex, PublicClient } from "viem";
 import { decodeJobLog, type JobLog } from "../actions/job-logs.ts";
 import { getBlockHead } from "../internal/reading/head.ts";
+import { type Header, isQuorumError, readHeader } from "../internal/reading/header.ts";
 import { evidenceSchema, type JobEvidence } from "./evidence.ts";
 import { decodeReceiptLogs, type ReceiptLog } from "./receipt.ts";
 import { openProof } from "./trie.ts";
@@ -19,8 +19,6 @@ export type ProvenEvents = { readonly opened: ProvenLog<"JobOpened">; readonly s
 export type HeaderComparison =
   | { readonly state: "confirmed"; readonly openedAt: number; readonly settledAt: number }
   | { readonly state: "contradicted" | "pruned" };
-
-type Header = { readonly receiptsRoot?: Hex; readonly timestamp: Hex };
 
 /**
  * Reads a job's events from untrusted evidence, offline. They only count once {@link compareWithHeaders} confirms them.
@@ -60,15 +58,15 @@ export async function compareWithHeaders(
   { opened, settled }: ProvenEvents,
 ): Promise<HeaderComparison> {
   const [first, last] = await Promise.all([
-    readHeader(client, opened.blockNumber),
-    readHeader(client, settled.blockNumber),
+    findHeader(client, opened.blockNumber),
+    findHeader(client, settled.blockNumber),
   ]);
 
   const differs = (header: Header | undefined, root: Hex): boolean =>
     header !== undefined && header.receiptsRoot?.toLowerCase() !== root;
   if (differs(first, opened.root) || differs(last, settled.root)) return { state: "contradicted" };
   if (first !== undefined && last !== undefined)
-    return { state: "confirmed", openedAt: Number(first.timestamp), settledAt: Number(last.timestamp) };
+    return { state: "confirmed", openedAt: first.timestamp, settledAt: last.timestamp };
 
   const { number: head } = await getBlockHead({ public: client });
   return { state: Math.max(opened.blockNumber, settled.blockNumber) > head ? "contradicted" : "pruned" };
@@ -91,25 +89,13 @@ function openEvent<Name extends "JobOpened" | "JobSettled">(
   }
 }
 
-/** A node that has dropped a block's transactions may refuse the block, and still serve its header. */
-async function readHeader(client: PublicClient, blockNumber: number): Promise<Header | undefined> {
-  const number = numberToHex(blockNumber);
-  const calls = [
-    { method: "eth_getBlockByNumber", params: [number, false] },
-    { method: "eth_getHeaderByNumber", params: [number] },
-  ];
-
-  let noQuorum: unknown;
-  for (const call of calls) {
-    try {
-      const header: Header | null = await client.request(call as never);
-      if (header?.receiptsRoot !== undefined) return header;
-    } catch (error) {
-      // `quorumRead` needs to see these: one endpoint may have the block, or two may differ on it.
-      if (findQuorateError(error)?.code.startsWith("NODES_")) noQuorum ??= error;
-    }
+/** Undefined if the RPC endpoints don't serve its receipts root. */
+async function findHeader(client: PublicClient, blockNumber: number): Promise<Header | undefined> {
+  try {
+    const header = await readHeader(client, BigInt(blockNumber));
+    return header.receiptsRoot === undefined ? undefined : header;
+  } catch (error) {
+    if (isQuorumError(error)) throw error;
+    return undefined;
   }
-
-  if (noQuorum !== undefined) throw noQuorum;
-  return undefined;
 }
