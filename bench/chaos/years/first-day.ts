@@ -154,6 +154,12 @@ async function leaveJobs(
   await tally.measure("job watch", Lender, runOnCopy("watch"));
   await tally.measure("job result, not fetched before", Lender, runOnCopy("result"));
 
+  // An agent that still owed the result would deliver it on its return.
+  for (const founder of [Aurora, Borealis, Cirrus]) {
+    const explain = (): Promise<string> => founder.run(`quorate provider explain ${finishedJob}`);
+    await waitFor(`${founder.name}'s delivery`, async () => (await explain()).includes("Sent the encrypted result"));
+  }
+
   await killAgents(world, [Aurora, Borealis, Cirrus]);
   await Lender.run(`quorate job open ${abandonedJob} --yes`);
   return { finishedJob, abandonedJob };
