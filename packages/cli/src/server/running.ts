@@ -76,7 +76,7 @@ export function findProcess(folder: string): RunningAgent | undefined {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EPERM") return undefined;
   }
-  return readStartTime(pid) === startedAt ? { pid, healthUrl } : undefined;
+  return readStartTime(pid) === startedAt && !isZombie(pid) ? { pid, healthUrl } : undefined;
 }
 
 /** Whether the running agent was started with another key. */
@@ -87,14 +87,26 @@ export function runsWithOtherKey(folder: string, agentKey: string): boolean {
 
 /** A process's start time in the system's own format. Undefined if unavailable, and then the PID has to do. */
 function readStartTime(pid: number): string | undefined {
+  if (process.platform !== "darwin") return readStat(pid)?.[19];
+
   try {
-    if (process.platform === "darwin") {
-      // Every process must get the same text, whatever its locale and time zone.
-      const env = { LC_ALL: "C", TZ: "UTC" };
-      return execFileSync("/bin/ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).trim();
-    }
-    // The name in parentheses can contain anything. The 20th field after it is the start time.
-    return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[19];
+    // Every process must get the same text, whatever its locale and time zone.
+    const env = { LC_ALL: "C", TZ: "UTC" };
+    return execFileSync("/bin/ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).trim();
+  } catch {
+    return undefined;
+  }
+}
+
+/** A process that has ended keeps its ID until its parent reaps it, which a container's first process may never do. */
+function isZombie(pid: number): boolean {
+  return readStat(pid)?.[0] === "Z";
+}
+
+/** The fields that Linux lists after a process's name, which can contain anything. */
+function readStat(pid: number): readonly string[] | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ");
   } catch {
     return undefined;
   }
