@@ -50,6 +50,14 @@ test("a header from one endpoint of two is unconfirmed, and one that they differ
   assert.equal((await check(lasting, [NO_LOGS, liar])).verdict, "unknown");
 });
 
+test("one endpoint's header counts, unconfirmed, where both answer null for a dropped block", async () => {
+  const eth_getBlockByNumber = (block: unknown, [tag]: readonly unknown[]) => (tag === "latest" ? block : null);
+  const answers = [NO_HEADERS, NO_BODIES].map((each) => ({ ...each, eth_getBlockByNumber }));
+
+  const { verdict, settlement } = await check(lasting, answers);
+  assert.deepEqual([verdict, settlement?.settledAt, settlement?.confirmed], ["accepted", SETTLED_AT, false]);
+});
+
 for (const [what, certificate, answers] of [
   ["an older certificate's logs are refused", chain.certificate, NO_LOGS],
   ["an older certificate's logs are silently dropped", chain.certificate, EMPTY_LOGS],
