@@ -76,7 +76,7 @@ export {
   parseTableMapping,
   readTableRecord,
 } from "./tables/record.ts";
-export { areBallotsSorted, sortBallots } from "./tables/sort-ballots.ts";
+export { areBallotsSorted, canShowBallots, sortBallots } from "./tables/sort-ballots.ts";
 export { encodeTableRecord, withoutTotalLine } from "./tables/write-record.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";
 export { findCreditedNewcomer, getKnownAccounts, type KnownAccounts, PROVING_JOBS } from "./trust/track-record.ts";

@@ -1,5 +1,8 @@
 // A file's order can tell who cast which ballot, as when it's sorted by name or time. A count doesn't depend on it.
-import { equalBytes, utf8 } from "@quorate/core";
+import { equalBytes, type Package, utf8 } from "@quorate/core";
+import { hasOriginalHash } from "./record.ts";
+
+const MIN_ORDER_BITS = 64;
 
 /**
  * Sorts the rows of the copy that `prepareTable` made for `stv`.
@@ -25,4 +28,23 @@ export function sortBallots(
 export function areBallotsSorted(bytes: Uint8Array): boolean {
   const sorted = sortBallots(bytes);
   return sorted !== undefined && equalBytes(sorted.bytes, bytes);
+}
+
+/** Whether a certificate may show an `stv` job's ballots by default, because nothing traces them to voters. */
+export function canShowBallots(pkg: Package): boolean {
+  const data = [...pkg.files].flatMap(([file, bytes]) => (file === pkg.manifest.program ? [] : [bytes]));
+  return data.every(areBallotsSorted) && !(hasOriginalHash(pkg) && data.some(canGuessOrder));
+}
+
+/** Jobs up to 0.5.0 name their original's hash. Whoever knows the other columns can try each order of ballots against it. */
+function canGuessOrder(sorted: Uint8Array): boolean {
+  const ballots = new TextDecoder().decode(sorted).trimEnd().split("\n").slice(1);
+
+  let bits = 0;
+  let repeats = 0;
+  for (const [at, ballot] of ballots.entries()) {
+    repeats = ballot === ballots[at - 1] ? repeats + 1 : 1;
+    bits += Math.log2((at + 1) / repeats);
+  }
+  return bits < MIN_ORDER_BITS;
 }
