@@ -30,7 +30,7 @@ const SDK_LAYERS = [
   ["actions"],
   ["evidence", "programs", "queries", "trust"],
   ["certificates|draws|origins|rules|tables", "checks", "directory", "tasks"],
-  ["requester", "page", "rewards"],
+  ["requester", "links", "page", "rewards"],
   ["jobs", "mock"],
   ["load", "orders"],
   ["connect"],

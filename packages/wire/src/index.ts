@@ -14,6 +14,7 @@ export * from "./errors.ts";
 export { type Handover, handedOver, handOver, handoverSecret, isHandoverSecret, listHandovers } from "./handover.ts";
 export { line } from "./internal/primitives.ts";
 export * from "./limits.ts";
+export * from "./link-block.ts";
 export * from "./pages.ts";
 export * from "./profile.ts";
 export * from "./profile-url.ts";

@@ -14,7 +14,7 @@ export const PROXY_CODE: Hex =
 /** Deploys a contract that has the same address on every chain. A chain without the proxy is `unsupported`. */
 export async function deploySingleton(
   client: MarketClient,
-  { address, code }: { readonly address: Address; readonly code: Hex },
+  { address, code, salt = zeroHash }: { readonly address: Address; readonly code: Hex; readonly salt?: Hex },
   options: WriteOptions,
 ): Promise<"found" | "deployed" | "unsupported"> {
   const hasCode = async (account: Address): Promise<boolean> =>
@@ -26,7 +26,7 @@ export async function deploySingleton(
   if (!hasProxy) return "unsupported";
 
   try {
-    await sendCall(client, { to: CREATE2_PROXY, data: concatHex([zeroHash, code]), value: 0n }, options);
+    await sendCall(client, { to: CREATE2_PROXY, data: concatHex([salt, code]), value: 0n }, options);
     return "deployed";
   } catch (error) {
     // Somebody else was faster, or only the reply was lost.
