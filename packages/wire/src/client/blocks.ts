@@ -1,5 +1,12 @@
 // Stores and fetches content-addressed blocks.
-import { type Clock, MAX_BLOCK_BYTES, type MarketDomain, unixSeconds, verifyBlockAsync } from "@quorate/core";
+import {
+  type Clock,
+  isQuorateError,
+  MAX_BLOCK_BYTES,
+  type MarketDomain,
+  unixSeconds,
+  verifyBlockAsync,
+} from "@quorate/core";
 import { relayError } from "../errors.ts";
 import { MAX_MESSAGE_BYTES } from "../limits.ts";
 import { blockStateSchema } from "../pages.ts";
@@ -10,12 +17,18 @@ import { MIN_RATES } from "./progress.ts";
 import { badResponse, type Exchange, exchangeBytes, parseJson } from "./transport.ts";
 import type { CallOptions, PutBlockOptions, RelayClient } from "./types.ts";
 
+/** The last second of the year 9999. A relay that claims more would break the formatting of dates. */
+const MAX_DATE_S = 253_402_300_799;
+
+/** Any answer starts the other relays' grace period. */
+const isAnswer = (): boolean => true;
+
 /** Creates a relay client's calls for blocks. */
 export function createBlockCalls(
-  { askAny, writeAll }: FanOut,
+  { withSignal, askAll, askAny, writeAll }: FanOut,
   fetch_: typeof fetch,
   { timeoutMs, domain, clock }: { readonly timeoutMs: number; readonly domain: MarketDomain; readonly clock: Clock },
-): Pick<RelayClient, "putBlock" | "getBlock" | "checkBlock"> {
+): Pick<RelayClient, "putBlock" | "getBlock" | "checkBlock" | "getBlockExpiry"> {
   /** The size of all uploads that share the link right now. */
   let uploadingBytes = 0;
 
@@ -41,13 +54,23 @@ export function createBlockCalls(
     return bytes;
   }
 
-  /** Returns a block's expiry at a relay in Unix seconds, or 0 if it's missing or unknown. */
-  async function getBlockExpiry(url: string, cid: string, signal: AbortSignal): Promise<number> {
+  /** Returns a block's expiry at a relay in Unix seconds, or 0 if it's missing. */
+  async function readExpiry(url: string, cid: string, signal: AbortSignal): Promise<number> {
     const target = routeUrl(url, routes.getBlockState, { cid });
     const headers = { accept: "application/json" };
     try {
       const exchange = { url: target, method: "GET" as const, headers, signal, timeoutMs, maxBytes: MAX_MESSAGE_BYTES };
       return blockStateSchema.parse(parseJson(await exchangeBytes(fetch_, exchange), target)).expiry;
+    } catch (error) {
+      if (isQuorateError(error) && error.details?.status === 404) return 0;
+      throw error;
+    }
+  }
+
+  /** A relay that fails counts as one without the block. */
+  async function readExpiryOrZero(url: string, cid: string, signal: AbortSignal): Promise<number> {
+    try {
+      return await readExpiry(url, cid, signal);
     } catch {
       signal.throwIfAborted();
       return 0;
@@ -88,7 +111,7 @@ export function createBlockCalls(
       const isAwaited = (): boolean => performance.now() < storedAt + timeoutMs;
 
       return writeAll(`The block ${cid}`, signal, async (url, inner) => {
-        const isKept = until !== undefined && (await getBlockExpiry(url, cid, inner)) >= until;
+        const isKept = until !== undefined && (await readExpiryOrZero(url, cid, inner)) >= until;
         if (!isKept) await upload(routeUrl(url, routes.putBlock, { cid }, claim), body, inner, isAwaited);
         storedAt = performance.now();
       });
@@ -98,7 +121,14 @@ export function createBlockCalls(
 
     checkBlock: (cid, { signal }: CallOptions = {}) =>
       askAny(cid, signal, async (url, inner, onBytes) => {
-        if ((await getBlockExpiry(url, cid, inner)) === 0) await fetchBlock(cid, url, inner, onBytes);
+        if ((await readExpiryOrZero(url, cid, inner)) === 0) await fetchBlock(cid, url, inner, onBytes);
+      }),
+
+    getBlockExpiry: (cid, { signal }: CallOptions = {}) =>
+      withSignal(signal, async (inner) => {
+        const { values } = await askAll(inner, isAnswer, (url) => readExpiry(url, cid, inner));
+        const latest = Math.max(0, ...values.filter((expiry) => expiry <= MAX_DATE_S));
+        return latest === 0 ? undefined : latest;
       }),
   };
 }

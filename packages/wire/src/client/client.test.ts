@@ -308,6 +308,19 @@ describe("blocks from relays", () => {
     await assertCode(() => market([says]).client.checkBlock?.(block.cid), "BLOCK_NOT_FOUND");
   });
 
+  it("are kept until the latest date that a relay gives, without waiting for a hung one", async () => {
+    const says = (expiry: number) => () => Response.json({ size: 1_000, expiry });
+    const missing = () => refusal(404, "BLOCK_NOT_FOUND");
+    const ask = (...handlers: Handler[]) => {
+      const relays = handlers.map((override) => Object.assign(new MemoryRelay(), { override }));
+      return market(relays, { timeoutMs: 2_000, graceMs: 50 }).client.getBlockExpiry?.(block.cid);
+    };
+
+    const asked = ask(hanging, says(nowS), missing, says(nowS + 5), garbage, says(2 ** 52));
+    assert.equal(await Promise.race([asked, pause(1_500)]), nowS + 5);
+    assert.equal(await ask(missing, unreachable), undefined);
+  });
+
   it("are reported missing only if every relay says so", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];
     const { client } = market([a, b]);

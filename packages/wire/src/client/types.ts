@@ -129,6 +129,11 @@ export type RelayClient = {
    */
   checkBlock?(cid: string, options?: CallOptions): Promise<void>;
   /**
+   * The latest time until which a relay says that it keeps a block, in Unix seconds. Undefined if none says so. Once
+   * one has answered, the others get only a grace period.
+   */
+  getBlockExpiry?(cid: string, options?: CallOptions): Promise<number | undefined>;
+  /**
    * Stores a profile at every relay.
    * @throws QuorateError `RELAY_PUBLISH_FAILED`
    */
