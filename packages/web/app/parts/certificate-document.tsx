@@ -11,15 +11,19 @@ import styles from "./certificate-view.module.css";
 import { wording } from "./certificate-wording.ts";
 import { PrintButton } from "./print-button.tsx";
 import { settingTitle } from "./program-words.ts";
-import { summarize } from "./result.ts";
+import { type Summary, summarize } from "./result.ts";
 import { Answer, DownloadButton, ResultView, TextView } from "./result-view.tsx";
 import { LinkCode } from "./shared-link.tsx";
 import { verdictWords } from "./verdicts.ts";
 
+const FindName = lazy(() => import("./find-name.tsx"));
 const RewardCard = lazy(() => import("./reward-card.tsx"));
 
 /** The facts that readers see without unfolding anything. */
 const MAIN_FACTS: readonly string[] = ["tableRows", "tableLeftOut"];
+
+/** On a phone, a longer answer and its note would push the verdict off the screen. */
+const MAX_LEADING_CHARACTERS = 320;
 
 /** The providers that a reader knows by address. */
 type KnownProviders = {
@@ -54,6 +58,7 @@ export function CertificateDocument({
   if (certificate === undefined) return undefined;
 
   const isWhole = shown !== undefined && shows === "everything";
+  const isAnswerFirst = summary !== undefined && canLead(summary);
   const again = steps.find(({ id }) => id === "again");
   const limits = [
     checked.explanation.at(-1),
@@ -80,7 +85,7 @@ export function CertificateDocument({
           <p>A printout proves nothing by itself. Check the certificate's link or file in the app.</p>
         </div>
         <header className={styles.issuer}>Quorate certificate · {networkName}</header>
-        {/* The sender controls the title and the result, which can imitate a verdict. So the real one comes first. */}
+        {isAnswerFirst && <Answer summary={summary} />}
         {verdict}
         <section className={styles.section} aria-label="Result of the job">
           {title === undefined ? undefined : (
@@ -88,7 +93,13 @@ export function CertificateDocument({
               <span className="soft">{title.label}:</span> <q>{title.text}</q>
             </p>
           )}
-          {summary && <Answer summary={summary} />}
+          {summary && !isAnswerFirst && <Answer summary={summary} />}
+          {summary?.draw && (
+            <Suspense>
+              <FindName draw={summary.draw} list={findData(checked)} />
+            </Suspense>
+          )}
+          <ResultView bytes={certificate.result} name="result" summary={summary} />
           {ruleFacts
             .filter(({ id }) => MAIN_FACTS.includes(id))
             .map(({ label, text }) => (
@@ -96,7 +107,6 @@ export function CertificateDocument({
                 <span className="soft">{label}:</span> {text}
               </p>
             ))}
-          <ResultView bytes={certificate.result} name="result" summary={summary} />
         </section>
         {children}
         <footer className={styles.section}>
@@ -131,14 +141,29 @@ export function CertificateDocument({
   );
 }
 
-/** The files that a certificate shows. A ready program's data is there to read, so that entrants can find themselves. */
-function Files({ checked: { package: shown, program, shows } }: { readonly checked: CheckedCertificate }): ReactNode {
+/**
+ * The sender controls the title and the result, which can imitate a verdict. So only a ready program's short answer
+ * stands above the real one.
+ */
+function canLead({ lead, headline }: Summary): boolean {
+  const text = lead === undefined ? headline : lead.answer + lead.note;
+  return visibleText(text).length <= MAX_LEADING_CHARACTERS;
+}
+
+/** A ready program's table, unless it's hidden. */
+function findData({ package: shown, program, shows }: CheckedCertificate): Uint8Array | undefined {
+  if (program?.kind !== "ready" || shows !== "everything") return undefined;
+  return [...(shown?.files ?? [])].find(([name]) => name !== program.file)?.[1];
+}
+
+/** The files that a certificate shows. */
+function Files({ checked }: { readonly checked: CheckedCertificate }): ReactNode {
+  const { package: shown, program, shows } = checked;
   const [isOpen, setOpen] = useState(false);
   const files = [...(shown?.files ?? [])];
   const source = program !== undefined && "file" in program ? program.file : undefined;
   const hasData = shows === "everything";
-  const [, readable] =
-    files.find(([name]) => (program?.kind === "ready" && hasData ? name !== source : name === source)) ?? [];
+  const readable = findData(checked) ?? files.find(([name]) => name === source)?.[1];
 
   return (
     <Disclosure title={hasData ? "See the data and the program" : "See the program"} isOpen={isOpen} onToggle={setOpen}>

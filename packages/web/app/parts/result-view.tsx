@@ -1,5 +1,4 @@
 import { readProgramResult, utf8, visibleText } from "@quorate/core";
-import type { ResultSummary } from "@quorate/programs";
 import { Download } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useEffect, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";
@@ -19,6 +18,7 @@ import {
   MAX_ROWS,
   type ResultTable,
   type ShownResult,
+  type Summary,
   toCells,
   toCsv,
   toSingleRow,
@@ -34,11 +34,11 @@ type ResultProps = {
   readonly name: string;
   readonly headings?: Headings | undefined;
   /** From `summarize`. The caller shows its sentence. */
-  readonly summary?: ResultSummary | undefined;
+  readonly summary?: Summary | undefined;
 };
 
 /** A ready program's result in a sentence. */
-export function Answer({ summary: { lead, headline } }: { readonly summary: ResultSummary }): ReactNode {
+export function Answer({ summary: { lead, headline } }: { readonly summary: Summary }): ReactNode {
   return (
     <div className={styles.answer}>
       <p>{visibleText(lead?.answer ?? headline)}</p>
@@ -199,8 +199,12 @@ function Tabular({
   readonly title: string | undefined;
   readonly text: string;
 }): ReactNode {
-  const { columns, rows, formatCell, chart, rounds } = display;
-  const drawn = rounds ? <VoteChart rows={rows} rounds={rounds} /> : chart && <Bars {...display} {...chart} />;
+  const { columns, rows, formatCell, chart, rounds, elected = [] } = display;
+  const drawn = rounds ? (
+    <VoteChart rows={rows} rounds={rounds} elected={elected} />
+  ) : (
+    chart && <Bars {...display} {...chart} />
+  );
   const table = (
     <div className="stack-tight">
       <Table
@@ -221,15 +225,17 @@ function Tabular({
       ) : undefined}
     </div>
   );
+  const tableTab = { id: "table", title: "Table", content: table };
+  const chartTabs = drawn ? [{ id: "chart", title: "Chart", content: <Suspense>{drawn}</Suspense> }] : [];
+  const opensOnChart = rounds !== undefined || title === "chart";
+
   return (
     <Tabs
       label="Ways to look at the result"
       tabs={[
-        { id: "table", title: "Table", content: table },
-        ...(drawn ? [{ id: "chart", title: "Chart", content: <Suspense>{drawn}</Suspense> }] : []),
+        ...(opensOnChart ? [...chartTabs, tableTab] : [tableTab, ...chartTabs]),
         { id: "text", title: "Text", content: <TextView text={text} /> },
       ]}
-      first={title === "chart" && chart ? "chart" : "table"}
     />
   );
 }

@@ -1,8 +1,9 @@
-import { type ResultSummary, summarizeResult } from "@quorate/programs";
+import { programOfHash, type ResultSummary, summarizeResult } from "@quorate/programs";
 import type { IdentifiedProgram } from "@quorate/sdk/certificates";
 import { CsvSplitter, splitJsonArray, splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables";
 import { DECIMAL_MARK, formatDecimal } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
+import type { DrawResult } from "./entrants.ts";
 
 type Row = Readonly<Record<string, string>>;
 
@@ -144,11 +145,22 @@ export function getCell(row: Row | undefined, column: string): string {
   return typeof cell === "string" ? cell : "";
 }
 
+/** A ready program's summary, with the winners of a count or a draw. */
+export type Summary = ResultSummary & { readonly elected?: readonly string[]; readonly draw?: DrawResult };
+
 /** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
-export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): ResultSummary | undefined {
+export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): Summary | undefined {
   if (program?.kind !== "ready") return undefined;
   const summary = summarizeResult(program.sha256, bytes, { locale, formatNumber: formatDecimal });
-  return summary?.votes === undefined ? summary : { ...summary, table: summary.votes };
+  const name = programOfHash(program.sha256)?.name;
+  if (summary === undefined || (name !== "draw" && name !== "stv")) return summary;
+
+  // A result that has a summary has these fields.
+  const { elected, winners, names } = JSON.parse(new TextDecoder().decode(bytes));
+  if (name === "stv") return { ...summary, ...(summary.votes && { table: summary.votes }), elected };
+
+  const won = winners.map((winner: { name: unknown }) => String(winner.name));
+  return { ...summary, draw: { winners: won, listLength: Number(names) } };
 }
 
 /** A table as it's displayed. */
@@ -158,7 +170,8 @@ export type DisplayTable = {
   readonly formatCell: (cell: string, field: string) => string;
   /** Bars are named by `x`, or else numbered. The reader picks one of `y`. */
   readonly chart: { readonly x: string | undefined; readonly y: readonly string[] } | undefined;
-  readonly rounds?: ResultSummary["rounds"];
+  readonly rounds?: Summary["rounds"];
+  readonly elected?: Summary["elected"];
 };
 
 /** More bars than this can't be read. */
@@ -182,7 +195,7 @@ export function guessDisplay({ columns, rows }: Pick<ResultTable, "columns" | "r
 
 /** Lays out a ready program's table as the program describes it. */
 export function describeDisplay(
-  { table, chart, rounds }: ResultSummary,
+  { table, chart, rounds, elected }: Summary,
   headings?: Headings,
 ): DisplayTable | undefined {
   if (table === undefined || table.rows.length === 0) return undefined;
@@ -199,6 +212,7 @@ export function describeDisplay(
     formatCell: (cell, field) => (places.has(field) && isNumeric(cell) ? formatDecimal(cell, places.get(field)) : cell),
     chart: chart !== undefined && canChart(rows) ? { x: chart.x, y: [chart.y] } : undefined,
     rounds,
+    elected,
   };
 }
 

@@ -1,22 +1,33 @@
 import { visibleText } from "@quorate/core";
-import { ChevronLeft, ChevronRight } from "lucide-react";
+import { Check, ChevronLeft, ChevronRight } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { formatDecimal } from "../lib/format.ts";
 import { Button } from "../ui/index.ts";
 import { type DisplayTable, getCell, MAX_ROWS } from "./result.ts";
+import { roundVotes } from "./round-votes.ts";
 import styles from "./vote-chart.module.css";
 
 /** Each candidate's votes against the quota, one round at a time. It opens at the last. */
 export default function VoteChart({
   rows,
   rounds,
+  elected,
 }: {
   readonly rows: DisplayTable["rows"];
   readonly rounds: NonNullable<DisplayTable["rounds"]>;
+  readonly elected: readonly string[];
 }): ReactNode {
-  const [number, setNumber] = useState(rounds.length);
+  // A preview's rounds change with its settings, so the position counts from the end.
+  const [stepsBack, setStepsBack] = useState(0);
+  const number = Math.max(1, rounds.length - stepsBack);
+  const setNumber = (next: number): void => setStepsBack(rounds.length - next);
+
   const { field = "", event = "", quota = "0" } = rounds[number - 1] ?? {};
   const shown = rows.slice(0, MAX_ROWS);
+  const rounded = roundVotes(
+    shown.map((row) => getCell(row, field)),
+    quota,
+  );
 
   // All rounds share one scale, so that transfers show.
   const longest = rounds
@@ -48,27 +59,30 @@ export default function VoteChart({
         </Button>
       </div>
       <ul className={styles.bars}>
-        {shown.map((row) => {
-          const votes = getCell(row, field);
+        {shown.map((row, index) => {
+          const name = getCell(row, "name");
+          const { rounded: votes, hasQuota } = rounded.totals[index] ?? {};
+          // The last seats can be won without the quota.
+          const isElected = elected.includes(name) && (hasQuota === true || number === rounds.length);
           return (
-            <li key={row.name} data-elected={Number(votes) >= Number(quota)}>
-              <span>{visibleText(getCell(row, "name"))}</span>
+            <li key={name} data-elected={isElected}>
+              <span>
+                {visibleText(name)}
+                {isElected && <Check className={styles.check} size={14} role="img" aria-label="Elected" />}
+              </span>
               <span className={styles.track}>
-                <span className={styles.bar} style={{ width: toShare(votes) }} />
+                <span className={styles.bar} style={{ width: toShare(getCell(row, field)) }} />
                 <span className={styles.quota} style={{ left: toShare(quota) }} />
               </span>
-              <span className={styles.votes}>{votes === "" ? "–" : formatVotes(votes)}</span>
+              <span className={styles.votes}>{votes === undefined ? "–" : formatDecimal(votes)}</span>
             </li>
           );
         })}
       </ul>
-      <figcaption className="soft small">The line is the quota for a seat: {formatVotes(quota)} votes.</figcaption>
+      <figcaption className="soft small">
+        <span>The line is the quota for a seat: {formatDecimal(rounded.quota)} votes.</span>{" "}
+        {!rounded.isExact && <span>Votes are rounded. The table has the exact figures.</span>}
+      </figcaption>
     </figure>
   );
-}
-
-/** The table has all decimals. Rounding here could show a loser as having reached the quota. */
-function formatVotes(votes: string): string {
-  const cut = Math.floor(Number(`${votes}e2`)) / 100;
-  return `${cut < Number(votes) ? ">\u00a0" : ""}${formatDecimal(String(cut))}`;
 }

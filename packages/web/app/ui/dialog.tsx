@@ -54,19 +54,16 @@ export function Dialog({
   );
 }
 
-/** Tabbed views of the same content. */
+/** Tabbed views of the same content. It opens on the first. */
 export function Tabs({
   label,
   tabs,
-  first,
 }: {
   readonly label: string;
-  /** ID of the initially selected tab. */
-  readonly first?: string;
   readonly tabs: readonly { readonly id: string; readonly title: ReactNode; readonly content: ReactNode }[];
 }): ReactNode {
   return (
-    <AriaTabs className={styles.tabs ?? ""} {...(first === undefined ? {} : { defaultSelectedKey: first })}>
+    <AriaTabs className={styles.tabs ?? ""}>
       <TabList className={styles.tabList ?? ""} aria-label={label}>
         {tabs.map(({ id, title }) => (
           <Tab key={id} id={id} className={styles.tab ?? ""}>
