@@ -76,10 +76,21 @@ function asFunction(text: string): string {
 const SHARED_PARTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "name-rule": { spelling: "(text: string) => string", nameKey: "(text: string) => string" },
   "is-blt": { isBlt: "(fileName: string, text: string) => boolean" },
+  blt: {
+    bltNames: "(lines: readonly string[], candidates: number) => readonly string[]",
+    numberedNames: "(lines: readonly string[], pattern: RegExp) => readonly string[]",
+  },
+  election: {
+    MARKS: 'Readonly<Record<"other" | "blank" | "equal" | "skipped", string>>',
+    readElection: "(settings: Readonly<Record<string, string>>) => object | string",
+    splitNames: "(text?: string) => readonly string[]",
+    createChoiceReader: "(candidates: readonly string[]) => (cell: string) => string",
+  },
 };
+const NAME_RULE = 'import { part as nameRule } from "./name-rule.ts";\nconst { nameKey } = nameRule;\n';
 for (const [part, functions] of Object.entries(SHARED_PARTS)) {
   const type = Object.entries(functions).map(([name, signature]) => `${name}: ${signature}`);
-  const text = readPart(part);
+  const text = (part === "election" ? NAME_RULE : "") + readPart(part);
   const exported = `export const part: { ${type.join("; ")} } = { ${Object.keys(functions).join(", ")} };\n`;
   writeFileSync(new URL(`${part}.ts`, generated), `// @ts-nocheck\n${banner}${text}${exported}`);
 }

@@ -9,9 +9,10 @@ import { rewardRoot, rewardRootWithPrevious } from "./descriptions/reward-root.t
 import { settlement } from "./descriptions/settlement.ts";
 import { withTotalLine } from "./descriptions/shared.ts";
 import { statistics } from "./descriptions/statistics.ts";
-import { stv, stvWithBlt } from "./descriptions/stv.ts";
+import { stv, stvWithBlt, stvWithCandidates } from "./descriptions/stv.ts";
 import { tender } from "./descriptions/tender.ts";
 import { totals } from "./descriptions/totals.ts";
+import { takesCandidates } from "./election.ts";
 import { files } from "./generated/files.ts";
 import { MAX_LINES } from "./max-lines.ts";
 import type { Program } from "./program.ts";
@@ -23,6 +24,7 @@ const descriptions: readonly ReadyDescription[] = [
   { ...weightedDraw, version: "1.2" },
   stv,
   stvWithBlt,
+  stvWithCandidates,
   quadraticFunding,
   withTotalLine(quadraticFunding),
   retroFunding,
@@ -59,12 +61,19 @@ export const programs: readonly Program[] = descriptions.map((description) => {
   return maxLines === undefined ? program : { ...program, maxLines };
 });
 
-/** The newest version of each program: what lists show. */
+/** The version of each program that its name alone means: what lists show. */
 export const newestPrograms: readonly Program[] = programs.filter((program) => findProgram(program.name) === program);
 
-/** Finds a ready program by name: `draw` for the newest version, or `draw@1.0` for a specific one. */
-export function findProgram(text: string): Program | undefined {
-  return programs.findLast(({ name, version }) => text === name || text === `${name}@${version}`);
+/**
+ * Finds a ready program by name: `draw` for the newest version, or `draw@1.0` for a specific one.
+ *
+ * @param settings `stv` means 1.1 unless they state the `candidates`, because an election may be under way.
+ */
+export function findProgram(text: string, settings?: Readonly<Record<string, string>>): Program | undefined {
+  const isChosen = (program: Program): boolean => !takesCandidates(program) || settings?.candidates !== undefined;
+  return programs.findLast(
+    (program) => text === `${program.name}@${program.version}` || (text === program.name && isChosen(program)),
+  );
 }
 
 /** Finds a ready program by its file's SHA-256 in hex, with or without `0x`. */

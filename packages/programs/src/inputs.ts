@@ -1,3 +1,4 @@
+import { part as blt } from "./generated/blt.ts";
 import { part } from "./generated/is-blt.ts";
 import type { ProgramDescription } from "./program.ts";
 
@@ -9,6 +10,22 @@ import type { ProgramDescription } from "./program.ts";
  */
 export function nativeFormat({ formats }: ProgramDescription, fileName: string, bytes: Uint8Array): "blt" | undefined {
   return formats?.includes("blt") && part.isBlt(fileName, new TextDecoder().decode(bytes)) ? "blt" : undefined;
+}
+
+/** Whether a text is ballots in BLT. */
+export function isBlt(text: string): boolean {
+  return part.isBlt("", text);
+}
+
+/**
+ * Reads the candidates' names from the lines below a BLT file's ballots, as `stv` 1.1 does.
+ *
+ * @param isNumbered They're written as in mggg/scot-elex: `"Candidate 1","Ada","Party"`.
+ */
+export function readBltNames(lines: readonly string[], candidates: number, isNumbered: boolean): readonly string[] {
+  return isNumbered
+    ? blt.numberedNames(lines, /^"?Candidate (\d+)"?,("(?:[^"]|"")*"|[^,]*)/)
+    : blt.bltNames(lines, candidates);
 }
 
 /**

@@ -2,6 +2,7 @@
 export const MAX_LINES: Readonly<Record<string, number>> = {
   "draw@1.2": 1_000_000,
   "stv@1.1": 500_000,
+  "stv@1.2": 500_000,
   "quadratic-funding@1.1": 500_000,
   "retro-funding@1.1": 500_000,
   "reward-root@1.2": 500_000,

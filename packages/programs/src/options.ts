@@ -1,4 +1,5 @@
 import { readDrawSource } from "./draw-note.ts";
+import { findElectionProblem, takesCandidates } from "./election.ts";
 import type { ProgramDescription } from "./program.ts";
 import { parseSeedSource } from "./seed-source.ts";
 import { getSettingName } from "./setting-aliases.ts";
@@ -20,7 +21,10 @@ export function settingsProblem(
   const unknown = Object.keys(settings).find((given) => !names.includes(given));
   if (unknown !== undefined) return `${name} has no option "${unknown}". It has ${names.map(show).join(", ")}.`;
   const missing = options.find((option) => option.otherwise === undefined && !settings[option.name]?.trim());
-  return missing && `${name} needs ${written(show(missing.name))}. ${missing.about}`;
+  if (missing !== undefined) return `${name} needs ${written(show(missing.name))}. ${missing.about}`;
+
+  // These rules are announced before there is a ballot to try them on.
+  return takesCandidates(program) ? findElectionProblem(settings) : undefined;
 }
 
 /** Converts settings into a program's `name=value` arguments, omitting empty ones. */

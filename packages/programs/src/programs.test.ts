@@ -2,7 +2,16 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { findProgram, nativeFormat, newestPrograms, programOfHash, programs, totalLineAsData } from "./index.ts";
+import {
+  drawTieOrder,
+  findProgram,
+  nativeFormat,
+  newestPrograms,
+  programOfHash,
+  programs,
+  settingsProblem,
+  totalLineAsData,
+} from "./index.ts";
 
 const sums = readFileSync(new URL("../programs/SHA256SUMS", import.meta.url), "utf8")
   .trim()
@@ -32,6 +41,40 @@ test("a name alone means the newest version", () => {
   assert.equal(findProgram("Draw.js"), undefined);
 });
 
+test("stv means 1.1 unless the candidates are stated", () => {
+  const stated = { candidates: "Ada; Bela" };
+  const found = [findProgram("stv"), findProgram("stv", { seats: "1" }), findProgram("stv@1.1", stated)];
+  assert.deepEqual(
+    [...found, findProgram("stv", stated), findProgram("stv@1.2")].map((program) => program?.version),
+    ["1.1", "1.1", "1.1", "1.2", "1.2"],
+  );
+});
+
+test("refuses an election's wrong rules before there are ballots", () => {
+  const stv = findProgram("stv@1.2") ?? assert.fail();
+  const valid = { candidates: "Ada; Bela; Chidi", seats: "2" };
+  assert.equal(settingsProblem(stv, valid), undefined);
+
+  for (const [change, message] of [
+    [{ candidates: "Ada, Bela, Chidi" }, /two candidates or more/],
+    [{ candidates: "Ada; Weiß; WEISS" }, /Two candidates are called "WEISS"/],
+    [{ candidates: "Ada; Bela; Overvote" }, /"Overvote" can't be/],
+    [{ seats: "3" }, /elect 1 to 2/],
+    [{ seats: "two" }, /elect 1 to 2/],
+    [{ withdrawn: "ada" }, /elect 1 to 1/],
+    [{ withdrawn: "Dev" }, /"Dev" is withdrawn, but/],
+    [{ ties: "Ada; Dev" }, /"Dev" is in the order for ties, but/],
+    [{ "skipped-ranks": "some" }, /a number or unlimited/],
+    [{ "equal-ranks": "split" }, /end or skip/],
+  ] as const)
+    assert.match(settingsProblem(stv, { ...valid, ...change }) ?? "", message);
+});
+
+test("draws every order for ties", () => {
+  const orders = new Set(Array.from({ length: 500 }, () => drawTieOrder("A;B ; C;")));
+  assert.deepEqual([...orders].sort(), ["A; B; C", "A; C; B", "B; A; C", "B; C; A", "C; A; B", "C; B; A"]);
+});
+
 test("the guide names every program by its title", () => {
   const guide = readFileSync(new URL("../../../docs/use/programs.md", import.meta.url), "utf8");
   const rows = [...guide.slice(0, guide.indexOf("\n## ")).matchAll(/^\| `([a-z-]+)` \| ([^:\n]+): /gm)].map(
@@ -53,9 +96,9 @@ test("the guide states every program's largest table", () => {
 });
 
 test("each description lists exactly the settings that its program accepts", async () => {
-  for (const { name, options, source } of newestPrograms) {
-    const [, accepted = ""] = /^ {2}acceptSettings\((.*)\);$/m.exec(await source()) ?? [];
-    assert.deepEqual(JSON.parse(accepted).sort(), options.map((option) => option.name).sort(), name);
+  for (const { name, options, source } of [...newestPrograms, findProgram("stv@1.2") ?? assert.fail()]) {
+    const [, accepted = ""] = /^ {2}acceptSettings\(([^)]*)\);$/m.exec(await source()) ?? [];
+    assert.deepEqual(accepted.match(/[\w-]+/g)?.sort(), options.map((option) => option.name).sort(), name);
   }
 });
 

@@ -2,10 +2,12 @@ import type { ProgramDescription, ProgramOption } from "./program.ts";
 
 /** Every setting of a ready program. A new one doesn't compile until the SDK's `rules/coverage.ts` classifies it. */
 export type ReadySetting =
+  | "candidates"
   | "cap"
   | "decimal"
   | "decimals"
   | "earlier"
+  | "equal-ranks"
   | "exclude"
   | "for"
   | "from"
@@ -13,6 +15,7 @@ export type ReadySetting =
   | "lower"
   | "method"
   | "most"
+  | "other-text"
   | "places"
   | "pool"
   | "previous"
@@ -20,11 +23,13 @@ export type ReadySetting =
   | "quorum"
   | "seats"
   | "seed"
+  | "skipped-ranks"
   | "ties"
   | "total"
   | "total-line"
   | "tree"
   | "twice"
+  | "weighted-ballots"
   | "weights"
   | "withdrawn";
 

@@ -88,11 +88,13 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
       table: table(winners, { place: "Place", name: "Name", tickets: "Tickets" }),
     };
   },
-  stv: ({ elected, ballots, rounds }, { names, count }) => {
+  stv: (result, format) => {
+    const { elected, rounds, kinds } = result;
     const all = list(elected);
-    const who = all.length > MAX_NAMES ? count(all.length, "candidate") : names(all);
+    if (kinds !== undefined && all.length === 0) return describeElection(result, format);
+
     return {
-      headline: `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`,
+      ...describeElection(result, format),
       table:
         all.length > MAX_NAMES
           ? table(
@@ -183,6 +185,38 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     chart: { x: "name", y: "amount" },
   }),
 };
+
+/** From 1.2 on, a count has the kinds of its ballots, and may elect nobody. */
+function describeElection(result: Fields, format: Format): ResultSummary {
+  const { elected, ballots, validBallots, kinds, rounds } = result;
+  const { number, names, count } = format;
+  const all = list(elected);
+
+  const describeWinners = (): string => {
+    if (kinds !== undefined && all.length === 0) return "Nobody is elected, because no ballot is valid.";
+
+    const who = all.length > MAX_NAMES ? count(all.length, "candidate") : names(all);
+    return /\./.test(text(ballots))
+      ? `${who} ${all.length === 1 ? "is" : "are"} elected, from ballots with a total weight of ${number(ballots)}.`
+      : `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`;
+  };
+  const answer = describeWinners();
+  if (kinds === undefined) return { headline: answer };
+
+  const { blank, invalid, otherText, equalRanks, skippedRanks, repeatedCandidate } = kinds as Fields;
+  const hasTie = list(rounds).some(({ tied }) => tied !== undefined);
+  const note = [
+    validBallots !== ballots && `${number(validBallots)} valid, ${number(blank)} blank and ${number(invalid)} invalid.`,
+    otherText !== 0 && `With other text: ${number(otherText)}.`,
+    equalRanks !== 0 && `With equal ranks: ${number(equalRanks)}.`,
+    skippedRanks !== 0 && `With skipped ranks: ${number(skippedRanks)}.`,
+    repeatedCandidate !== 0 && `With a repeated candidate: ${number(repeatedCandidate)}.`,
+    hasTie && "The order for ties settled a tie.",
+  ]
+    .filter(Boolean)
+    .join(" ");
+  return note === "" ? { headline: answer } : { headline: [answer, note].join(" "), lead: { answer, note } };
+}
 
 /** A row for each candidate, and a column for each round. The elected come first, then those who lasted longest. */
 function tabulateVotes(rounds: readonly Fields[], elected: readonly string[]): Pick<ResultSummary, "votes" | "rounds"> {

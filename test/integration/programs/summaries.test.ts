@@ -14,6 +14,10 @@ async function summarize(...given: Parameters<typeof runProgram>): Promise<Resul
 const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = {
   draw: ["Daria and Chidi won, out of 5 names. Stated source of the seed: an example", "1|Daria"],
   stv: ["Ada and Bela are elected, from 10 ballots.", "1|Ada elected"],
+  "stv@1.2": [
+    "Ada and Bela are elected, from 8 ballots. 7 valid, 0 blank and 1 invalid. With other text: 1.",
+    "1|Ada elected",
+  ],
   "quadratic-funding": ["A pool of 1000.00 for 2 projects.", "Playground|3|20|575.11"],
   "retro-funding": ["A total of 10000.00 for 3 projects.", "Library|3|700|6666.67"],
   "reward-root": [/^The Merkle root is 0x[0-9a-f]{64}, for a total of 42500000000000000000 base units\.$/],
@@ -30,7 +34,7 @@ const EXAMPLES: Readonly<Record<string, readonly [string | RegExp, string?]>> = 
 for (const program of programs) {
   const name = `${program.name}@${program.version}`;
   test(`summarizes the example of ${name}`, async () => {
-    const [headline, row] = EXAMPLES[program.name] ?? assert.fail("Add a summary for this program.");
+    const [headline, row] = EXAMPLES[name] ?? EXAMPLES[program.name] ?? assert.fail("Add a summary for this program.");
     const summary = await summarize(name, program.example.text, ...exampleSettings(program));
     if (typeof headline === "string") assert.equal(summary?.headline, headline);
     else assert.match(summary?.headline ?? "", headline);
@@ -52,6 +56,13 @@ test("lists each candidate's votes in each round, by either method", async () =>
     ]);
     assert.equal(summary?.rounds?.[0]?.quota, method === "meek" ? "47.500000001" : "48");
   }
+});
+
+test("says that nobody is elected, and names a total weight that isn't whole", async () => {
+  const getHeadline = async (table: string) =>
+    (await summarize("stv@1.2", table, "seats=1", "candidates=Ada; Bela"))?.headline;
+  assert.equal(await getHeadline("1\n"), "Nobody is elected, because no ballot is valid.");
+  assert.equal(await getHeadline("1,ballots\nAda,1.5\n"), "Ada is elected, from ballots with a total weight of 1.5.");
 });
 
 test("names every bidder of a tie, and money that isn't paid out", async () => {

@@ -24,6 +24,7 @@ export const files: Readonly<Record<string, { sha256: string; load: () => Promis
   "statistics@1.1": { sha256: "152d084f5d1bd894144a73bb2160141448898616a48f9a268d2b88b2f4f311f0", load: () => import("./statistics-1.1.ts") },
   "stv@1.0": { sha256: "584c96b24dee2a4f7d8579ee348c9ee16437fd7cb07a05652a258498bd894cea", load: () => import("./stv-1.0.ts") },
   "stv@1.1": { sha256: "9f948c041c44b608697a845757a78ce1f51e89d3d11f2be59abb9cd15f725b13", load: () => import("./stv-1.1.ts") },
+  "stv@1.2": { sha256: "755fed5dd7c4175b19a205b498a661a2e711b4b0c85d3ab23d91787b56fe311c", load: () => import("./stv-1.2.ts") },
   "tender@1.0": { sha256: "992a525dbf6e63082ff59e897871ab15ed7263e296f1fcb2e656f702457b6dd8", load: () => import("./tender-1.0.ts") },
   "tender@1.1": { sha256: "4628056cb028577b4b241d1f5d8cde307b3cff4b5e352534b8479198273e9b6c", load: () => import("./tender-1.1.ts") },
   "totals@1.0": { sha256: "1ce9dcb373bc490f9dedc1db7275627ad3719215e2d01e88108476e7b81b37b1", load: () => import("./totals-1.0.ts") },

@@ -59,7 +59,7 @@ function* listProgramCaveats(
     if (shows !== "everything") yield { id: "dataHidden", ...caveats.dataHidden };
     // Like a typed seed, these stv settings are unverified input from the organizer.
     const areSettingsRequired = (accepts.rules ?? accepts.settings ?? accepts.args) !== undefined;
-    if (!areSettingsRequired && program.args.some((arg) => /^(ties|withdrawn)=\s*\S/.test(arg)))
+    if (!areSettingsRequired && program.args.some((arg) => /^(candidates|ties|withdrawn)=\s*\S/.test(arg)))
       yield { id: "typedChoice", ...caveats.typedChoice };
     // The organizer picks the version, unless the reader requires one.
     const isOld = program.version === "1.0" && findProgram(program.name)?.version !== "1.0";

@@ -21,7 +21,9 @@ export async function loadProgramAs(
 async function loadSource(source: ProgramSource, options: LoadContext): Promise<LoadedProgram> {
   const { program, settings, table = {}, localFiles = true } = source;
   const { spelling } = options;
-  const ready = await (options.findProgram ?? findProgram)(program);
+  const found = await (options.findProgram ?? findProgram)(program);
+  // Settings can choose another version than the name alone does.
+  const ready = found === findProgram(program) ? findProgram(program, settings) : found;
   if (!localFiles) requireInMemory(source, ready);
 
   const isFile =

@@ -66,10 +66,12 @@ const PARTS: Readonly<Record<JobPart, Readonly<Record<"ready" | "custom", Treatm
  * - `table`: it says how the table is read, so it's covered with the table's options.
  */
 const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "seed" | "table">> = {
+  candidates: "rule",
   cap: "rule",
   decimal: "rule",
   decimals: "ruleUnlessDefault",
   earlier: "rule",
+  "equal-ranks": "ruleUnlessDefault",
   exclude: "rule",
   for: "rule",
   from: "seed",
@@ -77,6 +79,7 @@ const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "se
   lower: "ruleUnlessDefault",
   method: "ruleUnlessDefault",
   most: "ruleUnlessDefault",
+  "other-text": "ruleUnlessDefault",
   places: "ruleUnlessDefault",
   pool: "rule",
   previous: "rule",
@@ -84,11 +87,13 @@ const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "se
   quorum: "rule",
   seats: "ruleUnlessDefault",
   seed: "seed",
+  "skipped-ranks": "ruleUnlessDefault",
   ties: "rule",
   total: "rule",
   "total-line": "table",
   tree: "ruleUnlessDefault",
   twice: "ruleUnlessDefault",
+  "weighted-ballots": "ruleUnlessDefault",
   weights: "rule",
   withdrawn: "rule",
 };
@@ -96,14 +101,18 @@ const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "se
 /** In other letter case, these give the same result or none. */
 const CASELESS: readonly ReadySetting[] = [
   "decimal",
+  "equal-ranks",
   "exclude",
   "for",
   "lower",
   "method",
+  "other-text",
   "seed",
+  "skipped-ranks",
   "total-line",
   "tree",
   "twice",
+  "weighted-ballots",
 ];
 
 /** Spells a setting's value as ready programs read it. */
