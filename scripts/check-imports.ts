@@ -30,8 +30,8 @@ const SDK_LAYERS = [
   ["actions"],
   ["evidence", "programs", "queries", "trust"],
   ["certificates|draws|origins|rules|tables", "checks", "directory", "tasks"],
-  ["requester", "links", "page", "rewards"],
-  ["jobs", "mock"],
+  ["requester", "page", "rewards"],
+  ["jobs", "links", "mock"],
   ["load", "orders"],
   ["connect"],
 ];

@@ -18,8 +18,10 @@ export type LinkHeader =
 
 /** Has the format's version. */
 const PREFIX = "quorate-link/1 ";
-const MAX_HEADER_BYTES = 2_048;
 const NEWLINE = 10;
+
+/** The most that a link's block has before its encrypted content. */
+export const MAX_LINK_HEADER_BYTES = 2_048;
 
 const hash = z.string().regex(/^0x[0-9a-f]{64}$/);
 const headerSchema = z.union([
@@ -34,7 +36,7 @@ export function encodeLinkBlock(header: LinkHeader, sealed: Uint8Array): Uint8Ar
 
 /** Splits an untrusted block. Undefined if it doesn't belong to a link. */
 export function parseLinkBlock(block: Uint8Array): (LinkHeader & { readonly sealed: Uint8Array }) | undefined {
-  const end = block.subarray(0, MAX_HEADER_BYTES).indexOf(NEWLINE);
+  const end = block.subarray(0, MAX_LINK_HEADER_BYTES).indexOf(NEWLINE);
   try {
     const line = fromUtf8(block.subarray(0, Math.max(end, 0)));
     if (!line.startsWith(PREFIX)) return undefined;

@@ -73,6 +73,11 @@ export function cidOfPackage(packageHash: Hex): string {
   return CID.createV1(DAG_PB_CODEC, digest.create(SHA2_256, key32(packageHash, "The package hash"))).toString();
 }
 
+/** Returns the CID of the raw block that has this SHA-256. */
+export function cidOfRawHash(hash: Hex): string {
+  return CID.createV1(RAW_CODEC, digest.create(SHA2_256, key32(hash, "The block's hash"))).toString();
+}
+
 /** Extracts the SHA-256 digest from a parsed CID. */
 export function digestOf(cid: CID): Hex {
   return hex(cid.multihash.digest);

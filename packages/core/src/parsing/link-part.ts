@@ -23,6 +23,15 @@ export function toBase64Url(bytes: Uint8Array): string {
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
+/**
+ * Decodes base64url.
+ *
+ * @throws Error if it's malformed.
+ */
+export function fromBase64Url(text: string): Uint8Array {
+  return Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (char) => char.charCodeAt(0));
+}
+
 /** Inflated data beyond this size is truncated. */
 const MAX_INFLATED_BYTES = 4 * 1_048_576;
 
@@ -34,8 +43,7 @@ const MAX_INFLATED_BYTES = 4 * 1_048_576;
  */
 export function fromLinkPart(part: string, dictionary?: Uint8Array): unknown {
   const isDense = part.startsWith(".");
-  const binary = atob((isDense ? part.slice(1) : part).replaceAll("-", "+").replaceAll("_", "/"));
-  const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0));
+  const bytes = fromBase64Url(isDense ? part.slice(1) : part);
   if (!isDense) return readJson(fromUtf8(bytes));
   return readJson(
     fromUtf8(inflateSync(bytes, { out: new Uint8Array(MAX_INFLATED_BYTES), ...(dictionary && { dictionary }) })),

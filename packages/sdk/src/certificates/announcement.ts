@@ -67,7 +67,7 @@ export function writeAnnouncement(announcement: Announcement): string {
   const draw = announcement.draw && { ...announcement.draw, name: parseDrawName(announcement.draw.name) };
   const deciding = Object.fromEntries(listDecidingSettings(program, settings));
   const choices = toChoices({ mapping, settings, keepLines, skipLines }, []);
-  const hash = addTableRules(hashWithoutTable({ program, settings, draw }), choices);
+  const { rules: hash } = hashAnnouncement({ ...announcement, draw });
 
   const lines: Line[] = [
     [LABELS.program, [nameProgram(program)]],
@@ -112,16 +112,26 @@ export function readAnnouncement(
     const isSame = flatten(writeAnnouncement(announcement)) === flat;
     if (!isSame) return "altered";
 
-    return { rules, withoutTable: hashWithoutTable(announcement), isDraw: announcement.draw !== undefined };
+    return {
+      rules,
+      withoutTable: hashAnnouncement(announcement).withoutTable,
+      isDraw: announcement.draw !== undefined,
+    };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return "altered";
   }
 }
 
-function hashWithoutTable({ program, settings, draw }: Announcement): Hex {
+/** The hash that `hashRules` gives for a job with these rules, and the same without the rules for its table. */
+export function hashAnnouncement(announcement: Announcement): Readonly<Record<"rules" | "withoutTable", Hex>> {
+  const { program, settings, draw, mapping, keepLines = [], skipLines = [] } = announcement;
   const deciding = listDecidingSettings(program, settings);
-  return hashRuleParts(program.sha256, deciding.length === 0 ? {} : { args: Object.fromEntries(deciding) }, draw);
+  const parts = deciding.length === 0 ? {} : { args: Object.fromEntries(deciding) };
+
+  const withoutTable = hashRuleParts(program.sha256, parts, draw);
+  const choices = toChoices({ mapping, settings, keepLines, skipLines }, []);
+  return { rules: addTableRules(withoutTable, choices), withoutTable };
 }
 
 function describeMapping(mapping: TableMapping): readonly Line[] {

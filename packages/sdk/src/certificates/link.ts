@@ -25,17 +25,10 @@ const DICTIONARY = utf8(
   ].join(""),
 );
 
-/**
- * Packs a certificate's JSON for a link. Since version 2, base64 is turned back into text first, because deflate finds no
- * repetitions in base64.
- */
+/** Packs a certificate's JSON for a link. */
 export function packLink(json: unknown, version: number): string {
   if (version === 1) return toDenseLinkPart(json);
-  const packed = mapContents(json, (content) => {
-    const text = atob(content as string);
-    return text.replaceAll(/[\n -~]/g, "").length * 4 < text.length ? { text } : content;
-  });
-  return `${PREFIX}${toDenseLinkPart(packed, DICTIONARY)}`;
+  return `${PREFIX}${toDenseLinkPart(packContents(json), DICTIONARY)}`;
 }
 
 /**
@@ -45,7 +38,24 @@ export function packLink(json: unknown, version: number): string {
  */
 export function unpackLink(part: string): unknown {
   if (!part.startsWith(`${PREFIX}.`)) return fromLinkPart(part);
-  return mapContents(fromLinkPart(part.slice(PREFIX.length), DICTIONARY), (content) =>
+  return unpackContents(fromLinkPart(part.slice(PREFIX.length), DICTIONARY));
+}
+
+/** Turns the base64 in a certificate's JSON back into text, because deflate finds no repetitions in base64. */
+export function packContents(json: unknown): unknown {
+  return mapContents(json, (content) => {
+    const text = atob(content as string);
+    return text.replaceAll(/[\n -~]/g, "").length * 4 < text.length ? { text } : content;
+  });
+}
+
+/**
+ * Reverses {@link packContents}.
+ *
+ * @throws Error for other JSON.
+ */
+export function unpackContents(json: unknown): unknown {
+  return mapContents(json, (content) =>
     typeof content === "string" ? content : btoa((content as { readonly text: string }).text),
   );
 }

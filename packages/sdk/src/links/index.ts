@@ -1,2 +1,20 @@
 // Announcement links, for the command line and the web app. Any release may change these.
+export { announce, uploadLink } from "./announce.ts";
+export { listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
+export { isDraw, type LinkAnnouncement } from "./announcement.ts";
+export { checkLinkResult } from "./check-link.ts";
+export { formatLink, formatLinkPart, isLink, type Link, parseLink } from "./link.ts";
+export { encodeLinkFile, isLinkFile, parseLinkFile } from "./link-file.ts";
+export { isDataPublic, planResult, type ResultPlan } from "./plan-result.ts";
+export { publishResult } from "./publish-result.ts";
+export {
+  fetchAnnouncement,
+  getKeptUntil,
+  type LinkClient,
+  type LinkResult,
+  type LinkSource,
+  type OpenedLink,
+  openLink,
+} from "./read-link.ts";
 export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "./result-registry.ts";
+export { linkWording } from "./wording.ts";

@@ -1,6 +1,6 @@
 // The chain lists a link's results, so that every reader sees the same ones. See docs/protocol/links.md.
 import { drawRegistryAbi, jobMarketAbi } from "@quorate/abi";
-import { quorumRead } from "@quorate/chain";
+import { isLocalChain, quorumRead } from "@quorate/chain";
 import { FatalError, jobIdOf, type MarketDomain, Outcome } from "@quorate/core";
 import { parseLinkBlock } from "@quorate/wire";
 import {
@@ -18,7 +18,7 @@ import type { MarketClient } from "../client/market-client.ts";
 import { REGISTRY_INIT_CODE } from "../draws/deploy-draw-registry.ts";
 import { getNameKey } from "../draws/draw-name.ts";
 import { read } from "../internal/reading/read.ts";
-import { CREATE2_PROXY, deploySingleton } from "../internal/sending/deploy-singleton.ts";
+import { CREATE2_PROXY, deploySingleton, hasCode } from "../internal/sending/deploy-singleton.ts";
 import { sendCall } from "../internal/sending/send-call.ts";
 import type { WriteOptions } from "../internal/sending/types.ts";
 
@@ -107,8 +107,13 @@ export async function sendRecord(client: MarketClient, key: Hex, hash: Hex, opti
   await sendCall(client, { to: RESULT_REGISTRY, data, value: 0n }, options);
 }
 
-/** The error for a chain on which no result can be recorded. */
-export function registryMissing(chainId: number): FatalError {
+/** @throws FatalError `DRAW_REGISTRY_MISSING` on a chain where no result could be recorded. */
+export async function requireRegistry(client: MarketClient): Promise<void> {
+  if (isLocalChain(client.chainId) || (await hasCode(client, RESULT_REGISTRY))) return;
+  if (!(await hasCode(client, CREATE2_PROXY))) throw registryMissing(client.chainId);
+}
+
+function registryMissing(chainId: number): FatalError {
   return new FatalError(
     "DRAW_REGISTRY_MISSING",
     `Chain ${chainId} can't record a link's results, because it lacks the deterministic deployment proxy ` +

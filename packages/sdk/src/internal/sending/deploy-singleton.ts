@@ -17,12 +17,10 @@ export async function deploySingleton(
   { address, code, salt = zeroHash }: { readonly address: Address; readonly code: Hex; readonly salt?: Hex },
   options: WriteOptions,
 ): Promise<"found" | "deployed" | "unsupported"> {
-  const hasCode = async (account: Address): Promise<boolean> =>
-    (await read(client.public.getCode({ address: account }))) !== undefined;
-  if (await hasCode(address)) return "found";
+  if (await hasCode(client, address)) return "found";
 
   const hasProxy =
-    (await hasCode(CREATE2_PROXY)) || (isLocalChain(client.chainId) && (await installProxy(client.public)));
+    (await hasCode(client, CREATE2_PROXY)) || (isLocalChain(client.chainId) && (await installProxy(client.public)));
   if (!hasProxy) return "unsupported";
 
   try {
@@ -30,9 +28,14 @@ export async function deploySingleton(
     return "deployed";
   } catch (error) {
     // Somebody else was faster, or only the reply was lost.
-    if (options.signal?.aborted !== true && (await hasCode(address))) return "found";
+    if (options.signal?.aborted !== true && (await hasCode(client, address))) return "found";
     throw error;
   }
+}
+
+/** Whether a contract is deployed at an address. */
+export async function hasCode(client: MarketClient, address: Address): Promise<boolean> {
+  return (await read(client.public.getCode({ address }))) !== undefined;
 }
 
 /** Hardhat's chain starts without the proxy. */

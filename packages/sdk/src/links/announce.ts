@@ -1,0 +1,66 @@
+import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES } from "@quorate/core";
+import { encodeLinkBlock, type RelayClient } from "@quorate/wire";
+import { sha256 } from "viem";
+import { readCommitment } from "../draws/registry.ts";
+import { encodeAnnouncement, isDraw, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
+import { generateLinkKey } from "./link.ts";
+import { type LinkClient, listBlocks, type OpenedLink } from "./read-link.ts";
+import { readResultRecords, requireRegistry } from "./result-registry.ts";
+import { seal } from "./seal.ts";
+
+type Call = { readonly signal?: AbortSignal | undefined };
+
+/**
+ * Makes a new link, and uploads its encrypted announcement. It sends no transaction, and needs no signature.
+ *
+ * @throws FatalError `LINK_NAME_USED`, `USAGE_PROGRAM`, `DRAW_NAME_INVALID`, `DRAW_REGISTRY_MISSING`;
+ *   `RELAY_PUBLISH_FAILED`; the errors of a chain read.
+ */
+export async function announce(
+  context: LinkClient,
+  given: Omit<LinkAnnouncement, "chainId" | "market">,
+  call: Call = {},
+): Promise<OpenedLink> {
+  const { client, relays } = context;
+  const json = encodeAnnouncement({ ...given, chainId: client.chainId, market: client.market });
+  const announcement = parseAnnouncement(JSON.parse(JSON.stringify(json)));
+  await Promise.all([requireUnusedName(context, announcement), requireRegistry(client)]);
+
+  const key = generateLinkKey();
+  const sealed = await seal(json, key);
+  const block = sealed && encodeLinkBlock({ kind: "announcement" }, sealed);
+  if (block === undefined || block.length > MAX_BLOCK_BYTES)
+    throw new FatalError("USAGE_PROGRAM", "These rules are too long for a link. Shorten the filters or settings.");
+
+  const opened = { link: { hash: sha256(block), key }, announcement, block, results: [] };
+  await uploadLink(relays, opened, call);
+  return opened;
+}
+
+/**
+ * Gives every server a link's announcement and results. That puts back one that has expired, and renews any other.
+ *
+ * @throws `RELAY_PUBLISH_FAILED` if no server takes one of them.
+ */
+export async function uploadLink(
+  relays: RelayClient,
+  opened: Pick<OpenedLink, "block" | "results">,
+  call: Call = {},
+): Promise<void> {
+  // A server extends an announcement when it gets the paid result, so the order matters.
+  for (const block of listBlocks(opened)) await relays.putBlock(cidOfRawHash(sha256(block)), block, call);
+}
+
+async function requireUnusedName({ client }: LinkClient, announcement: LinkAnnouncement): Promise<void> {
+  const { requester, name, program } = announcement;
+  const [records, lock] = await Promise.all([
+    readResultRecords(client.public, announcement, client.agreement),
+    isDraw(program) ? readCommitment(client.public, requester, { name }, client.agreement) : undefined,
+  ]);
+  if (records.length === 0 && lock === undefined) return;
+
+  throw new FatalError(
+    "LINK_NAME_USED",
+    "Your account has already used this name, or one that looks like it. Choose another, for example with the date.",
+  );
+}

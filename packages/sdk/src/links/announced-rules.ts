@@ -1,0 +1,125 @@
+// Compares a job with a link's announcement, before payment and for readers alike.
+import { canonicalJson, type Package } from "@quorate/core";
+import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs";
+import { type Address, getAddress, type Hex, isAddressEqual } from "viem";
+import { hashAnnouncement } from "../certificates/announcement.ts";
+import type { CertificateFact } from "../certificates/facts.ts";
+import { identifyProgram } from "../certificates/identify-program.ts";
+import { checkRules, type RuleFindings } from "../rules/check-rules.ts";
+import { type IdentifiedJob, listDecidingSettings } from "../rules/coverage.ts";
+import { readChoices } from "../rules/table-rules.ts";
+import { rulesWording } from "../rules/wording.ts";
+import { describeChoices, quote } from "../tables/describe-choices.ts";
+import { listSkipHashes, normalizeChoices, type TableChoices } from "../tables/record.ts";
+import { tableWording } from "../tables/wording.ts";
+import { toChoices } from "../tables/write-record.ts";
+import { isDraw, type LinkAnnouncement } from "./announcement.ts";
+import { type LinkWording, linkWording } from "./wording.ts";
+
+/** A job, or as much of it as a certificate shows. */
+export type ComparedJob = { readonly requester: Address; readonly pkg: Package | undefined; readonly isWhole: boolean };
+
+const TABLE_TOPICS: Readonly<Record<string, keyof LinkWording["tableTopics"]>> = {
+  columns: "columns",
+  ranking: "columns",
+  unique: "columns",
+  ignore: "columns",
+  where: "filters",
+  skipHashes: "filters",
+  keepLines: "lines",
+  skipLines: "lines",
+  endsWithTotal: "lines",
+};
+
+/** The rules hash that a result needs. One that hides its data can't show how its table was read. */
+export function getRequiredRules(announcement: LinkAnnouncement, isWhole: boolean): Hex {
+  const { chainId, requester, name, program } = announcement;
+  const draw = isDraw(program) ? { chainId, requester, name } : undefined;
+  return hashAnnouncement({ ...announcement, draw })[isWhole ? "rules" : "withoutTable"];
+}
+
+/**
+ * Compares everything but a draw's name, which its job only has once the list is locked.
+ *
+ * @returns The findings, or a sentence that says which rule differs.
+ */
+export function compareRules(
+  announcement: LinkAnnouncement,
+  { requester, pkg, isWhole }: ComparedJob,
+  { differs, tableTopics }: LinkWording = linkWording,
+): RuleFindings | string {
+  const { chainId, market, program: announced } = announcement;
+  if (!isAddressEqual(requester, announcement.requester))
+    return differs.account(getAddress(requester), announcement.requester);
+
+  const program = pkg && identifyProgram(pkg, { isPartial: !isWhole });
+  if (pkg === undefined || program?.kind !== "ready" || program.sha256 !== announced.sha256)
+    return differs.otherProgram(`${announced.title} ${announced.version}`);
+
+  const accepts = { chainId, market, rules: hashAnnouncement(announcement)[isWhole ? "rules" : "withoutTable"] };
+  const findings = checkRules({ accepts, pkg, program, isWhole, requester, wording: rulesWording, locale: "en" });
+  if (typeof findings !== "string") return findings;
+
+  const job = { ...pkg, program };
+  const settings = listDifferingSettings(announcement, job);
+  if (settings.length > 0) return differs.settings(settings.join(", "));
+
+  const topics = findings === rulesWording.unmet.rules ? [] : listDifferingTopics(announcement, job);
+  return topics.length === 0 ? differs.other : differs.table(topics.map((topic) => tableTopics[topic]).join(", "));
+}
+
+/** Whether a draw's job says that it was locked under the announced name. The check of its seed decides if it was. */
+export function hasAnnouncedName({ name }: LinkAnnouncement, { manifest }: Package): boolean {
+  const source = parseSeedSource(settingsOf(manifest.args).from ?? "");
+  return source !== undefined && "name" in source.id && source.id.name === name;
+}
+
+/** The settings that a link fixes, including those that keep their default. */
+export function listAnnouncedSettings({
+  program,
+  settings,
+}: LinkAnnouncement): readonly { readonly name: string; readonly value: string; readonly isDefault: boolean }[] {
+  return program.options
+    .filter(({ comesLater }) => comesLater === undefined)
+    .map(({ name, otherwise = "" }) => ({ name, value: settings[name] ?? otherwise, isDefault: !settings[name] }));
+}
+
+/** How a link says that its table is read. The texts quote the organizer, so show them as text. */
+export function listTableRules(announcement: LinkAnnouncement): readonly CertificateFact<string>[] {
+  const { tablePicked: _private, ...texts } = describeChoices(toChoices(announcement, []));
+  const skipped = Object.entries(announcement.mapping?.where ?? {})
+    .filter(([, { skip = [] }]) => skip.length > 0)
+    .map(([column, { skip = [] }]) => `${quote(column)} = ${skip.map(quote).join(", ")}`);
+
+  const ids = ["tableColumns", "tableIgnored", "tableFilter", "tableOptions"] as const;
+  return [
+    ...ids.map((id) => ({ id, label: tableWording.facts[id], text: texts[id] })),
+    { id: "tableSkipped", label: linkWording.skipped, text: skipped.join("; ") },
+  ].filter(({ text }) => text !== "");
+}
+
+function listDifferingSettings({ program, settings }: LinkAnnouncement, job: IdentifiedJob): readonly string[] {
+  const announced = new Map(listDecidingSettings(program, settings));
+  const given = new Map(listDecidingSettings(program, settingsOf(job.program.args)));
+  return program.options
+    .filter(({ name }) => announced.get(name) !== given.get(name))
+    .map(({ name }) => getSettingName(program, name));
+}
+
+function listDifferingTopics(
+  announcement: LinkAnnouncement,
+  job: IdentifiedJob,
+): readonly (keyof LinkWording["tableTopics"])[] {
+  const spell = (choices: TableChoices): Readonly<Record<string, unknown>> => ({
+    ...normalizeChoices(choices),
+    skipHashes: listSkipHashes(choices),
+  });
+  const announced = spell(toChoices(announcement, []));
+  const given = spell(readChoices(job).choices);
+
+  const names = Object.keys({ ...announced, ...given });
+  const differing = names.filter(
+    (name) => canonicalJson(announced[name] ?? null) !== canonicalJson(given[name] ?? null),
+  );
+  return [...new Set(differing.map((name) => TABLE_TOPICS[name] ?? "options"))];
+}

@@ -1,0 +1,53 @@
+// A link is the hash of an encrypted block, and its key. See docs/protocol/links.md.
+import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core";
+import { type Hex, hexToBytes } from "viem";
+
+/** What a short link holds. */
+export type Link = {
+  /** SHA-256 of the announcement's block. */
+  readonly hash: Hex;
+  /** Decrypts the announcement and its results. Servers never see it. */
+  readonly key: Hex;
+};
+
+const HASH_BYTES = 32;
+const KEY_BYTES = 16;
+const ROUTE = "#/link/";
+const PART = /^[\w-]{64}$/;
+
+/** Makes a link's key. Messengers drop a dash or underscore from the end of a link, so it never ends with one. */
+export function generateLinkKey(): Hex {
+  for (;;) {
+    const key = crypto.getRandomValues(new Uint8Array(KEY_BYTES));
+    if (/[a-z\d]$/i.test(toBase64Url(key.subarray(1)))) return hex(key);
+  }
+}
+
+/** The 64 characters that end a link. */
+export function formatLinkPart({ hash, key }: Link): string {
+  return toBase64Url(concatBytes(hexToBytes(hash), hexToBytes(key)));
+}
+
+/** @param app The URL of a web app of the link's market. */
+export function formatLink(app: string, link: Link): string {
+  return new URL(`${ROUTE}${formatLinkPart(link)}`, app).href;
+}
+
+/** Whether a text is meant as an announcement's link, even if it's cut off. */
+export function isLink(text: string): boolean {
+  return /^[^\s"{]*#\/link\/\S*$/.test(text.trim());
+}
+
+/**
+ * Parses a link, or its last 64 characters. Its host is ignored: only the reader's own servers are asked.
+ *
+ * @throws FatalError `LINK_INVALID`
+ */
+export function parseLink(text: string): Link {
+  const part = text.trim().split(ROUTE).at(-1) ?? "";
+  if (!PART.test(part))
+    throw new FatalError("LINK_INVALID", "This link is incomplete or damaged. Ask the sender for the whole link.");
+
+  const bytes = fromBase64Url(part);
+  return { hash: hex(bytes.subarray(0, HASH_BYTES)), key: hex(bytes.subarray(HASH_BYTES)) };
+}

@@ -1,0 +1,125 @@
+// What has to be true before an organizer pays for a link's job.
+import { concatBytes, decodePackage, equalBytes, FatalError, MAX_BLOCK_BYTES, type Package } from "@quorate/core";
+import type { Address } from "viem";
+import { identifyProgram } from "../certificates/identify-program.ts";
+import type { RuleFindings } from "../rules/check-rules.ts";
+import type { IdentifiedJob } from "../rules/coverage.ts";
+import { checkTables } from "../tables/check-tables.ts";
+import { canShowBallots } from "../tables/sort-ballots.ts";
+import { tableWording } from "../tables/wording.ts";
+import { compareRules } from "./announced-rules.ts";
+import { isDraw } from "./announcement.ts";
+import type { LinkResult, OpenedLink } from "./read-link.ts";
+import { MAX_RESULTS } from "./result-registry.ts";
+import { deflate, MAX_INFLATED_BYTES } from "./seal.ts";
+import { linkWording as words } from "./wording.ts";
+
+/** The job that an organizer is about to run. */
+export type PlannedJob = {
+  readonly requester: Address;
+  /** A draw's may still have placeholders for its seed. */
+  readonly pkg: Package;
+  /** Its result, if it has run here. */
+  readonly output?: Uint8Array | undefined;
+  /** Whether the link will show the data. Default: see {@link isDataPublic}. */
+  readonly showsData?: boolean | undefined;
+};
+
+/** What running a job would add to its link. */
+export type ResultPlan = {
+  /** The link already has this result, so there's nothing to pay for. */
+  readonly published?: Extract<LinkResult, { state: "found" }> | undefined;
+  readonly showsData: boolean;
+  /** To show before payment. */
+  readonly warnings: readonly string[];
+};
+
+/** Leaves room for a certificate's request, manifest and evidence. */
+const MAX_CONTENT_BYTES = MAX_BLOCK_BYTES - 64 * 1_024;
+
+/**
+ * Checks a job against its link, before its list is locked or anything is paid.
+ *
+ * @throws FatalError `LINK_RULES_DIFFER`, which says which rule; `LINK_FULL`
+ */
+export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<ResultPlan> {
+  const { announcement, results } = opened;
+  const { requester, pkg, output = new Uint8Array() } = job;
+
+  const rules = compareRules(announcement, { requester, pkg, isWhole: true });
+  if (typeof rules === "string") throw rulesDiffer(rules);
+
+  const published = results.filter((result) => result.state === "found").find((each) => isSame(opened, each, job));
+  if (published !== undefined) return { published, showsData: false, warnings: [] };
+
+  if (results.length >= MAX_RESULTS) throw linkFull();
+  if (!(await fitsLink([output])))
+    throw new FatalError("LINK_FULL", "This result is too large for a link. You haven't paid. Share it as a file.");
+
+  const wantsData = job.showsData ?? isDataPublic(pkg);
+  const showsData = wantsData && (await fitsLink([output, ...listData(pkg)]));
+  const clauses = showsData ? await listTableClauses(pkg, rules) : [];
+
+  const recount = announcement.program.name === "stv" ? words.warnings.ballotRecount : words.warnings.recount;
+  const warnings = [
+    ...(results.length > 0 ? [recount] : []),
+    ...(wantsData && !showsData ? [words.warnings.tooLarge] : []),
+    ...clauses.map(words.warnings.caveat),
+  ];
+  return { showsData, warnings };
+}
+
+/**
+ * Readers need the data to verify a draw or a count. So it's shown by default, unless a list seems to have contact
+ * details, or ballots could be traced to voters.
+ */
+export function isDataPublic(pkg: Package): boolean {
+  const program = identifyProgram(pkg);
+  if (program.kind !== "ready") return false;
+  if (program.name === "stv") return canShowBallots(pkg);
+
+  const hasContacts = (bytes: Uint8Array): boolean => /@|(\d[ ()./-]{0,2}){7}/.test(new TextDecoder().decode(bytes));
+  return program.name === "draw" && !listData(pkg).some(hasContacts);
+}
+
+/** The error for a job that doesn't follow its link. */
+export function rulesDiffer(difference: string): FatalError {
+  return new FatalError("LINK_RULES_DIFFER", `${difference} The link can't show such a job.`);
+}
+
+/** The error for a name whose results readers wouldn't all fetch. */
+export function linkFull(): FatalError {
+  return new FatalError("LINK_FULL", `A link shows at most ${MAX_RESULTS} results. Announce a new one.`);
+}
+
+function isSame(
+  { announcement }: OpenedLink,
+  { certificate }: Extract<LinkResult, { state: "found" }>,
+  { pkg, output }: PlannedJob,
+): boolean {
+  // A name has only one list and one seed.
+  if (isDraw(announcement.program)) return true;
+
+  const shown = certificate.package;
+  if (shown === undefined || "parts" in shown) return output !== undefined && equalBytes(output, certificate.result);
+
+  const [own, other] = [listData(pkg), listData(decodePackage(shown.bytes))];
+  return own.length === other.length && own.every((bytes, at) => equalBytes(bytes, other[at] as Uint8Array));
+}
+
+async function listTableClauses(pkg: Package, { tableCoverage: coverage }: RuleFindings): Promise<readonly string[]> {
+  const job = { ...pkg, program: identifyProgram(pkg) } as IdentifiedJob;
+  const found = await checkTables({ job, published: undefined, coverage, wording: tableWording });
+  if (typeof found === "string") throw rulesDiffer(found);
+  return found.caveats.map(({ clause }) => clause);
+}
+
+async function fitsLink(contents: readonly Uint8Array[]): Promise<boolean> {
+  const bytes = concatBytes(...contents);
+  // As JSON, they can grow.
+  return 2 * bytes.length < MAX_INFLATED_BYTES && (await deflate(bytes)).length < MAX_CONTENT_BYTES;
+}
+
+function listData({ manifest, files }: Package): readonly Uint8Array[] {
+  return [...files].flatMap(([name, bytes]) => (name === manifest.program ? [] : [bytes]));
+}

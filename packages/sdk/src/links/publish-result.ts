@@ -1,0 +1,160 @@
+import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES, pause, RetryableError } from "@quorate/core";
+import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
+import { type Hex, isAddressEqual, sha256 } from "viem";
+import { type Certificate, certificateToJson } from "../certificates/certificate.ts";
+import { packContents } from "../certificates/link.ts";
+import { openShown } from "../certificates/open-shown.ts";
+import { certificateWording } from "../certificates/wording.ts";
+import { requireAccount } from "../internal/sending/send-call.ts";
+import { untilMined } from "../internal/sending/until-mined.ts";
+import type { Requester } from "../requester/index.ts";
+import { certifyLasting } from "../requester/results/certify-lasting.ts";
+import { uploadLink } from "./announce.ts";
+import { compareRules, hasAnnouncedName } from "./announced-rules.ts";
+import { isDraw } from "./announcement.ts";
+import { showsData } from "./check-link.ts";
+import { linkFull, rulesDiffer } from "./plan-result.ts";
+import { getKeptUntil, type LinkClient, type LinkSource, listBlocks, type OpenedLink, openLink } from "./read-link.ts";
+import { deployResultRegistry, getRecordKey, MAX_RESULTS, sendRecord } from "./result-registry.ts";
+import { seal } from "./seal.ts";
+import { linkWording as words } from "./wording.ts";
+
+/** What {@link publishResult} works with. A `JobClient` has all but the relays. */
+export type PublishClient = LinkClient & {
+  readonly requester: Pick<Requester, "certify">;
+  /** The front end's sending lock. */
+  readonly sending?: (<T>(send: () => Promise<T>) => Promise<T>) | undefined;
+};
+
+/** Parameters of {@link publishResult}. */
+export type PublishResultParameters = {
+  /** The job whose result was accepted. */
+  readonly jobId: Hex;
+  /** From `planResult`. Data that turns out too large is left out. */
+  readonly showsData: boolean;
+  /** Called before the wallet is asked for the transaction. */
+  readonly onRecording?: (() => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** A server's endpoint may see the record later than ours. Until then, it only grants an announcement's 90 days. */
+const EXTEND_ATTEMPTS = 4;
+const EXTEND_PAUSE_MS = 2_000;
+const UNPAID_LIFETIME_S = 100 * 86_400;
+
+/**
+ * Shows a job's result on its link: uploads the encrypted certificate, and records its hash on chain. It waits until
+ * the job is final. Repeating it, also after a crash, adds nothing, because the chain lists what was published.
+ *
+ * @throws FatalError `LINK_RULES_DIFFER`, `LINK_FULL`; the errors of `openLink`, `certify` and a write action.
+ */
+export async function publishResult(
+  context: PublishClient,
+  source: LinkSource,
+  parameters: PublishResultParameters,
+): Promise<OpenedLink> {
+  const { client, sending = (send) => send() } = context;
+  const { jobId, signal } = parameters;
+
+  const before = await openLink(context, source, { signal });
+  if (hasJob(before, jobId)) return await keep(context, before, signal);
+
+  const { address } = requireAccount(client);
+  if (!isAddressEqual(address, before.announcement.requester))
+    throw rulesDiffer(words.differs.account(address, before.announcement.requester));
+
+  const { certificate, sealed } = await sealCertificate(context, before, parameters);
+  await requireRules(before, certificate);
+
+  const recorded = await sending(async () => {
+    // A pending transaction from a closed tab may be this same record.
+    await untilMined(client, { signal });
+    const current = await reopen(context, before, [], signal);
+    return hasJob(current, jobId) ? current : await record(context, current, { certificate, sealed }, parameters);
+  });
+  return await keep(context, recorded, signal);
+}
+
+/** Uploads first, so that the chain never lists a result that no server had. */
+async function record(
+  context: PublishClient,
+  opened: OpenedLink,
+  { certificate, sealed }: Awaited<ReturnType<typeof sealCertificate>>,
+  { jobId, onRecording, signal }: PublishResultParameters,
+): Promise<OpenedLink> {
+  const { client, relays } = context;
+  const { link, announcement, results } = opened;
+  if (results.length >= MAX_RESULTS) throw linkFull();
+
+  const recordKey = getRecordKey(announcement.name, results.length);
+  const header = { kind: "result", announcement: link.hash, request: certificate.request, recordKey } as const;
+  const block = encodeLinkBlock(header, sealed);
+  await relays.putBlock(cidOfRawHash(sha256(block)), block, { signal });
+
+  onRecording?.();
+  await deployResultRegistry(client, { signal });
+  const failure = await sendRecord(client, recordKey, sha256(block), { signal }).then(
+    () => undefined,
+    (error: unknown) => ({ error }),
+  );
+  signal?.throwIfAborted();
+
+  // The registry is the source of truth, whatever the wallet reported.
+  const after = await reopen(context, opened, [block], signal);
+  if (hasJob(after, jobId)) return after;
+  if (failure !== undefined) throw failure.error;
+  throw new RetryableError(
+    "NODE_REFUSED",
+    "The result was recorded, but the RPC endpoint doesn't show that yet. Try again in a minute. You won't pay twice.",
+  );
+}
+
+async function sealCertificate(
+  { requester }: PublishClient,
+  { link }: OpenedLink,
+  { jobId, showsData, signal }: PublishResultParameters,
+): Promise<{ readonly certificate: Certificate; readonly sealed: Uint8Array }> {
+  for (const shows of showsData ? (["everything", "program"] as const) : (["program"] as const)) {
+    const certificate = await certifyLasting(requester, jobId, { shows, ...(signal && { signal }) });
+    const sealed = await seal(packContents(certificateToJson(certificate)), link.key);
+    if (sealed !== undefined && sealed.length + MAX_LINK_HEADER_BYTES <= MAX_BLOCK_BYTES)
+      return { certificate, sealed };
+  }
+  throw new FatalError("LINK_FULL", "This result is too large for a link. Share its certificate as a file.");
+}
+
+/** A record can't be taken back. */
+async function requireRules({ announcement }: OpenedLink, certificate: Certificate): Promise<void> {
+  const pkg = await openShown(certificate, certificateWording);
+  const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
+
+  const compared = compareRules(announcement, job);
+  if (typeof compared === "string") throw rulesDiffer(compared);
+  if (isDraw(announcement.program) && !(pkg && hasAnnouncedName(announcement, pkg)))
+    throw rulesDiffer(words.differs.drawName);
+}
+
+/** Servers keep a link for a year once they can see that its result is paid for and recorded. */
+async function keep({ relays }: LinkClient, opened: OpenedLink, signal: AbortSignal | undefined): Promise<OpenedLink> {
+  const recordedAt = Math.max(...opened.results.map((result) => result.recordedAt));
+
+  for (let attempt = 1; ; attempt++) {
+    await uploadLink(relays, opened, { signal });
+    const keptUntil = (await getKeptUntil(relays, opened, { signal })) ?? 0;
+    if (keptUntil > recordedAt + UNPAID_LIFETIME_S || attempt === EXTEND_ATTEMPTS) return opened;
+    await pause(EXTEND_PAUSE_MS, signal);
+  }
+}
+
+function reopen(
+  context: LinkClient,
+  opened: OpenedLink,
+  added: readonly Uint8Array[],
+  signal: AbortSignal | undefined,
+): Promise<OpenedLink> {
+  return openLink(context, { ...opened.link, blocks: [...listBlocks(opened), ...added] }, { signal });
+}
+
+function hasJob({ results }: OpenedLink, jobId: Hex): boolean {
+  return results.some((result) => result.state === "found" && result.jobId === jobId.toLowerCase());
+}

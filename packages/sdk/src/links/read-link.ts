@@ -1,0 +1,154 @@
+import { cidOfRawHash, FatalError, isQuorateError, jobIdOf, type MarketDomain, RetryableError } from "@quorate/core";
+import { parseLinkBlock, type RelayClient } from "@quorate/wire";
+import { type Hex, isAddressEqual, sha256 } from "viem";
+import { type Certificate, parseCertificate } from "../certificates/certificate.ts";
+import { unpackContents } from "../certificates/link.ts";
+import type { MarketClient } from "../client/market-client.ts";
+import { readCommitment } from "../draws/registry.ts";
+import { isDraw, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
+import type { Link } from "./link.ts";
+import { type ResultRecord, readResultRecords } from "./result-registry.ts";
+import { unseal } from "./seal.ts";
+
+/** The reader's own market and servers. A link never chooses them. */
+export type LinkClient = { readonly client: MarketClient; readonly relays: RelayClient };
+
+/** A link, and any of its blocks that are at hand, as in its file. */
+export type LinkSource = Link & { readonly blocks?: readonly Uint8Array[] | undefined };
+
+/**
+ * One result that the organizer has recorded under the link's name.
+ *
+ * - `missing`: no server that answered has it.
+ * - `foreign`: it belongs to another link with the same name, or can't be read.
+ */
+export type LinkResult = ResultRecord &
+  (
+    | { readonly state: "found"; readonly block: Uint8Array; readonly certificate: Certificate; readonly jobId: Hex }
+    | { readonly state: "missing" | "foreign" }
+  );
+
+/** What a link shows right now. */
+export type OpenedLink = {
+  readonly link: Link;
+  readonly announcement: LinkAnnouncement;
+  /** The announcement as servers hold it. */
+  readonly block: Uint8Array;
+  /** In the order of the chain, so the same for every reader. They aren't verified yet: see `checkLink`. */
+  readonly results: readonly LinkResult[];
+  /** When the organizer locked a draw's list under this name, in Unix seconds. */
+  readonly lockedAt?: number | undefined;
+};
+
+type Call = { readonly signal?: AbortSignal | undefined };
+
+/**
+ * Fetches a link's announcement, and the results that the chain lists for it.
+ *
+ * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`; the errors of a chain read.
+ */
+export async function openLink(context: LinkClient, source: LinkSource, call: Call = {}): Promise<OpenedLink> {
+  const { client, relays } = context;
+  const { announcement, block } = await fetchAnnouncement(relays, source, call);
+  requireMarket(announcement, client);
+
+  const { requester, name, program } = announcement;
+  const [records, lock] = await Promise.all([
+    readResultRecords(client.public, announcement, client.agreement),
+    isDraw(program) ? readCommitment(client.public, requester, { name }, client.agreement) : undefined,
+  ]);
+
+  const results = await Promise.all(records.map((record) => fetchResult(relays, source, record, call)));
+  return { link: { hash: source.hash, key: source.key }, announcement, block, results, lockedAt: lock?.committedAt };
+}
+
+/**
+ * Fetches and decrypts an announcement, without asking the chain.
+ *
+ * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`
+ */
+export async function fetchAnnouncement(
+  relays: RelayClient,
+  source: LinkSource,
+  call: Call = {},
+): Promise<Pick<OpenedLink, "announcement" | "block">> {
+  const block = await fetchBlock(relays, source, source.hash, call);
+  if (block === undefined) {
+    throw new RetryableError(
+      "LINK_NOT_FOUND",
+      "None of this market's servers that answered has this link. It may have expired, been removed, or belong to " +
+        "another market. Anyone with its file can put it back.",
+    );
+  }
+
+  const header = parseLinkBlock(block);
+  const json = header?.kind === "announcement" ? await unseal(header.sealed, source.key) : undefined;
+  if (json === undefined)
+    throw new FatalError("LINK_INVALID", "This link is incomplete or damaged. Ask the sender for the whole link.");
+
+  return { announcement: parseAnnouncement(json), block };
+}
+
+/** The blocks of a link that this reader has. */
+export function listBlocks({ block, results }: Pick<OpenedLink, "block" | "results">): readonly Uint8Array[] {
+  return [block, ...results.flatMap((result) => (result.state === "found" ? [result.block] : []))];
+}
+
+/** Until when the servers keep all of a link, in Unix seconds. Undefined if they lack a part, or don't say. */
+export async function getKeptUntil(
+  relays: RelayClient,
+  opened: Pick<OpenedLink, "block" | "results">,
+  call: Call = {},
+): Promise<number | undefined> {
+  const cids = listBlocks(opened).map((block) => cidOfRawHash(sha256(block)));
+  const expiries = await Promise.all(cids.map((cid) => relays.getBlockExpiry?.(cid, call)));
+  return expiries.includes(undefined) ? undefined : Math.min(...(expiries as number[]));
+}
+
+async function fetchResult(
+  relays: RelayClient,
+  source: LinkSource,
+  record: ResultRecord,
+  call: Call,
+): Promise<LinkResult> {
+  const block = await fetchBlock(relays, source, record.hash, call);
+  if (block === undefined) return { ...record, state: "missing" };
+
+  const header = parseLinkBlock(block);
+  const isOwn = header?.kind === "result" && header.announcement === source.hash;
+  const certificate = isOwn ? readCertificate(await unseal(header.sealed, source.key)) : undefined;
+  if (certificate === undefined) return { ...record, state: "foreign" };
+
+  return { ...record, state: "found", block, certificate, jobId: jobIdOf(certificate.request, certificate) };
+}
+
+function readCertificate(json: unknown): Certificate | undefined {
+  try {
+    return parseCertificate(JSON.stringify(unpackContents(json)));
+  } catch {
+    return undefined;
+  }
+}
+
+async function fetchBlock(
+  relays: RelayClient,
+  { blocks = [] }: LinkSource,
+  hash: Hex,
+  { signal }: Call,
+): Promise<Uint8Array | undefined> {
+  try {
+    return blocks.find((block) => sha256(block) === hash) ?? (await relays.getBlock(cidOfRawHash(hash), { signal }));
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (!isQuorateError(error)) throw error;
+    return undefined;
+  }
+}
+
+function requireMarket({ chainId, market }: MarketDomain, own: MarketDomain): void {
+  if (chainId === own.chainId && isAddressEqual(market, own.market)) return;
+  throw new FatalError(
+    "LINK_INVALID",
+    `This link is for market ${market} on chain ${chainId}, and you're on another one. If you trust it, choose its network.`,
+  );
+}
