@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { untilAborted } from "@quorate/core";
 import { parseRelayConfig, startRelay } from "@quorate/relay";
+import { isPaidResult } from "@quorate/sdk/internal/links";
 import { createLogger, runService } from "@quorate/service";
 import { createPublicClient, http } from "viem";
 import { serveTestBeacon } from "./beacon.ts";
@@ -13,6 +14,7 @@ process.exitCode = await runService(
   async (signal) => {
     const relay = await startRelay({
       ...config,
+      isPaidResult: (block) => isPaidResult(chain, config.markets, block),
       middleware: (next) => serveTestBeacon(getTime, next),
       logger: createLogger({ level: "info", stream: process.stdout }),
     });

@@ -1,5 +1,5 @@
 import type { Readable } from "node:stream";
-import { MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
+import { type Hex, MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
 import { type BlockState, relayError } from "@quorate/wire";
 import { isIntact } from "./block-files.ts";
 import {
@@ -23,6 +23,7 @@ import {
   shareSlack,
   type Usage,
 } from "./store/quotas.ts";
+import type { LinkPool } from "./store/tables.ts";
 
 /** Who uploads a block. */
 export type Uploader = {
@@ -33,6 +34,14 @@ export type Uploader = {
   readonly isResult: boolean;
 };
 
+/** How a link's block is kept. What's left out is as for a job's block. */
+export type Placement = {
+  /** SHA-256 of the link's announcement. */
+  readonly link?: Hex;
+  readonly pool?: LinkPool;
+  readonly expiry?: number;
+};
+
 /** A relay's block store. */
 export type BlockStore = {
   /**
@@ -41,7 +50,7 @@ export type BlockStore = {
    * @returns True if it's new.
    * @throws QuorateError `BLOCK_MISMATCH`, `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
    */
-  put(cid: string, bytes: Uint8Array, uploader: Uploader, nowS: number): Promise<boolean>;
+  put(cid: string, bytes: Uint8Array, uploader: Uploader, nowS: number, placement?: Placement): Promise<boolean>;
   /** Finds an unexpired block. */
   find(cid: string, nowS: number): Promise<BlockState | undefined>;
   /** Reads a block that `find` returned. Undefined if it's lost or corrupt. */
@@ -61,8 +70,9 @@ const UNFINISHED = 0;
 /** The counters of all blocks. Trusted uploaders have their own. */
 export const SCOPES = { trusted: "trusted-blocks", others: "blocks" } as const;
 const TOTALS = Object.values(SCOPES);
+const LINK_POOLS: readonly LinkPool[] = ["links", "paid-links"];
 
-export const getSourceKey = (source: string): string => `${SCOPES.others}/source/${source}`;
+export const getSourceKey = (source: string, scope: string = SCOPES.others): string => `${scope}/source/${source}`;
 
 /**
  * Checks the quotas, and adds a block's bytes to the ledger.
@@ -89,7 +99,28 @@ function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger:
     return;
   }
 
-  const keys = [scope, getSourceKey(source)] as const;
+  admitShare({ scope, most, source }, bytes, ledger, quotas, conditions);
+}
+
+/** Like {@link admit}, for a link's block. Links and jobs share only the disk. */
+function admitLink(pool: LinkPool, { source }: Uploader, bytes: number, ledger: Ledger, quotas: Quotas): void {
+  assertDiskRoom(quotas, "new-work");
+
+  const most = quotas.limits.linkBytes;
+  const conditions = shareSlack(ledger, [pool], "bytes", most - bytes);
+  if (conditions === undefined) throw createFullError("limits.linkBytes");
+  admitShare({ scope: pool, most, source }, bytes, ledger, quotas, conditions);
+}
+
+/** Adds a block's bytes to the ledger, if its source has that much left of its share. */
+function admitShare(
+  { scope, most, source }: { readonly scope: string; readonly most: number; readonly source: string },
+  bytes: number,
+  ledger: Ledger,
+  quotas: Quotas,
+  conditions: readonly Slack[],
+): void {
+  const keys = [scope, getSourceKey(source, scope)] as const;
   const quota = { most, mostOfSource: (most * quotas.limits.sourceShare) / 100 };
   const amount = findShareSlack(quota, ledger.get(keys[0]).bytes, ledger.get(keys[1]).bytes, bytes);
   if (amount === undefined) {
@@ -106,21 +137,31 @@ function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger:
 export function openBlocks({ db, bytes: kept, exclusively }: Storage, quotas: Quotas): BlockStore {
   const { query } = db;
   const select = (cid: string) =>
-    query.selectFrom("blocks").select(["size", "expiry", "lane", "is_trusted"]).where("cid", "=", cid);
+    query.selectFrom("blocks").select(["size", "expiry", "lane", "is_trusted", "pool"]).where("cid", "=", cid);
 
   /** Returns the block's record. A new block first gets one, which reserves its room. */
-  async function reserve(cid: string, size: number, uploader: Uploader): Promise<{ readonly expiry: number }> {
+  async function reserve(
+    cid: string,
+    size: number,
+    uploader: Uploader,
+    wanted: { readonly pool: LinkPool | null; readonly expiry: number },
+  ): Promise<{ readonly expiry: number }> {
     const { source, isTrusted } = uploader;
-    const [[known], usage] = await db.read(select(cid), selectUsage(db, [...TOTALS, getSourceKey(source)]));
+    const { pool } = wanted;
+    const counters = pool === null ? [...TOTALS, getSourceKey(source)] : [pool, getSourceKey(source, pool)];
+    const [[known], usage] = await db.read(select(cid), selectUsage(db, counters));
+    // A link stays in its pool for the time that it was granted there.
+    if (known?.pool && known.expiry >= wanted.expiry) return known;
     // Whoever else extends a trusted block takes it over. They could otherwise keep the trusted room full for free.
-    if (known !== undefined && (isTrusted || !known.is_trusted)) return known;
+    if (known?.pool === pool && (isTrusted || !known.is_trusted)) return known;
 
     const ledger = new Ledger(usage);
-    admit(uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
+    if (pool === null) admit(uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
+    else admitLink(pool, uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
 
     const largest = { items: 1, bytes: MAX_BLOCK_BYTES + FILE_OVERHEAD_BYTES };
     const { lane, locks, check } = ledger.guard(db, () => false, largest);
-    const record = { cid, size, source, is_trusted: isTrusted, expiry: known?.expiry ?? UNFINISHED, lane };
+    const record = { cid, size, source, is_trusted: isTrusted, pool, expiry: known?.expiry ?? UNFINISHED, lane };
     const insert = query.insertInto("blocks").values(record);
     await db.write({
       locks: known === undefined ? locks : [...locks, getLaneLock(known.lane)],
@@ -143,18 +184,19 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, quotas: Qu
   }
 
   return {
-    async put(cid, bytes, uploader, nowS) {
+    async put(cid, bytes, uploader, nowS, placement = {}) {
       if (!(await verifyBlockAsync(cid, bytes))) {
         throw relayError("BLOCK_MISMATCH", `The bytes do not hash to ${cid}. Upload the block that the CID names.`);
       }
+      const { link = null, pool = null, expiry: until = nowS + quotas.limits.blockLifetimeS } = placement;
       return await exclusively(cid, async () => {
-        const record = await retryConflicts(() => reserve(cid, bytes.byteLength, uploader));
+        const record = await retryConflicts(() => reserve(cid, bytes.byteLength, uploader, { pool, expiry: until }));
         const isNew = record.expiry === UNFINISHED;
         // Stored bytes may have been corrupted since, and an upload repairs them.
         if (isNew || !(await isIntact(cid, await kept.get(cid).catch(() => undefined)))) await kept.put(cid, bytes);
-        const expiry = Math.max(record.expiry, nowS + quotas.limits.blockLifetimeS);
+        const expiry = Math.max(record.expiry, until);
         const [updated] = await db.write({
-          statements: [query.updateTable("blocks").set({ expiry }).where("cid", "=", cid).returning("cid")],
+          statements: [query.updateTable("blocks").set({ expiry, link }).where("cid", "=", cid).returning("cid")],
         });
         // The lock was lost with its connection, and another process collected the block.
         if (updated.length === 0) throw relayError("RELAY_BUSY", "The upload was interrupted. Try again.");
@@ -175,7 +217,8 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, quotas: Qu
       return removed;
     },
     async totals() {
-      const { items, bytes } = new Ledger((await db.read(selectUsage(db, TOTALS)))[0]).sum(TOTALS);
+      const all = [...TOTALS, ...LINK_POOLS];
+      const { items, bytes } = new Ledger((await db.read(selectUsage(db, all)))[0]).sum(all);
       return { items, bytes: bytes - items * FILE_OVERHEAD_BYTES };
     },
   };

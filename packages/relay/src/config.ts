@@ -1,4 +1,4 @@
-import { addressSetting, FatalError, type MarketDomain } from "@quorate/core";
+import { addressSetting, FatalError, type Hex, type MarketDomain } from "@quorate/core";
 import { line, MAX_MESSAGE_LIFETIME_S } from "@quorate/wire";
 import { type Address, getAddress } from "viem";
 import * as z from "zod";
@@ -27,10 +27,12 @@ export type RelayLimits = {
   readonly messageLifetimeS: number;
   /** Provider profiles stored. */
   readonly profiles: number;
-  /** Total size of all blocks. */
+  /** Total size of all blocks, except those of links. */
   readonly blockBytes: number;
-  /** How long a block is kept after its last upload, in seconds. */
+  /** How long a job's block is kept after its last upload, in seconds. */
   readonly blockLifetimeS: number;
+  /** Total size of the announcement links without a paid result. Those with one get as much again. */
+  readonly linkBytes: number;
   /** Uploads held in memory at once. */
   readonly concurrentUploads: number;
   /** Percentage of each total that one source may fill. Its share shrinks as others use more. */
@@ -75,6 +77,7 @@ export const defaultLimits: RelayLimits = {
   profiles: 10_000,
   blockBytes: 10 * 1024 ** 3,
   blockLifetimeS: 30 * 86_400,
+  linkBytes: 512 * 1024 ** 2,
   concurrentUploads: 32,
   sourceShare: 25,
   strangerShare: 50,
@@ -131,6 +134,8 @@ export type RelayConfig = {
   readonly trustProxy: number;
   /** Accounts to trust besides those that the market has admitted. A provider's agents are trusted with it. */
   readonly trustedSenders: readonly Address[];
+  /** The hashes of announcement links that this relay neither serves nor accepts, with their results. */
+  readonly removedLinks: readonly Hex[];
   /** Quotas and rate limits. Whatever has expired no longer counts. A source is a client's IP address. */
   readonly limits: RelayLimits;
   /** Higher quotas for trusted senders. If you set one of these only in `limits`, that value applies to them too. */
@@ -145,6 +150,11 @@ export type RelayConfigInput = Partial<Omit<RelayConfig, "limits" | "trustedLimi
   };
 
 const address = addressSetting.transform((text) => getAddress(text));
+
+const linkHash = z
+  .string()
+  .regex(/^0x[0-9a-f]{64}$/, "Expected a link's hash, as `quorate relay remove-link` adds it")
+  .transform((text) => text as Hex);
 
 const count = z.int().min(1).max(Number.MAX_SAFE_INTEGER);
 const percent = z.int().min(1).max(100);
@@ -183,6 +193,7 @@ export const relayConfigSchema: z.ZodType<RelayConfig, unknown> = z
       .max(16),
     trustProxy: z.int().min(0).max(8).default(0),
     trustedSenders: z.array(address).max(10_000).default([]),
+    removedLinks: z.array(linkHash).max(10_000).default([]),
     limits: limitsSchema.optional().meta({ default: defaultLimits }),
     trustedLimits: z
       .strictObject(toOptionalCounts(defaultTrustedLimits))

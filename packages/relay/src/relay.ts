@@ -18,6 +18,7 @@ import { type Collected, openCollector, readDiskRoom } from "./collector.ts";
 import { parseRelayConfig, type RelayConfigInput } from "./config.ts";
 import { createApp } from "./http/app.ts";
 import type { RelayContext } from "./http/context.ts";
+import { addLinkRules } from "./links.ts";
 import { type MessageStore, openMessages } from "./messages.ts";
 import { createRelayMetrics } from "./metrics.ts";
 import { openProfiles } from "./profiles.ts";
@@ -54,6 +55,11 @@ export type StartRelayOptions = RelayConfigInput & {
   readonly logger?: Logger | undefined;
   /** Returns the accounts that the market has admitted so far, which the relay trusts. It's called for each write. */
   readonly getMembers?: (() => readonly Address[]) | undefined;
+  /**
+   * Asks the chain whether a block is the paid result of an announcement link. The relay keeps such a link for a year,
+   * and any other for 90 days.
+   */
+  readonly isPaidResult?: ((block: Uint8Array) => Promise<boolean>) | undefined;
   /** Wraps the relay's handler, to serve further paths on its port. */
   readonly middleware?: ((next: RequestListener) => RequestListener) | undefined;
 };
@@ -70,13 +76,14 @@ export async function startRelay(options: StartRelayOptions): Promise<RunningRel
     logger = silentLogger,
     middleware = (next) => next,
     getMembers = () => [],
+    isPaidResult = async () => false,
     ...input
   } = options;
   const config = parseRelayConfig(input);
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const storage = await openStorage(config.dataDir, logger);
   try {
-    return await listen(storage, config, { clock, logger, middleware, getMembers });
+    return await listen(storage, config, { clock, logger, middleware, getMembers, isPaidResult });
   } catch (error) {
     await storage.close();
     throw error;
@@ -84,13 +91,15 @@ export async function startRelay(options: StartRelayOptions): Promise<RunningRel
 }
 
 type Dependencies = {
-  readonly [Name in "clock" | "logger" | "middleware" | "getMembers"]-?: NonNullable<StartRelayOptions[Name]>;
+  readonly [Name in "clock" | "logger" | "middleware" | "getMembers" | "isPaidResult"]-?: NonNullable<
+    StartRelayOptions[Name]
+  >;
 };
 
 async function listen(
   storage: Storage,
   config: RelayContext["config"],
-  { clock, logger, middleware, getMembers }: Dependencies,
+  { clock, logger, middleware, getMembers, isPaidResult }: Dependencies,
 ): Promise<RunningRelay> {
   const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
@@ -114,7 +123,8 @@ async function listen(
   });
   storage.shared?.onTopic((topic) => streams.notify([topic]));
   const profiles = openProfiles(db, limits);
-  const blocks = openBlocks(storage, quotas);
+  const { removedLinks } = config;
+  const blocks = await addLinkRules(openBlocks(storage, quotas), storage, { removedLinks, isPaidResult, logger });
   const metrics = createRelayMetrics(
     async () => {
       const held = await Promise.all([messages.totals(), blocks.totals(), profiles.total()]).then(

@@ -22,6 +22,7 @@ export const relayErrors = {
   METHOD_NOT_ALLOWED: { status: 405, retryable: false },
   NOT_ACCEPTABLE: { status: 406, retryable: false },
   OUTDATED: { status: 409, retryable: false },
+  LINK_REMOVED: { status: 410, retryable: false },
   BLOCK_NOT_CACHED: { status: 412, retryable: true },
   PAYLOAD_TOO_LARGE: { status: 413, retryable: false },
   UNSUPPORTED_MEDIA_TYPE: { status: 415, retryable: false },

@@ -67,7 +67,13 @@ export async function runRelay(
   const site = hasSite ? await (await import("../launch/site.ts")).createSite(context, config.trustProxy) : undefined;
   const market = hasJoined(home) ? (await import("../directory/members.ts")).watchMembers(context) : undefined;
 
-  const relay = await startRelay({ ...config, logger, middleware: site?.middleware, getMembers: market?.getMembers });
+  const relay = await startRelay({
+    ...config,
+    logger,
+    middleware: site?.middleware,
+    getMembers: market?.getMembers,
+    isPaidResult: (await import("../server/paid-results.ts")).createPaidResultCheck(context, config.markets),
+  });
   try {
     await onReady(relay.url);
     await market?.follow(site?.refresh);

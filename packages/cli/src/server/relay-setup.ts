@@ -66,7 +66,7 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const hasTrusted = config.trustedSenders.length > 0 || findDirectory(context) !== undefined;
   const { blockBytes, messageBytes } = hasTrusted ? config.trustedLimits : config.limits;
   const setting = hasTrusted ? "trustedLimits.blockBytes (keep it above limits.blockBytes)" : "limits.blockBytes";
-  const [free, max] = [bavail * bsize, blockBytes + messageBytes];
+  const [free, max] = [bavail * bsize, blockBytes + messageBytes + 2 * config.limits.linkBytes];
   const size = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
   if (free < max)
     output.warn(

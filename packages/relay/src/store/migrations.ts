@@ -9,6 +9,7 @@ const MIGRATIONS: Readonly<Record<string, (db: Kysely<unknown>, dialect: Dialect
   "0001-tables": createTables,
   "0002-counters": (db, dialect) => createTriggers(db, dialect, COUNTED),
   "0003-trusted-counters": countTrustedApart,
+  "0004-links": countLinksApart,
 };
 
 /** The number of rows in the table `kysely_migration` of an up-to-date database. */
@@ -153,7 +154,7 @@ const COUNTED: Counted = {
   blocks: { bytes: "r.size + 4096", keys: ["'blocks'", "'blocks/source/' || r.source"] },
 };
 
-/** The current counters, which `admission.ts` and `blocks.ts` read. They're the same for a row that isn't trusted. */
+/** The counters that `admission.ts` and `blocks.ts` read. They're the same for a row that isn't trusted. */
 const COUNTED_BY_TRUST: Counted = {
   messages: {
     bytes: COUNTED.messages.bytes,
@@ -181,14 +182,31 @@ const COUNTED_BY_TRUST: Counted = {
 async function countTrustedApart(db: Kysely<unknown>, dialect: Dialect): Promise<void> {
   for (const table of Object.keys(COUNTED)) {
     await sql`ALTER TABLE ${sql.id(table)} ADD COLUMN is_trusted boolean NOT NULL DEFAULT FALSE`.execute(db);
-    for (const name of [`${table}_added`, `${table}_removed`])
-      await sql.raw(dialect === "sqlite" ? `DROP TRIGGER ${name}` : `DROP FUNCTION ${name} CASCADE`).execute(db);
+    await dropTriggers(db, dialect, table);
   }
   await createTriggers(db, dialect, COUNTED_BY_TRUST);
 }
 
+/** Existing rows have no pool, so their counters stay right. */
+async function countLinksApart(db: Kysely<unknown>, dialect: Dialect): Promise<void> {
+  for (const column of ["pool", "link"]) await sql`ALTER TABLE blocks ADD COLUMN ${sql.id(column)} text`.execute(db);
+  await sql`CREATE INDEX blocks_by_link ON blocks (link) WHERE link IS NOT NULL`.execute(db);
+
+  const keys = [
+    "CASE WHEN r.is_trusted THEN 'trusted-blocks' ELSE coalesce(r.pool, 'blocks') END",
+    "CASE WHEN NOT r.is_trusted THEN coalesce(r.pool, 'blocks') || '/source/' || r.source END",
+  ];
+  await dropTriggers(db, dialect, "blocks");
+  await createTriggers(db, dialect, { blocks: { bytes: COUNTED.blocks.bytes, keys } });
+}
+
+async function dropTriggers(db: Kysely<unknown>, dialect: Dialect, table: string): Promise<void> {
+  for (const name of [`${table}_added`, `${table}_removed`])
+    await sql.raw(dialect === "sqlite" ? `DROP TRIGGER ${name}` : `DROP FUNCTION ${name} CASCADE`).execute(db);
+}
+
 /** Triggers keep the counters right, even if an operator deletes rows by hand. */
-async function createTriggers(db: Kysely<unknown>, dialect: Dialect, counted: Counted): Promise<void> {
+async function createTriggers(db: Kysely<unknown>, dialect: Dialect, counted: Partial<Counted>): Promise<void> {
   const write = dialect === "sqlite" ? writeSqliteTriggers : writePostgresTriggers;
   for (const [table, { keys, bytes }] of Object.entries(counted))
     for (const statement of write(table, keys, bytes)) await sql.raw(statement).execute(db);

@@ -7,6 +7,9 @@ type Flag = ColumnType<boolean | 0 | 1, boolean, boolean>;
 /** False unless it's given. */
 type OptionalFlag = ColumnType<boolean | 0 | 1, boolean | undefined, boolean>;
 
+/** Links have their own quotas: one for those with a paid result, and one for the rest. */
+export type LinkPool = "links" | "paid-links";
+
 /** The typed schema. `migrations.ts` creates it. */
 export type Tables = {
   /**
@@ -60,6 +63,10 @@ export type Tables = {
     size: number;
     source: string;
     is_trusted: OptionalFlag;
+    /** The quota that a link's block counts toward. Null for a job's block. */
+    pool: LinkPool | null;
+    /** SHA-256 of the announcement that the block is or belongs to. */
+    link: Hex | null;
     expiry: number;
     lane: Generated<number>;
   };

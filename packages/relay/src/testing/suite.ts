@@ -29,6 +29,7 @@ import {
   signTerms,
 } from "@quorate/wire";
 import type { PrivateKeyAccount } from "viem/accounts";
+import { testLinks } from "./link-suite.ts";
 import { testTrust } from "./trust-suite.ts";
 import {
   type Answer,
@@ -430,6 +431,7 @@ export function testStorage(storage: TestStorage): void {
   });
 
   testTrust(world);
+  testLinks({ world, start });
 
   describe("blocks", () => {
     const bytes = new Uint8Array(5_000).map((_, index) => index % 251);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Mutex } from "@quorate/core";
 import { startRelay } from "@quorate/relay";
 import { deployDrawRegistry } from "@quorate/sdk";
+import { deployResultRegistry, isPaidResult } from "@quorate/sdk/internal/links";
 import { type NetworkConfig, parseSiteConfig, startWeb } from "@quorate/web";
 import { createRelayClient } from "@quorate/wire";
 import { serveTestBeacon } from "../../../../packages/devnet/src/beacon.ts";
@@ -31,6 +32,7 @@ export async function startScriptedMarket(): Promise<ScriptedMarket & AsyncDispo
   const chain = await startChain();
   stack.defer(chain.stop);
   await deployDrawRegistry(chain.client(0));
+  await deployResultRegistry(chain.client(0));
   const { domain, token, rpcUrl: rpc, public: client } = chain;
 
   const dataDir = await mkdtemp(join(tmpdir(), "quorate-web-"));
@@ -41,6 +43,7 @@ export async function startScriptedMarket(): Promise<ScriptedMarket & AsyncDispo
     port: 0,
     dataDir,
     markets: [domain],
+    isPaidResult: (block) => isPaidResult(client, [domain], block),
     middleware: (next) => serveTestBeacon(getTime, next),
   });
   stack.defer(() => relay.close());
