@@ -16,6 +16,7 @@ import {
 } from "@quorate/abi/artifacts";
 import { type Address, FatalError } from "@quorate/core";
 import { deployDrawRegistry } from "@quorate/sdk/draws";
+import { deployResultRegistry } from "@quorate/sdk/internal/links";
 import { createPublicClient, createWalletClient, http, type PublicClient } from "viem";
 import developmentVerifiersModule from "./ignition/modules/development-verifiers.ts";
 import jobMarketModule from "./ignition/modules/job-market.ts";
@@ -73,7 +74,7 @@ function rpcProvider(url: string): RpcProvider {
 }
 
 /**
- * Deploys the job market, `JobOrders`, the test tokens and the draw registry from a local chain's unlocked accounts.
+ * Deploys the job market, `JobOrders`, the test tokens and the two registries from a local chain's unlocked accounts.
  *
  * @param deploymentDir - The folder for Hardhat Ignition's journal, from which an interrupted deployment resumes.
  * @returns The addresses, and the block before the first deployment transaction.
@@ -91,12 +92,14 @@ export async function deployMarket(rpcUrl: string, deploymentDir: string): Promi
   // From the last account: the other addresses follow from the first one's nonces, and users have saved them.
   const other = await createDeployer(rpcUrl, deploymentDir, -1);
   const { jobOrders } = await other.deployModule(jobOrdersModule, { JobOrders: { market: jobMarket as Address } });
-  await deployDrawRegistry({
+  const connect = (sender: typeof account) => ({
     public: createPublicClient({ transport: http(rpcUrl), pollingInterval: 200 }) as PublicClient,
-    wallet: createWalletClient({ account, transport: http(rpcUrl) }),
+    wallet: createWalletClient({ account: sender, transport: http(rpcUrl) }),
     chainId,
     market: jobMarket as Address,
   });
+  await deployDrawRegistry(connect(account));
+  await deployResultRegistry(connect(other.account));
   const token = tokens[TEST_TOKENS[0].symbol] as Address;
   return { chainId, market: jobMarket as Address, jobOrders: jobOrders as Address, token, tokens, fromBlock };
 }

@@ -18,6 +18,7 @@ import {
   signPermit,
   withdraw,
 } from "@quorate/sdk";
+import { RESULT_REGISTRY } from "@quorate/sdk/internal/links";
 import { assertCode, startLimitedNode, testAddress } from "@quorate/testkit";
 import {
   type Address,
@@ -177,8 +178,9 @@ test("one command deploys a market", async (t) => {
       assert.equal((await deploy()).market, first.market);
       assert.notEqual(await anvil.public.getCode({ address: DRAW_REGISTRY }), undefined);
       assert.deepEqual((await quorate("founder", "network", "deploy-draws")).isNew, false);
-      // The draw registry is the chain's: another test may have deployed it.
-      const registries = notices.includes("deployed the draw registry") ? 1 : 0;
+      assert.notEqual(await anvil.public.getCode({ address: RESULT_REGISTRY }), undefined);
+      // The registries are the chain's: another test may have deployed them.
+      const registries = notices.match(/deployed the (draw|result) registry/g)?.length ?? 0;
       assert.deepEqual([await sentBy(founder), publishedBy("founder")], [6 + registries, first]);
     },
   );

@@ -104,7 +104,7 @@ export function networkCommand(command: Command): void {
 
   command
     .command("deploy-draws [name]")
-    .description("deploy the draw registry if it's missing. Otherwise the first draw deploys it")
+    .description("deploy the registries of draws and links' results. Otherwise their first use does")
     .action(
       action(async (typed, name: string | undefined) => {
         const { deployRegistry } = await import("../network/draw-registry.ts");

@@ -5,6 +5,7 @@ import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError
 import type { NetworkFile } from "@quorate/sdk";
 import { DRAW_REGISTRY } from "@quorate/sdk/draws";
 import { addDeploymentBlock } from "@quorate/sdk/internal/directory";
+import { RESULT_REGISTRY } from "@quorate/sdk/internal/links";
 import { formatEther, type Hex, isAddressEqual, size, zeroAddress } from "viem";
 import { listKeyNames } from "../account/key-files.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
@@ -100,10 +101,10 @@ export async function deployMarket(
   saveNetwork({ home, config: readConfig(home) }, name, network);
 
   if (hasAgreed || options.yes === true) {
-    // The market works without it, and the first draw tries again.
+    // The market works without them, and the first draw or link tries again.
     await deployRegistry(context).catch((error: unknown) => {
       if (signal.aborted || !isQuorateError(error)) throw error;
-      output.warn(`The draw registry wasn't deployed. ${error.message}`);
+      output.warn(`The draw registry or the result registry wasn't deployed. ${error.message}`);
     });
   }
   return { network, findings, doubt };
@@ -155,8 +156,8 @@ async function confirmCost(
 
   const node = await context.publicClient();
   const account = context.address();
-  const hasRegistry = (await read(node.getCode({ address: DRAW_REGISTRY }))) !== undefined;
-  if (!hasRegistry) missing.push(drawRegistryArtifact.bytecode);
+  for (const address of [DRAW_REGISTRY, RESULT_REGISTRY])
+    if ((await read(node.getCode({ address }))) === undefined) missing.push(drawRegistryArtifact.bytecode);
 
   // Gas is estimated by size, because the query market can't be simulated before Poseidon is deployed.
   const sample = creationCodes.market();

@@ -1,10 +1,11 @@
 import type { Address } from "@quorate/core";
 import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk/draws";
+import { deployResultRegistry, RESULT_REGISTRY } from "@quorate/sdk/internal/links";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 
 /**
- * Deploys the draw registry, unless the chain already has it.
+ * Deploys the draw registry and the registry of links' results, unless the chain already has them.
  *
  * @throws FatalError `DRAW_REGISTRY_MISSING` if it can't get its fixed address on this chain.
  */
@@ -17,5 +18,8 @@ export async function deployRegistry(
   showSending(context, "deploying the draw registry, unless it's there");
   const isNew = await context.sending(() => deployDrawRegistry(client, { signal, confirmations }));
   if (isNew) output.step(`deployed the draw registry at ${DRAW_REGISTRY}`);
+
+  const isResultRegistryNew = await context.sending(() => deployResultRegistry(client, { signal, confirmations }));
+  if (isResultRegistryNew) output.step(`deployed the result registry at ${RESULT_REGISTRY}`);
   return { address: DRAW_REGISTRY, isNew };
 }
