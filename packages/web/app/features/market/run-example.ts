@@ -3,16 +3,20 @@ import { argumentsOf, findProgram } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
 import { story } from "../../parts/story.ts";
 import { run } from "../../workers/run.ts";
+import { findLeader, type Total } from "./totals.ts";
 
-type Total = { readonly group: string; readonly total: string };
+/** Runs the home page's example, and returns the largest total. */
+export async function findWinner(signal: AbortSignal): Promise<Total | undefined> {
+  return findLeader(await runExample(signal));
+}
 
 /**
  * Runs the home page's example in this browser, with the engine that providers use.
  *
- * @returns The largest total.
+ * @returns Its output.
  * @throws FatalError `WORKER_FAILED` if this browser can't run it.
  */
-export async function runExample(signal: AbortSignal): Promise<Total | undefined> {
+export async function runExample(signal: AbortSignal): Promise<Uint8Array> {
   const program = findProgram(story.program);
   const engine = engines.find(({ name }) => name === "quickjs");
   if (program === undefined || engine === undefined) throw new TypeError("the example has no program");
@@ -37,6 +41,5 @@ export async function runExample(signal: AbortSignal): Promise<Total | undefined
   if (ended.kind !== "ok")
     throw new FatalError("WORKER_FAILED", "This browser couldn't run the example. Try it in another one.");
 
-  const { groups } = JSON.parse(new TextDecoder().decode(ended.output)) as { readonly groups: Total[] };
-  return groups.sort((a, b) => Number(b.total) - Number(a.total))[0];
+  return ended.output;
 }
