@@ -121,6 +121,20 @@ test("the stage of a job follows the time of the chain", () => {
   assert.equal(describeStage(committed, BEGIN + 900).title, "Finishing");
 });
 
+test("a finished job says how many agreed, unless all did", () => {
+  const getTitle = (...verdicts: readonly Verdict[]): string => {
+    const results = verdicts.map((verdict) => ({ verdict, paid: 0n }));
+    const logs = [opened(job, 0, { spares: verdicts.length - 3 }), settled(job, 5, results)];
+    return describeStage(foldLogs(emptyModel, logs, markets).jobs.get(job)?.facts ?? assert.fail(), BEGIN).title;
+  };
+  const { Aligned, Fault, Late } = Verdict;
+
+  assert.equal(getTitle(Aligned, Aligned, Aligned), "Done");
+  assert.equal(getTitle(Aligned, Fault, Aligned), "2 of 3 agreed");
+  assert.equal(getTitle(Aligned, Late, Aligned), "2 of 3 agreed");
+  assert.equal(getTitle(Aligned, Late, Aligned, Aligned), "Done", "a spare took the seat");
+});
+
 test("picks the smallest bucket that gives few bars, and sums by series", () => {
   const nameOf = (...times: readonly number[]): string => chooseBucket(times.map((at) => ({ at }))).title;
   assert.equal(nameOf(), "minute");

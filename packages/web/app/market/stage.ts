@@ -1,4 +1,4 @@
-import { type JobFacts, JobStatus, statusAt } from "@quorate/core";
+import { type JobFacts, JobStatus, statusAt, Verdict } from "@quorate/core";
 import { getJobOutcome } from "@quorate/sdk/jobs";
 
 /** Where a job stands, in words. */
@@ -44,10 +44,14 @@ export function describeStage(facts: JobFacts, now: number): StageDescription {
 }
 
 /** Whether there is a result: providers can also agree that the program failed. */
-function acceptedStage({ settled }: JobFacts): StageDescription {
+function acceptedStage({ settled, terms }: JobFacts): StageDescription {
   const status = JobStatus.Accepted;
   const outcome = settled && getJobOutcome(settled);
   if (outcome === "failed") return { status, title: "Program failed", tone: "warn" };
   if (outcome === "reported") return { status, title: "Not computed", tone: "warn" };
-  return { status, title: "Done", tone: "good" };
+
+  // Shadows come last, and don't vote.
+  const voters = settled?.results.slice(0, terms.seats + terms.spares);
+  const agreed = voters?.filter(({ verdict }) => verdict === Verdict.Aligned).length ?? terms.seats;
+  return { status, title: agreed < terms.seats ? `${agreed} of ${terms.seats} agreed` : "Done", tone: "good" };
 }
