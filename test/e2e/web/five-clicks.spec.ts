@@ -44,16 +44,20 @@ for (const size of ["desktop", "phone"] as const) {
     await expect(getPayButton(page)).toBeEnabled();
 
     const amounts = checkout.getByRole("region", { name: "Amounts" });
-    const [held = 0n, returned = 0n] = await readAmounts(amounts);
-    expect(held - returned, "what is taken, less what comes back").toBe(likely);
-    expect(await readAmounts(getPayButton(page))).toStrictEqual([held]);
-    const gas = Number(/Around ([\d.]+)\sETH/.exec((await amounts.getByText(/ETH$/).textContent()) ?? "")?.[1]);
+    // The most is for both rounds, at the price limit.
+    expect(await readAmounts(amounts)).toStrictEqual([likely, parseUnits("1.066", DECIMALS)]);
+    const [held = 0n] = await readAmounts(getPayButton(page));
+    const folded = await readAmounts(checkout.locator('[aria-label="Likely cost"] dd'));
+    const [taken, returned] = folded.slice(-2);
+    expect(taken).toBe(held);
+    await expect(checkout.getByText("Taken now")).toBeHidden();
+    const gas = Number(/around ([\d.]+)\sETH/.exec((await amounts.getByText(/ETH/).textContent()) ?? "")?.[1]);
     expect(gas).toBeGreaterThan(0);
     await expect(checkout).toContainText(
       "Preview: East has the most, with 265. 6 lines in 3 groups, with a total of 780.",
     );
     if (size === "desktop") await expect(checkout).toBeInViewport({ ratio: 1 });
-    else await expect(checkout.getByText(/^At most [\d.]+\stUSD in all/)).toBeInViewport({ ratio: 1 });
+    else await expect(checkout.getByText(/^Likely 0\.282, at most 1\.066\stUSD/)).toBeInViewport({ ratio: 1 });
     await savePicture(page, `checkout-ready-${size}`);
     await pressInView(getPayButton(page));
 
@@ -121,20 +125,20 @@ test("the checkout card is accessible, and can't be paid with too few providers"
   const selected = checkout.getByRole("list", { name: "Selected providers" });
   await expect(selected).toContainText(/Spare: 0\.11\stUSD if it steps in/);
   const providers = await readAmounts(selected.locator("li > .numeric"));
-  const fee = await readAmounts(checkout.getByRole("region", { name: "Likely price" }).getByRole("definition"));
-  expect(await readAmounts(checkout.getByText(/^Likely price/))).toStrictEqual([sum([...providers, ...fee])]);
-  const lines = await readAmounts(checkout.getByRole("region", { name: "Maximum" }).getByRole("definition"));
+  const amounts = checkout.getByRole("region", { name: "Amounts" });
+  const fee = await readAmounts(checkout.getByRole("region", { name: "Likely cost" }).getByRole("definition").first());
+  const lines = await readAmounts(checkout.getByRole("region", { name: "At most" }).getByRole("definition"));
   expect(lines).toHaveLength(4);
-  expect(await readAmounts(checkout.getByText(/^Maximum/))).toStrictEqual([sum(lines)]);
+  expect(await readAmounts(amounts)).toStrictEqual([sum([...providers, ...fee]), sum(lines)]);
 
   await selectProviders(page, ["Ember Grid", "Cirrus Cloud"]);
   await expect(page.getByRole("button", { name: "Choose 1 more provider" })).toBeVisible();
   await selectProviders(page, ["Ember Grid", "Borealis Labs", "Cirrus Cloud"]);
   // 9 + 11 + 12 cents without a spare, and 5% of the price limit of 15.
-  await expect(getCheckout(page).getByText(/^Likely price/)).toContainText("0.3275");
+  await expect(amounts).toContainText("Likely cost0.3275");
   await page.getByRole("button", { name: "Advanced" }).click();
   await page.getByText("Allow a second round").click();
-  await expect(checkout.getByText(/^Maximum/)).toContainText("0.465");
+  await expect(amounts).toContainText("At most0.465");
   await assertFits(page, "the options");
   await assertAccessible(page, "the options");
   await savePicture(page, "checkout-options");

@@ -143,9 +143,10 @@ async function runInBrowser(visit: Visit, { program, data, trusted }: Job): Prom
   );
   await page.getByRole("button", { name: "Advanced" }).click();
   const suggestedMaxPrice = parseAmount(await page.getByLabel("Maximum price per provider").inputValue());
-  const likelyCost = findAmount(await page.getByText(/^Likely price/).textContent(), "Likely price");
+  const amounts = await page.getByRole("region", { name: "Amounts" }).textContent();
+  const likelyCost = findAmount(amounts, "Likely cost");
   const start = page.getByRole("button", { name: /^Pay .+ and start$/ });
-  const maxTotal = findAmount(await page.getByRole("region", { name: "Maximum" }).textContent(), "Maximum");
+  const maxTotal = findAmount(amounts, "At most, with a second round");
   await start.click();
   const cost = findAmount(await page.getByText(/^You paid \d/).textContent(), "You paid");
   await expect(page.getByRole("region", { name: /^Result/ })).toContainText(/1\D?234/);
@@ -165,7 +166,7 @@ function find(text: string, pattern: RegExp): string {
 }
 
 function findAmount(text: string | null, after: string): bigint {
-  return parseAmount(find(text ?? "", new RegExp(`${after} ([\\d,.]+)\\stUSD`)));
+  return parseAmount(find(text ?? "", new RegExp(`${after} ?([\\d,.]+)\\stUSD`)));
 }
 
 function parseAmount(text: string): bigint {

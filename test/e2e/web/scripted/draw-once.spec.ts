@@ -36,4 +36,5 @@ test("a list is drawn once, even if the page is reloaded before a block has its 
   await expect(winners).toBeDisabled();
   await expect(page.getByRole("region", { name: "Result: winners" })).toBeVisible();
   await expect(page.getByText("This is a trial.")).toHaveCount(0);
+  await expect(page.getByText("It buys the certificate that others can check.")).toBeVisible();
 });

@@ -21,7 +21,7 @@ test("a phone names what Pay agrees to, and offers a file that a restricted brow
   await open(EXAMPLE);
   await selectProviders(page);
   await page.evaluate(() => scrollTo(0, 0));
-  for (const term of [/^At most [\d.]+\stUSD in all, plus gas$/, /can read your program and data/])
+  for (const term of [/^Likely [\d.]+, at most [\d.]+\stUSD, plus gas$/, /can read your program and data/])
     await expect(getCheckout(page).getByText(term).last()).toBeInViewport({ ratio: 1 });
   await savePicture(page, "phone-checkout");
 

@@ -18,7 +18,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await visitor.connect();
   await fillInRequest(page, "0.15");
   await selectProviders(page);
-  await expect(page.getByRole("region", { name: "Maximum" })).toContainText(
+  await expect(page.getByRole("region", { name: "At most" })).toContainText(
     /Larger second round, only if needed0\.7575/,
   );
   await expect(page.getByRole("checkbox", { name: /^Allow a second round.* 0\.7575\stUSD more/ })).toBeChecked();

@@ -176,6 +176,13 @@ function Tried({
                 </p>
               </Note>
             ) : undefined}
+            {summary?.draw && !isTrial ? (
+              <Note>
+                <p>
+                  <strong>Paying won't change these winners.</strong> It buys the certificate that others can check.
+                </p>
+              </Note>
+            ) : undefined}
             {program?.kind === "ready" && program.name === "holder-rewards" ? (
               <Note tone="warn">
                 <p>Holders may be missing or wrong. To compare this list with the token, use the command line.</p>

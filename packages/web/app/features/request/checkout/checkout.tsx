@@ -14,11 +14,11 @@ import styles from "./checkout.module.css";
 import { Item } from "./item.tsx";
 import { NextStep } from "./next-step.tsx";
 import type { Order } from "./order.ts";
-import { Amounts, PriceDetails } from "./price.tsx";
+import { Amounts, describeAmounts, PriceDetails } from "./price.tsx";
 import { Providers } from "./providers.tsx";
 import { SecondRoundChoice } from "./second-round-choice.tsx";
 
-/** The item, its preview and three amounts, above a button that stays in view. */
+/** The item, its preview and two amounts, above a button that stays in view. */
 export function Checkout({ order, terms }: { readonly order: Order; readonly terms: Terms | undefined }): ReactNode {
   const { stored, paying } = order;
   const { draft, change } = stored;
@@ -39,9 +39,9 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
     return (
       <>
         <p className={styles.summary}>
-          <span>At most {formatAmount(quote.maxTotal, terms.context)} in all, plus gas</span>
+          <span>{describeAmounts(quote, terms.context)}</span>
           <Button kind="quiet" isSmall onPress={() => goToStep("providers")}>
-            See details
+            Details
           </Button>
         </p>
         <NextStep order={order} terms={terms} quote={quote} />
@@ -56,11 +56,14 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
         {terms === undefined || quote === undefined ? undefined : (
           <>
             <Amounts quote={quote} unit={terms.context} />
-            <SecondRoundChoice stored={stored} terms={terms} quote={quote} />
             <Warnings quote={quote} context={terms.context} />
-            <Disclosure title={`${quote.options.quorum} of ${quote.options.seats} providers must agree`} {...details}>
+            <Disclosure
+              title={`Details: ${quote.options.quorum} of ${quote.options.seats} providers must agree`}
+              {...details}
+            >
               <div className={styles.details}>
                 <Providers stored={stored} terms={terms} quote={quote} />
+                <SecondRoundChoice stored={stored} terms={terms} quote={quote} />
                 <PriceDetails quote={quote} unit={terms.context} />
               </div>
             </Disclosure>

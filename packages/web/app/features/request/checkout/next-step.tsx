@@ -12,7 +12,6 @@ import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
 import type { LiveRun } from "../use-live-run.ts";
-import styles from "./checkout.module.css";
 import type { Order } from "./order.ts";
 import { listNames } from "./providers.tsx";
 import { useStartJob } from "./use-start-job.ts";
@@ -140,6 +139,7 @@ function Pay({
     <>
       {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
       {isTyped ? <p className="small">A typed number can't show that the draw was fair.</p> : undefined}
+      {ready?.isFixed ? <p className="small">The winners are drawn. Paying buys their certificate.</p> : undefined}
       <Button
         kind="primary"
         isDisabled={!isConnected || needsSecret || paying.isBusy}
@@ -157,14 +157,7 @@ function Pay({
           ) : undefined}
         </>
       ) : (
-        <p className="soft small">
-          {getAssurance()}{" "}
-          <span className={styles.desktopOnly}>
-            {!isReviewing && quote.maxCost > quote.takenNow
-              ? `If their offers are higher than listed, up to ${formatAmount(quote.maxCost, terms.context)} is taken.`
-              : undefined}
-          </span>
-        </p>
+        <p className="soft small">{getAssurance()}</p>
       )}
     </>
   );
