@@ -2,13 +2,18 @@ import { settingsOf } from "@quorate/programs";
 import type { CertificateAccepts } from "@quorate/sdk";
 import { readAnnouncement } from "@quorate/sdk/internal";
 import { type ReactNode, useMemo, useState } from "react";
+import { type Address, isAddress } from "viem";
 import { useTask } from "../lib/use-task.ts";
-import { Button, Checkbox, Dialog, Disclosure, ErrorNote, FileDrop, TextField } from "../ui/index.ts";
+import { Button, Checkbox, Dialog, Disclosure, ErrorNote, TextField } from "../ui/index.ts";
+import { TableChoice } from "./table-choice.tsx";
 
 /** What a reader requires of a job. */
-export type Requirements = Pick<CertificateAccepts, "rules" | "settings" | "engine" | "notBefore" | "table">;
+export type Requirements = Pick<
+  CertificateAccepts,
+  "requester" | "rules" | "settings" | "engine" | "notBefore" | "table"
+>;
 
-const EMPTY = { announcement: "", rules: "", settings: "", engine: "", notBefore: "" };
+const EMPTY = { announcement: "", requester: "", rules: "", settings: "", engine: "", notBefore: "" };
 
 const PROBLEMS = {
   incomplete: "Paste the whole announcement and nothing else, from “Quorate announcement” to the end of its hash.",
@@ -64,7 +69,7 @@ export default function AnnouncementForm({
     <Dialog title="Compare" isOpen={isOpen} onClose={onClose}>
       <TextField
         label="The organizer's announcement"
-        hint="Paste what was published before the vote or the draw. One that only came with the result proves nothing."
+        hint="If you were given a link, open that instead. Paste the text that was published before the vote or the draw. One that only came with the result proves nothing."
         rows={5}
         {...bind("announcement")}
       />
@@ -74,22 +79,14 @@ export default function AnnouncementForm({
           Skip the rules for columns and rows, which this certificate hides
         </Checkbox>
       )}
-      {hasData && (
-        <FileDrop
-          isCompact
-          label="Have the original table? It stays in this browser."
-          button="Choose it"
-          onFiles={([file]) => setTable(file)}
+      {!isDraw && (
+        <TextField
+          label="The organizer's account"
+          hint="A count's announcement as text names none. Without it, anyone's count passes."
+          {...bind("requester")}
         />
       )}
-      {table !== undefined && (
-        <p className="row-apart">
-          <code>{table.name}</code>
-          <Button isSmall kind="quiet" onPress={() => setTable(undefined)}>
-            Remove
-          </Button>
-        </p>
-      )}
+      {hasData && <TableChoice file={table} onChange={setTable} />}
       {!hasText && (
         <Disclosure title="I only have a hash or settings" isOpenAtFirst={Object.values(typed).some(Boolean)}>
           <div className="stack">
@@ -128,6 +125,10 @@ function parseForm(typed: typeof EMPTY): {
   const timeError = isTime ? undefined : "Check the year.";
   const notBefore = typed.notBefore === "" ? undefined : Date.parse(typed.notBefore) / 1_000;
 
+  const requester = (typed.requester.trim() || undefined) as Address | undefined;
+  const isAccount = requester === undefined || isAddress(requester, { strict: false });
+  const accountError = isAccount ? undefined : "Paste the whole address: 0x and 40 more characters.";
+
   if (typed.announcement.trim() !== "") {
     const read = readAnnouncement(typed.announcement);
     if (typeof read === "string") return { errors: { announcement: PROBLEMS[read] } };
@@ -135,7 +136,7 @@ function parseForm(typed: typeof EMPTY): {
     const { rules, isDraw, withoutTable } = read;
     return isDraw
       ? { required: { rules, notBefore }, errors: { notBefore: timeError }, isDraw, withoutTable }
-      : { required: { rules }, errors: {}, withoutTable };
+      : { required: { rules, requester }, errors: { requester: accountError }, withoutTable };
   }
 
   const rules = typed.rules.trim() || undefined;
@@ -147,8 +148,9 @@ function parseForm(typed: typeof EMPTY): {
   const isEngine = engine === undefined || /^[\w-]+@\S+$/.test(engine);
   const areSettings = Object.keys(settings ?? {}).length === lines.length;
   return {
-    required: { rules, settings, engine, notBefore },
+    required: { requester, rules, settings, engine, notBefore },
     errors: {
+      requester: accountError,
       rules: isHash ? undefined : "Paste the whole hash: 0x and 64 more characters.",
       settings: areSettings ? undefined : "Write each setting once, with an equals sign between its name and value.",
       engine: isEngine ? undefined : "Write its name and version, such as wasi-p1@1.3.0.",

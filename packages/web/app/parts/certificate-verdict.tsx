@@ -2,7 +2,6 @@ import type { CheckedCertificate } from "@quorate/sdk";
 import { CircleAlert, CircleCheck, Info, TriangleAlert } from "lucide-react";
 import { type ReactNode, useEffect, useRef } from "react";
 import type { Tone } from "../ui/index.ts";
-import type { Requirements } from "./announcement-form.tsx";
 import styles from "./certificate-view.module.css";
 
 const icons = { good: CircleCheck, info: Info, warn: TriangleAlert, bad: CircleAlert } as const;
@@ -10,26 +9,32 @@ const icons = { good: CircleCheck, info: Info, warn: TriangleAlert, bad: CircleA
 /** A certificate's verdict, with all of its caveats. After a comparison, it takes the focus. */
 export function CertificateVerdict({
   checked,
-  required,
+  hasTable,
+  isAnyAccount = false,
+  focusKey,
   children,
 }: {
   readonly checked: CheckedCertificate;
-  /** Undefined until the reader compares. */
-  readonly required: Requirements | undefined;
+  /** The reader has compared it with the original table. */
+  readonly hasTable: boolean;
+  /** The rules that the reader requires name no account. */
+  readonly isAnyAccount?: boolean;
+  /** What the reader compared it with, if anything. */
+  readonly focusKey: unknown;
   /** What the reader can do next. */
   readonly children: ReactNode;
 }): ReactNode {
   const { verdict, sentence, caveats } = checked;
-  const { tone, title } = getHeadline(checked);
-  const isTableClaimed = required?.table === undefined && checked.ruleFacts?.some(({ id }) => id === "tableRows");
+  const { tone, title } = getHeadline(checked, isAnyAccount);
+  const isTableClaimed = !hasTable && checked.ruleFacts?.some(({ id }) => id === "tableRows");
   const Icon = icons[tone];
 
   const section = useRef<HTMLElement>(null);
   useEffect(() => {
-    if (required === undefined) return;
+    if (focusKey === undefined) return;
     section.current?.scrollIntoView({ block: "center" });
     section.current?.focus({ preventScroll: true });
-  }, [required]);
+  }, [focusKey]);
 
   return (
     <section ref={section} className={styles.verdict} aria-label="Verdict" data-tone={tone} tabIndex={-1}>
@@ -38,8 +43,7 @@ export function CertificateVerdict({
         {title}
       </h2>
       <p>{sentence}</p>
-      {tone === "good" && required?.rules !== undefined && <p>It follows the announcement that you entered.</p>}
-      {verdict === "accepted" && required?.table !== undefined && <p>Your table yields the job's data.</p>}
+      {verdict === "accepted" && hasTable && <p>Your table yields the job's data.</p>}
       {tone === "good" && isTableClaimed && (
         <p className="small">Only the original table can confirm the rows that the organizer reports.</p>
       )}
@@ -56,10 +60,14 @@ export function CertificateVerdict({
   );
 }
 
-function getHeadline({ verdict, caveats, isIncomparable }: CheckedCertificate): { tone: Tone; title: string } {
+function getHeadline(
+  { verdict, caveats, isIncomparable }: CheckedCertificate,
+  isAnyAccount: boolean,
+): { tone: Tone; title: string } {
   if (isIncomparable) return { tone: "info", title: "Something is missing" };
   if (verdict === "refused") return { tone: "bad", title: "Don't rely on it" };
   if (verdict !== "accepted") return { tone: "warn", title: "Not checked yet" };
+  if (caveats.length === 0 && isAnyAccount) return { tone: "info", title: "Verified, except who ran it" };
   if (caveats.length === 0) return { tone: "good", title: "Verified" };
 
   // Hidden data is the owner's choice, and changes nothing that's shown.
