@@ -67,6 +67,7 @@ export { hasOrigins } from "./origins/variables.ts";
 export { addNewerKeys, isVerifierReplaced } from "./queries/replaced-verifier.ts";
 export { describeShortage } from "./requester/offers/describe-shortage.ts";
 export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
+export { certifyLasting } from "./requester/results/certify-lasting.ts";
 export { EVIDENCE_PREFIX, parseSavedEvidence, waitForEvidence } from "./requester/results/saved-evidence.ts";
 export { statusNames } from "./requester/tracking/job-view.ts";
 export {

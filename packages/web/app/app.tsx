@@ -36,6 +36,7 @@ const pages: readonly (readonly [path: string, page: ComponentType])[] = [
   ["/records", lazy(() => import("./features/questions/records-page.tsx"))],
   ["/help/:page?/:heading?", lazy(() => import("./features/help/help-page.tsx"))],
   ["/certificate/:certificate", lazy(() => import("./features/certificate/certificate-page.tsx"))],
+  ["/link/:part?", lazy(() => import("./features/link/link-page.tsx"))],
   ["/check/:receipt?", lazy(() => import("./features/check/check-page.tsx"))],
 ];
 

@@ -34,6 +34,10 @@ export const routes = {
   receipt: (receipt: string): string => `#/check/${receipt}`,
   /** The URL carries the certificate. */
   certificate: (certificate: string): string => `#/certificate/${certificate}`,
+  /** An announcement's link, which later shows the result. */
+  link: (part: string): string => `#/link/${part}`,
+  /** The job form with a link's rules. */
+  runLink: (part: string): string => `#/request?link=${part}`,
   /** The help's contents, one of its pages, or a heading on that page. */
   help: (page?: string, heading?: string): string =>
     ["#/help", page, heading].filter((part) => part !== undefined).join("/"),

@@ -5,7 +5,7 @@ export { isDraw, type LinkAnnouncement } from "./announcement.ts";
 export { checkLinkResult } from "./check-link.ts";
 export { formatLink, formatLinkPart, isLink, type Link, parseLink } from "./link.ts";
 export { encodeLinkFile, isLinkFile, parseLinkFile } from "./link-file.ts";
-export { isDataPublic, planResult, type ResultPlan } from "./plan-result.ts";
+export { hasContactDetails, isDataPublic, planResult, type ResultPlan } from "./plan-result.ts";
 export { publishResult } from "./publish-result.ts";
 export {
   fetchAnnouncement,

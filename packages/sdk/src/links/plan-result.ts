@@ -21,7 +21,7 @@ export type PlannedJob = {
   readonly pkg: Package;
   /** Its result, if it has run here. */
   readonly output?: Uint8Array | undefined;
-  /** Whether the link will show the data. Default: see {@link isDataPublic}. */
+  /** Whether the link will show the data. Default: see {@link isDataPublic}. A count's rules decide that. */
   readonly showsData?: boolean | undefined;
 };
 
@@ -56,11 +56,12 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   if (!(await fitsLink([output])))
     throw new FatalError("LINK_FULL", "This result is too large for a link. You haven't paid. Share it as a file.");
 
-  const wantsData = job.showsData ?? isDataPublic(pkg);
+  const isCount = announcement.program.name === "stv";
+  const wantsData = (isCount ? undefined : job.showsData) ?? isDataPublic(pkg);
   const showsData = wantsData && (await fitsLink([output, ...listData(pkg)]));
   const clauses = showsData ? await listTableClauses(pkg, rules) : [];
 
-  const recount = announcement.program.name === "stv" ? words.warnings.ballotRecount : words.warnings.recount;
+  const recount = isCount ? words.warnings.ballotRecount : words.warnings.recount;
   const warnings = [
     ...(results.length > 0 ? [recount] : []),
     ...(wantsData && !showsData ? [words.warnings.tooLarge] : []),
@@ -78,8 +79,12 @@ export function isDataPublic(pkg: Package): boolean {
   if (program.kind !== "ready") return false;
   if (program.name === "stv") return canShowBallots(pkg);
 
-  const hasContacts = (bytes: Uint8Array): boolean => /@|(\d[ ()./-]{0,2}){7}/.test(new TextDecoder().decode(bytes));
-  return program.name === "draw" && !listData(pkg).some(hasContacts);
+  return program.name === "draw" && !listData(pkg).some(hasContactDetails);
+}
+
+/** Whether a list seems to have email addresses or phone numbers. */
+export function hasContactDetails(list: Uint8Array): boolean {
+  return /@|(\d[ ()./-]{0,2}){7}/.test(new TextDecoder().decode(list));
 }
 
 /** The error for a job that doesn't follow its link. */

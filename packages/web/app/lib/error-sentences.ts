@@ -94,6 +94,14 @@ const sentences: readonly Sentence[] = [
     codes: /^(CLOCK_WRONG|MESSAGE_FROM_FUTURE)$/,
     text: "This computer's clock is wrong. Set it to the right time, and try again.",
   },
+  {
+    codes: /^LINK_NOT_FOUND$/,
+    text: "None of this market's servers that answered has this link. It may have expired, been removed, or belong to another market. Anyone with its file can put it back.",
+  },
+  {
+    codes: /^LINK_NAME_USED$/,
+    text: "Your account has already used this name, or one that looks like it. Choose another, for example with the date.",
+  },
   { codes: /^BEACON_UNREACHABLE$/, text: "The source of random numbers can't be reached. Try again in a minute." },
   { codes: /^DATASET_NOT_PUBLISHED$/, text: "The data provider hasn't published its records yet. Try again later." },
   {
@@ -104,7 +112,7 @@ const sentences: readonly Sentence[] = [
 
 /** Errors that the app throws itself, so their messages are already in the reader's language. */
 const OWN_CODES =
-  /^(REJECTED|BACKUP_(PASSPHRASE_WRONG|UNREADABLE)|EXAMPLE_UNREADABLE|FAUCET_\w+|FORM_INCOMPLETE|HANDOVER_NOT_FOUND|INDEX_REFUSED|LINK_INVALID|PASSPHRASE_TOO_SHORT|RUNTIME_DAMAGED|SHARED_TEXT_INVALID|SITE_(CONFIG_MISSING|FRAME_REFUSED)|STORAGE_UNAVAILABLE|WALLET_MISSING|WORKER_FAILED|WRONG_CHAIN)$/;
+  /^(REJECTED|BACKUP_(PASSPHRASE_WRONG|UNREADABLE)|EXAMPLE_UNREADABLE|FAUCET_\w+|FORM_INCOMPLETE|HANDOVER_NOT_FOUND|INDEX_REFUSED|LINK_(INVALID|RULES_DIFFER)|PASSPHRASE_TOO_SHORT|RUNTIME_DAMAGED|SHARED_TEXT_INVALID|SITE_(CONFIG_MISSING|FRAME_REFUSED)|STORAGE_UNAVAILABLE|WALLET_MISSING|WORKER_FAILED|WRONG_CHAIN)$/;
 
 /**
  * Says what went wrong in the reader's language.

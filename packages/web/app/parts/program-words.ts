@@ -58,6 +58,20 @@ const sharedTitles: ReadonlyMap<string, string> = new Map([
   ["for", "Proof for an address"],
 ]);
 
+/** The values of settings that have only a few. The first is the default. */
+const CHOICES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "stv/method": { meek: "Meek's method", scottish: "Scottish council rules" },
+  "price-index/method": { laspeyres: "Laspeyres", paasche: "Paasche", fisher: "Fisher" },
+  "total-line": { refuse: "Don't count them", data: "Count them as data" },
+  twice: { refuse: "Stop with an error", add: "Add up their amounts" },
+  lower: { refuse: "Stop with an error", allow: "Allow them" },
+};
+
+/** The labels of a setting's values, if it has only a few. */
+export function listChoices(program: string, setting: string): Readonly<Record<string, string>> | undefined {
+  return CHOICES[`${program}/${setting}`] ?? CHOICES[setting];
+}
+
 /** The label of a setting's field. */
 export function settingTitle(program: string, setting: string): string {
   return (

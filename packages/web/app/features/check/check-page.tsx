@@ -1,4 +1,5 @@
 import { personLike } from "@quorate/proofs";
+import type { LinkSource } from "@quorate/sdk/internal/links";
 import { isHandoverSecret } from "@quorate/wire";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, useMemo, useState } from "react";
@@ -9,6 +10,7 @@ import type { NetworkConfig } from "../../../src/config.ts";
 import type { AcceptedReceipts } from "../../../src/receipt-check/index.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
 import { knownKeys, knownVerifiers } from "../../connection/verifiers.ts";
+import { blocksFromFiles } from "../../data/links.ts";
 import { useSetting } from "../../data/settings.ts";
 import { explain } from "../../lib/explain.ts";
 import { readShared, toLinkPart } from "../../lib/share.ts";
@@ -68,8 +70,12 @@ function Take(): ReactNode {
   const [text, setText] = useState("");
   const [problem, setProblem] = useState<string>();
   const [certificate, setCertificate] = useState<string>();
-  const take = (given: string): void => {
+  const take = async (given: string): Promise<void> => {
     try {
+      if (/^\S*#\/link\/\S*$|^\{\s*"type":\s*"quorate-link"/.test(given.trim())) {
+        await openAnnouncement(given);
+        return;
+      }
       // Links to certificates are packed in a way of their own.
       if (/^\S*#\/certificate\/\S+$/.test(given.trim())) {
         setCertificate(given);
@@ -117,13 +123,22 @@ function Take(): ReactNode {
           error={problem}
         />
         <div className="row">
-          <Button kind="primary" isDisabled={text.trim() === ""} onPress={() => take(text)}>
+          <Button kind="primary" isDisabled={text.trim() === ""} onPress={() => void take(text)}>
             Check it
           </Button>
         </div>
       </div>
     </Card>
   );
+}
+
+/** Opens an announcement's link on this site, whichever server it names, or its file. */
+async function openAnnouncement(text: string): Promise<void> {
+  const { formatLinkPart, isLinkFile, parseLink, parseLinkFile } = await import("@quorate/sdk/internal/links");
+  const source: LinkSource = isLinkFile(text) ? parseLinkFile(text) : parseLink(text);
+
+  if (source.blocks !== undefined) blocksFromFiles.set(source.hash, source.blocks);
+  navigate(routes.link(formatLinkPart(source)).slice(1));
 }
 
 /** The timeout for fetching a short link's content from the relays. */

@@ -61,7 +61,7 @@ export function DataCard({
     if (program === undefined && (isReady || files.program === undefined)) {
       // One table, by any name: what will read it is chosen next.
       changeFiles({ ...files, data: given.slice(0, 1) });
-      change({ columns: isReady ? {} : undefined, reading: undefined, typedNames: undefined });
+      change({ columns: isReady ? {} : undefined, reading: draft.link?.reading, typedNames: undefined });
       setNotices(
         given.length > 1
           ? [

@@ -1,4 +1,4 @@
-import { equalBytes, type Manifest, utf8 } from "@quorate/core";
+import { equalBytes, type Hex, type Manifest, utf8 } from "@quorate/core";
 import type { Answers, TableMapping } from "@quorate/tables";
 import type { ChosenProvider } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/task-runs.ts";
@@ -84,12 +84,14 @@ export type RequestDraft = {
   readonly args: string;
   /** Further settings of a ready program, which hold for one list alone. */
   readonly later?: LaterSettings | undefined;
-  /** The name that a draw was announced under. */
+  /** The name that a draw or a link is announced under. */
   readonly drawName?: string | undefined;
   /** A draw's list as it was typed. The form's table is made from it. */
   readonly typedNames?: string | undefined;
-  /** The announcement that was last copied. */
+  /** The text that an earlier release's form announced. */
   readonly announced?: string | undefined;
+  /** The link that will show the result. */
+  readonly link?: DraftLink | undefined;
   /** Name of a data file; empty for none. */
   readonly stdin: string;
   readonly label: string;
@@ -111,6 +113,17 @@ export type RequestDraft = {
   readonly secondPanel?: boolean | undefined;
   /** Whether the user sees the offers before paying. */
   readonly reviewOffers?: boolean | undefined;
+};
+
+/** A link, with the way that it says to read each table. */
+export type DraftLink = {
+  readonly hash: Hex;
+  /** Its file, so that the form doesn't depend on the servers. */
+  readonly file: string;
+  readonly mapping: TableMapping | undefined;
+  readonly reading: RequestDraft["reading"];
+  /** Whether it will show the data. Until the job starts, it's only set if the user has chosen. */
+  readonly showsData?: boolean | undefined;
 };
 
 /** The runtime that a preview fell back to, and what it says about the versions. */
@@ -180,6 +193,7 @@ export const once = {
   later: undefined,
   typedNames: undefined,
   announced: undefined,
+  link: undefined,
 } as const;
 
 /** No file yet. */

@@ -1,5 +1,5 @@
 /** A part of the form, marked with `data-step`. */
-export type FormStep = "data" | "program" | "mapping" | "settings" | "draw" | "lock" | "preview" | "providers";
+export type FormStep = "data" | "program" | "mapping" | "settings" | "link" | "draw" | "lock" | "preview" | "providers";
 
 /** What keeps a job from being sent. Without a step, the user only has to wait. */
 export type Obstacle = { readonly label: string; readonly step?: FormStep };

@@ -9,10 +9,12 @@ import { useJobClient, useSession } from "../../connection/index.ts";
 import { settingTitle } from "../../parts/program-words.ts";
 import { WalletButtons } from "../../shell/connect.tsx";
 import { Button, Disclosure, ErrorNote, Note, TextField, Wait } from "../../ui/index.ts";
-import { AnnouncementCard, StepCard } from "./announcement-card.tsx";
 import { buildParts } from "./build-parts.ts";
 import type { DraftFiles } from "./draft.ts";
 import { settingsOfDraw, settingsOfList } from "./fixed-list.ts";
+import { CreateLink } from "./link/link-step.tsx";
+import type { LinkPlan } from "./link/use-link-plan.ts";
+import { StepCard } from "./step-card.tsx";
 import type { Prepared } from "./table/prepare.ts";
 import type { Terms } from "./terms/use-terms.ts";
 import type { StoredDraft } from "./use-draft.ts";
@@ -23,15 +25,17 @@ export function LaterNumber({
   stored,
   ready,
   terms,
+  linked,
   prepared: { files, shown },
 }: {
   readonly stored: StoredDraft;
   readonly ready: Ready;
   readonly terms: Terms | undefined;
+  readonly linked: LinkPlan | undefined;
   readonly prepared: Prepared;
 }): ReactNode {
-  const { program, author, later, isTrial, isFixed } = ready;
-  const { jobs, account, network } = useSession();
+  const { program, later, isTrial, isFixed } = ready;
+  const { jobs, network } = useSession();
   const client = useJobClient();
   const { drawName = "" } = stored.draft;
   const list = files?.data[0]?.bytes;
@@ -52,6 +56,7 @@ export function LaterNumber({
       if (terms.options === undefined)
         throw new FatalError("FORM_INCOMPLETE", "Correct the marked fields under Advanced to see the price.");
 
+      await linked?.confirm();
       // After a reload, only the same name finds this draw again.
       await stored.flush();
 
@@ -59,8 +64,8 @@ export function LaterNumber({
       const draw = {
         ...getDrawSettings(network),
         name: drawName.trim() === "" ? undefined : drawName,
-        // The page promises drand, so no block may stand in for it.
-        seedFrom: isLocal ? undefined : ("beacon" as const),
+        // The page promises drand, and a link a beacon, so no block may stand in for it.
+        seedFrom: isLocal && linked === undefined ? undefined : ("beacon" as const),
         onProgress: setProgress,
         ...options,
       };
@@ -94,10 +99,13 @@ export function LaterNumber({
     const renderAction = (): ReactNode => {
       if (drawing.isPending) return <Waiting progress={progress} />;
 
+      if (jobs.wallet === undefined && linked !== undefined) return <WalletButtons isCompact />;
+
+      const isReady = jobs.wallet !== undefined && terms !== undefined && list !== undefined;
       return (
         <Button
-          kind="primary"
-          isDisabled={jobs.wallet === undefined || terms === undefined || list === undefined}
+          kind={linked === undefined ? "secondary" : "primary"}
+          isDisabled={!isReady || linked?.obstacle !== undefined}
           onPress={() => lock()}
         >
           Lock the list and draw
@@ -105,32 +113,18 @@ export function LaterNumber({
       );
     };
 
-    const draw = account && { chainId: network.chainId, requester: account.address, name: drawName };
-    const isNamed = drawName.trim() !== "";
     if (isTrial)
       return (
         <>
-          <StepCard title="1. Announce the draw">
-            <p className="soft small">
-              Publish the announcement before you lock the list. It names your account, and shows that you had only one
-              try.
-            </p>
-            <TextField
-              label="Name of the draw"
-              hint={
-                isNamed
-                  ? "It becomes public, and your account can use it only once."
-                  : "Without a name, readers can't fully verify the draw."
-              }
-              value={drawName}
-              isDisabled={drawing.isPending}
-              onChange={(value) => stored.change({ drawName: value })}
-            />
-            {draw === undefined && <WalletButtons isCompact />}
-            {draw !== undefined && isNamed && author === undefined && (
-              <AnnouncementCard stored={stored} ready={ready} shown={shown} draw={draw} />
-            )}
-          </StepCard>
+          {linked === undefined && (
+            <StepCard title="1. Announce the draw">
+              <p className="soft small">
+                You get one link, which shows the rules now and the winners later. It names your account, and shows that
+                you had only one try. Without it, readers can't fully verify the draw.
+              </p>
+              <CreateLink stored={stored} ready={ready} shown={shown} isDisabled={drawing.isPending} />
+            </StepCard>
+          )}
           <StepCard title="2. Lock the list" step="lock">
             <p className="soft small">
               {isLocal && network.beaconRelays === undefined
@@ -167,7 +161,7 @@ export function LaterNumber({
           ) : undefined}
         </ErrorNote>
       )}
-      {isFixed || drawing.isPending || list === undefined ? undefined : (
+      {isFixed || drawing.isPending || list === undefined || linked !== undefined ? undefined : (
         <Disclosure title="Type the number yourself">
           <div className="stack">
             <p className="soft">

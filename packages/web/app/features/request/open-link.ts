@@ -1,5 +1,7 @@
 import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core";
 import type { Program } from "@quorate/programs";
+import type { LinkClient } from "@quorate/sdk/internal/links";
+import { blocksFromFiles } from "../../data/links.ts";
 import { readShared } from "../../lib/share.ts";
 import { stories } from "../../parts/story.ts";
 import { type DraftFile, emptyDraft, noFiles, once, type RequestDraft } from "./draft.ts";
@@ -51,6 +53,20 @@ async function readyForm(
     },
     files: { ...noFiles, program: file },
   };
+}
+
+/** A form that runs the job of an announcement's link. */
+export async function openLinkForm(client: LinkClient, part: string): Promise<Draft> {
+  const [{ openLink, parseLink }, { bindLink }] = await Promise.all([
+    import("@quorate/sdk/internal/links"),
+    import("./link/bind-link.ts"),
+  ]);
+  const link = parseLink(part);
+  const opened = await openLink(client, { ...link, blocks: blocksFromFiles.get(link.hash) });
+
+  const { name, version } = opened.announcement.program;
+  const { draft, files } = await readyForm(`${name}@${version}`, undefined);
+  return { draft: { ...draft, ...bindLink(opened) }, files };
 }
 
 /** A program in a link: what somebody wrote, without any data. */

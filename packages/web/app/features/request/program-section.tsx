@@ -8,6 +8,7 @@ import { type DraftLimits, emptyDraft, once } from "./draft.ts";
 import { type Example, loadExample } from "./examples.ts";
 import { BLANK_PROGRAMS } from "./files.ts";
 import { getDefaultLimits, getLimitsForTime } from "./limits.ts";
+import type { LinkPlan } from "./link/use-link-plan.ts";
 import { chooseProgram } from "./open-link.ts";
 import { OwnProgram, written } from "./own-program.tsx";
 import { getCustomProgramFiles, type Prepared } from "./table/prepare.ts";
@@ -27,6 +28,7 @@ export function ProgramSection({
   known,
   ready,
   terms,
+  linked,
   prepared,
   problems,
   preview,
@@ -35,6 +37,7 @@ export function ProgramSection({
   readonly known: KnownTasks;
   readonly ready: Ready | undefined;
   readonly terms: Terms | undefined;
+  readonly linked: LinkPlan | undefined;
   readonly prepared: Prepared;
   readonly problems: PartProblems | undefined;
   /** Stands below the editor. */
@@ -81,6 +84,7 @@ export function ProgramSection({
       published: undefined,
       columns: undefined,
       later: undefined,
+      link: undefined,
       args: settings.map(([name, value]) => `${name}=${value}`).join("\n"),
     });
     scrollTo({ top: 0 });
@@ -136,7 +140,7 @@ export function ProgramSection({
           {draft.source === "ready" && files.program !== undefined ? (
             <Suspense fallback={<Wait>Loading the program</Wait>}>
               {ready === undefined ? undefined : (
-                <ReadyProgram stored={stored} ready={ready} terms={terms} prepared={prepared} />
+                <ReadyProgram stored={stored} ready={ready} terms={terms} linked={linked} prepared={prepared} />
               )}
             </Suspense>
           ) : undefined}

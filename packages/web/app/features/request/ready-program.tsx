@@ -3,11 +3,14 @@ import { argumentsOf, markTypedSeed } from "@quorate/programs";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
 import { Button, Disclosure, Note } from "../../ui/index.ts";
-import { AnnouncementCard, StepCard } from "./announcement-card.tsx";
 import { isExample } from "./draft.ts";
 import { getExampleSettings } from "./fixed-list.ts";
 import { LaterNumber } from "./later-number.tsx";
+import { CopiedAnnouncement } from "./link/copied-announcement.tsx";
+import { BoundLink, CreateLink } from "./link/link-step.tsx";
+import type { LinkPlan } from "./link/use-link-plan.ts";
 import { SettingField } from "./setting-field.tsx";
+import { StepCard } from "./step-card.tsx";
 import { MappingForm } from "./table/mapping-form.tsx";
 import type { Prepared } from "./table/prepare.ts";
 import type { Terms } from "./terms/use-terms.ts";
@@ -22,11 +25,13 @@ export default function ReadyProgram({
   stored,
   ready,
   terms,
+  linked,
   prepared,
 }: {
   readonly stored: StoredDraft;
   readonly ready: Ready;
   readonly terms: Terms | undefined;
+  readonly linked: LinkPlan | undefined;
   readonly prepared: Prepared;
 }): ReactNode {
   const { change } = stored;
@@ -49,14 +54,14 @@ export default function ReadyProgram({
 
   const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
   const isComplete = Boolean(prepared.files?.data.length) && shown?.isSettled !== false && ready.problem === undefined;
-  const isIntroduced = stored.files.data.length === 0 || author !== undefined;
-  const canAnnounce = !isDraw && author === undefined && !isExample(stored);
+  const isIntroduced = (stored.files.data.length === 0 && linked === undefined) || author !== undefined;
+  const canAnnounce = !isDraw && author === undefined && linked === undefined && !isExample(stored);
 
   const renderColumns = (): ReactNode => {
     const countsAll = shown === undefined || (shown.isSettled && shown.view.leftOut.length === 0);
     if (stored.draft.typedNames && countsAll) return undefined;
     if (shown !== undefined) return <MappingForm stored={stored} shown={shown} isLocked={isFixed} />;
-    if (sheet !== undefined || prepared.files?.data.length) return undefined;
+    if (sheet !== undefined || prepared.files?.data.length || linked !== undefined) return undefined;
     return <Example stored={stored} program={program} />;
   };
 
@@ -72,19 +77,33 @@ export default function ReadyProgram({
         </Note>
       )}
       {renderColumns()}
-      {first.length === 0 ? undefined : fields(first)}
-      {rest.length === 0 ? undefined : <Disclosure title="More settings">{fields(rest)}</Disclosure>}
-      {isIntroduced ? undefined : <Disclosure title="How it works">{program.about}</Disclosure>}
+      {linked === undefined ? (
+        <>
+          {first.length === 0 ? undefined : fields(first)}
+          {rest.length === 0 ? undefined : <Disclosure title="More settings">{fields(rest)}</Disclosure>}
+          {isIntroduced ? undefined : <Disclosure title="How it works">{program.about}</Disclosure>}
+          <CopiedAnnouncement draft={stored.draft} ready={ready} shown={shown} />
+        </>
+      ) : (
+        <StepCard title={isDraw ? "1. Publish your link" : "Your link"}>
+          <p className="soft small">
+            {isDraw
+              ? "Publish it before you lock the list. It shows the rules now, and the winners later."
+              : "Publish it before you collect the data. It shows the rules now, and the result later. Once the data is in, add it here, or open the link in any browser with this account."}
+          </p>
+          <BoundLink stored={stored} linked={linked} />
+        </StepCard>
+      )}
       {isDraw && shown?.isSettled !== false && (
-        <LaterNumber stored={stored} ready={ready} terms={terms} prepared={prepared} />
+        <LaterNumber stored={stored} ready={ready} terms={terms} linked={linked} prepared={prepared} />
       )}
       {canAnnounce && (
         <StepCard title="Announce the rules">
           <p className="soft small">
-            Publish them before you collect the data, so that readers can verify the result. A sample export with a few
-            test rows is enough for that, and it's free.
+            You get one link, which shows the rules now and the result later. Publish it before you collect the data. A
+            sample export with a few test rows is enough for that, and it's free.
           </p>
-          {isComplete && <AnnouncementCard stored={stored} ready={ready} shown={shown} />}
+          {isComplete && <CreateLink stored={stored} ready={ready} shown={shown} />}
         </StepCard>
       )}
     </div>

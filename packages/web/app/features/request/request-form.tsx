@@ -10,6 +10,7 @@ import { useSubmission } from "./checkout/use-submission.ts";
 import { getHeadings, isEmptyForm } from "./draft.ts";
 import { FileNameNotes } from "./file-name-notes.tsx";
 import type { Obstacle } from "./form-steps.ts";
+import { useLinkPlan } from "./link/use-link-plan.ts";
 import { listSpacedNames, nameParts } from "./name-parts.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
@@ -87,6 +88,8 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   );
   const terms = useTerms(stored, parts);
   const paying = useSubmission();
+  const ran = content && live.getResult(content);
+  const linked = useLinkPlan(draft.link, { parts, key, output: ran?.kind === "ok" ? ran.output : undefined });
   const hasProgram = stored.files.program !== undefined;
 
   const getObstacle = (): Obstacle | undefined => {
@@ -99,7 +102,8 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
 
     const hasProblem = waitsFor !== undefined || built?.problems !== undefined || known.kind === "refused";
     if (hasProblem) return { label: "Complete the form", step: "program" };
-    if (ready?.isTrial) return { label: "Continue to the draw", step: draft.announced === undefined ? "draw" : "lock" };
+    if (linked?.obstacle !== undefined) return linked.obstacle;
+    if (ready?.isTrial) return { label: "Continue to the draw", step: linked === undefined ? "draw" : "lock" };
     return key === undefined ? { label: "Reading your files" } : undefined;
   };
   const order: Order = {
@@ -107,6 +111,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     parts,
     python,
     ready,
+    linked,
     batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: trial?.plan?.seconds },
     obstacle: getObstacle(),
     live: { ...live, getResult: (wanted) => (wanted === parts ? content && live.getResult(content) : undefined) },
@@ -140,6 +145,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
           known={known}
           ready={ready}
           terms={terms}
+          linked={linked}
           prepared={prepared}
           problems={built?.problems}
           preview={isEditing && preview}

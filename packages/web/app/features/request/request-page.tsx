@@ -1,8 +1,9 @@
 import { type ReactNode, useEffect, useRef, useState } from "react";
+import { useSession } from "../../connection/index.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { Button, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
 import { isDisposable } from "./draft.ts";
-import { parseLink } from "./open-link.ts";
+import { openLinkForm, parseLink } from "./open-link.ts";
 import { RequestForm } from "./request-form.tsx";
 import { type StoredDraft, useDraft } from "./use-draft.ts";
 
@@ -31,14 +32,15 @@ export default function RequestPage(): ReactNode {
   );
 }
 
-/** Loads the program, and optionally the example, that the URL names. */
+/** Loads the program, example or announcement that the URL names. */
 function useLinked(stored: StoredDraft | undefined): { readonly isOpening: boolean; readonly error: unknown } {
   const [query, setQuery] = useAddressQuery();
   const [error, setError] = useState<unknown>();
-  const latest = useRef({ stored, setQuery });
-  latest.current = { stored, setQuery };
+  const { jobs: client, relays } = useSession();
+  const latest = useRef({ stored, setQuery, client, relays });
+  latest.current = { stored, setQuery, client, relays };
   const isRead = stored !== undefined;
-  const wanted = ["program", "code", "own"].some((name) => query.has(name)) ? query.toString() : undefined;
+  const wanted = ["program", "code", "own", "link"].some((name) => query.has(name)) ? query.toString() : undefined;
   useEffect(() => {
     if (!isRead || wanted === undefined) return;
     setError(undefined);
@@ -47,8 +49,13 @@ function useLinked(stored: StoredDraft | undefined): { readonly isOpening: boole
     let isCurrent = true;
     const open = async (): Promise<void> => {
       const { stored: now } = latest.current;
-      const form = await parseLink(new URLSearchParams(wanted));
-      if (!isCurrent) return;
+      const asked = new URLSearchParams(wanted);
+      const part = asked.get("link");
+      const form = part === null ? await parseLink(asked) : await openLinkForm(latest.current, part);
+      // The form of the same link may have a locked list.
+      const isOpen = part !== null && now?.draft.link?.hash === form?.draft.link?.hash;
+      if (!isCurrent || isOpen) return;
+
       if (form !== undefined) await now?.replace(form);
       else if (now !== undefined && isDisposable(now)) await now.clear();
     };

@@ -1,17 +1,8 @@
 import type { Program } from "@quorate/programs";
 import type { ReactNode } from "react";
-import { settingTitle } from "../../parts/program-words.ts";
+import { listChoices, settingTitle } from "../../parts/program-words.ts";
 import { Select, TextField } from "../../ui/index.ts";
 import type { Ready } from "./use-ready.ts";
-
-/** The values of settings that have only a few. The first is the default. */
-const CHOICES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  "stv/method": { meek: "Meek's method", scottish: "Scottish council rules" },
-  "price-index/method": { laspeyres: "Laspeyres", paasche: "Paasche", fisher: "Fisher" },
-  "total-line": { refuse: "Don't count them", data: "Count them as data" },
-  twice: { refuse: "Stop with an error", add: "Add up their amounts" },
-  lower: { refuse: "Stop with an error", allow: "Allow them" },
-};
 
 /** One setting of a ready program. */
 export function SettingField({
@@ -26,7 +17,7 @@ export function SettingField({
   const value = settings[name] ?? "";
   const field = { label: settingTitle(program.name, name), isDisabled: isFixed, onChange };
 
-  const choices = author === undefined ? (CHOICES[`${program.name}/${name}`] ?? CHOICES[name]) : undefined;
+  const choices = author === undefined ? listChoices(program.name, name) : undefined;
   const options = Object.entries(choices ?? {}).map(([id, label]) => ({ id, label }));
   // A link can bring any other value, which has to stay visible.
   const chosen = options.find(({ id }) => value === "" || id === value);

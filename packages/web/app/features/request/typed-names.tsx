@@ -21,7 +21,7 @@ export default function TypedNames({
     const rows = splitNames(text).map((name) => `"${name.replaceAll('"', '""')}"\n`);
     const data = rows.length === 0 ? [] : [{ name: "names.csv", bytes: utf8(`name\n${rows.join("")}`) }];
     changeFiles({ ...files, data });
-    change({ typedNames: text, columns: {}, reading: undefined, mapped: undefined });
+    change({ typedNames: text, columns: {}, reading: draft.link?.reading, mapped: undefined });
   };
 
   return (

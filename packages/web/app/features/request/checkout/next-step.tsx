@@ -8,6 +8,7 @@ import { useTask } from "../../../lib/use-task.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
 import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
 import { goToStep } from "../form-steps.ts";
+import { LinkPaymentNotes } from "../link/payment-notes.tsx";
 import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
@@ -102,7 +103,7 @@ function Pay({
   isReviewing,
   isPolicyOpen,
 }: Props & { readonly isReviewing: boolean; readonly isPolicyOpen: boolean }): ReactNode {
-  const { stored, parts, batch, paying, ready } = order;
+  const { stored, parts, batch, paying, ready, linked } = order;
   const { account, jobs, network, refreshNetwork } = useSession();
   const secret = useSecret();
   const startJob = useStartJob(order);
@@ -140,6 +141,7 @@ function Pay({
       {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
       {isTyped ? <p className="small">A typed number can't show that the draw was fair.</p> : undefined}
       {ready?.isFixed ? <p className="small">The winners are drawn. Paying buys their certificate.</p> : undefined}
+      {linked && <LinkPaymentNotes linked={linked} />}
       <Button
         kind="primary"
         isDisabled={!isConnected || needsSecret || paying.isBusy}

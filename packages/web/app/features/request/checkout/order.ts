@@ -2,6 +2,7 @@ import type { Tasks } from "@quorate/sdk/tasks";
 import type { Task } from "../../../lib/use-task.ts";
 import type { Parts, PythonChoice } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";
+import type { LinkPlan } from "../link/use-link-plan.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import type { useLiveRun } from "../use-live-run.ts";
 import type { Ready } from "../use-ready.ts";
@@ -13,6 +14,7 @@ export type Order = {
   readonly parts: Parts | undefined;
   readonly python: PythonChoice | undefined;
   readonly ready: Ready | undefined;
+  readonly linked: LinkPlan | undefined;
   /** Set if the program runs for many inputs. `seconds` is what one job takes, according to the preview. */
   readonly batch:
     | { readonly tasks: Tasks; readonly perJob: number; readonly jobs: number; readonly seconds: number | undefined }

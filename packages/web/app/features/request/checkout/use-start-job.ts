@@ -1,6 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { RunAttempt } from "@quorate/sdk/jobs";
 import { chooseFor, useJobClient, useSession } from "../../../connection/index.ts";
+import { saveLinkJob } from "../../../data/links.ts";
 import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { routes } from "../../../routes.ts";
 import { getJobName, MAX_NAME_LENGTH, type Parts } from "../draft.ts";
@@ -14,7 +15,7 @@ import { showPurchase } from "./use-submission.ts";
 type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
 
 /** Publishes the request, and lets this tab pay for it unless the user reviews the offers. */
-export function useStartJob({ stored, python, ready, live, tried }: Order): StartJob {
+export function useStartJob({ stored, python, ready, linked, live, tried }: Order): StartJob {
   const { draft } = stored;
   const { networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
@@ -22,6 +23,9 @@ export function useStartJob({ stored, python, ready, live, tried }: Order): Star
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
       throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The random number comes after that.");
     }
+    const plan = await linked?.confirm();
+    const link = draft.link && { ...draft.link, showsData: plan?.showsData };
+
     const label = getJobName(stored).slice(0, MAX_NAME_LENGTH) || undefined;
     const startedAt = Date.now();
     try {
@@ -39,7 +43,8 @@ export function useStartJob({ stored, python, ready, live, tried }: Order): Star
       });
       const { jobId } = attempts[0] as RunAttempt;
       if (draft.companies !== undefined) await chooseFor(jobId, draft.companies);
-      await saveJobForm(jobId, stored);
+      await saveJobForm(jobId, { draft: { ...draft, link }, files: stored.files });
+      if (link !== undefined) await saveLinkJob(link.hash, jobId);
       await stored.flush();
       await deleteDraft();
 

@@ -1,6 +1,7 @@
 import type { Package } from "@quorate/core";
 import type { CertificateShows } from "@quorate/sdk";
 import { areBallotsSorted, canShowBallots } from "@quorate/sdk/internal";
+import { hasContactDetails } from "@quorate/sdk/internal/links";
 
 /** What a certificate shows unless its owner says otherwise, and what *Everything* would reveal. */
 export type SharingAdvice = { readonly shows: CertificateShows; readonly note?: string };
@@ -13,9 +14,8 @@ export function adviseSharing(name: string, { manifest, files }: Package): Shari
   const data = [...files].flatMap(([file, bytes]) => (file === manifest.program ? [] : [bytes]));
 
   if (name === "draw") {
-    const hasContacts = data.some((bytes) => /@|(\d[ ()./-]{0,2}){7}/.test(new TextDecoder().decode(bytes)));
     return {
-      shows: hasContacts ? "program" : "everything",
+      shows: data.some(hasContactDetails) ? "program" : "everything",
       note: "Includes the whole list of entrants. Readers need it to fully verify the draw.",
     };
   }

@@ -1,4 +1,5 @@
 import { encodeCertificate } from "@quorate/sdk";
+import { certifyLasting } from "@quorate/sdk/internal";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
 import { useRequester } from "../../../connection/index.ts";
@@ -6,7 +7,7 @@ import { saveText } from "../../../lib/save.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { EvictionNote } from "../../../parts/eviction-note.tsx";
 import { Button, ErrorNote, Wait } from "../../../ui/index.ts";
-import { certify, NoEvidenceNote } from "./certify.tsx";
+import { NoEvidenceNote } from "./no-evidence-note.tsx";
 
 /** Offers a job's whole certificate, which opens without a key, if that key may be evicted. */
 export function KeepCopy({ jobId }: { readonly jobId: Hex }): ReactNode {
@@ -15,7 +16,7 @@ export function KeepCopy({ jobId }: { readonly jobId: Hex }): ReactNode {
   const [lacksEvidence, setLacksEvidence] = useState(false);
 
   const save = async (): Promise<void> => {
-    const certificate = await certify(requester, jobId, { shows: "everything" });
+    const certificate = await certifyLasting(requester, jobId, { shows: "everything" });
     setLacksEvidence(certificate.evidence === undefined);
     saveText(`certificate-${jobId.slice(2, 10)}-with-data.json`, encodeCertificate(certificate));
   };

@@ -4,6 +4,7 @@ import type { JobRecord, JobView } from "@quorate/sdk/steps";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName, useSession } from "../../../connection/index.ts";
+import { isConfirmed } from "../../../data/purchases.ts";
 import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { summarize } from "../../../parts/result.ts";
 import { Answer, ResultView } from "../../../parts/result-view.tsx";
@@ -14,6 +15,7 @@ import { KeepCopy } from "./keep-copy.tsx";
 import { Dissenters } from "./round-outcome.tsx";
 import { getEnd, type PageRun } from "./use-run.ts";
 
+const PublishCard = lazy(() => import("./publish-card.tsx"));
 const ShareDialog = lazy(() => import("./share-dialog.tsx"));
 
 /** The run's result. It shows only what the SDK has checked against the chain and the local run. */
@@ -32,6 +34,8 @@ export function ResultCard({
   const { output, error, draft = emptyDraft, canSend, resume } = page;
   const { account } = useSession();
   const [isSharing, setSharing] = useState(false);
+  // A purchase ends when its result arrives.
+  const [isPaidHere] = useState(() => isConfirmed(page.first.jobId));
   const summary = useMemo(() => output && summarize(program, output.bytes), [program, output]);
   const headings = useMemo(() => getHeadings(draft), [draft]);
   if (output === undefined || program === undefined) {
@@ -68,7 +72,7 @@ export function ResultCard({
           </Note>
         )}
         <div className="row">
-          <Button kind="primary" onPress={() => setSharing(true)}>
+          <Button kind={draft.link === undefined ? "primary" : "secondary"} onPress={() => setSharing(true)}>
             <Share2 size={16} aria-hidden />
             Share
           </Button>
@@ -81,6 +85,11 @@ export function ResultCard({
           ) : undefined}
         </div>
       </Agreement>
+      {draft.link !== undefined && (
+        <Suspense>
+          <PublishCard jobId={output.jobId} link={draft.link} isAutomatic={isPaidHere} />
+        </Suspense>
+      )}
       {canDeriveKey ? undefined : <KeepCopy jobId={output.jobId} />}
       {isSharing ? (
         <Suspense>

@@ -1,5 +1,6 @@
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
 import { type IdentifiedProgram, MAX_CERTIFICATE_TITLE, parseCertificateTitle } from "@quorate/sdk/certificates";
+import { certifyLasting } from "@quorate/sdk/internal";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
@@ -10,8 +11,8 @@ import { fitLink } from "../../../parts/certificate-link.ts";
 import { MAX_QR_LENGTH, SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Choices, Dialog, ErrorNote, Note, TextField, Wait } from "../../../ui/index.ts";
-import { certify, NoEvidenceNote } from "./certify.tsx";
 import { adviseSharing, type SharingAdvice } from "./choose-shown.ts";
+import { NoEvidenceNote } from "./no-evidence-note.tsx";
 import { listCodeFiles, revealsRecipes } from "./words.ts";
 
 const choices = [
@@ -74,7 +75,7 @@ export default function ShareDialog({
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
     async queryFn({ signal }) {
-      const untitled = await certify(requester, jobId, { shows: shows ?? "result", signal });
+      const untitled = await certifyLasting(requester, jobId, { shows: shows ?? "result", signal });
       // Measured once, since compressing large data on each keystroke would freeze the page.
       return { untitled, fitsLink: fitLink(untitled, MAX_LINK_LENGTH) !== undefined };
     },

@@ -30,7 +30,7 @@ export function MappingForm({
   const [failure, setFailure] = useState<unknown>();
 
   const isNew = saved.isLoaded && former.isLoaded && ![key, formerKey].includes(draft.mapped?.key ?? "");
-  const confirmed = saved.value ?? former.value;
+  const confirmed = draft.link?.mapping ?? saved.value ?? former.value;
   useEffect(() => {
     if (isNew) change({ mapped: { key, mapping: confirmed ?? mapping, isAccepted: confirmed !== undefined } });
   }, [isNew, key, confirmed, mapping, change]);

@@ -1,0 +1,29 @@
+// What this browser remembers about announcement links, by the hash of their announcement.
+import type { Hex } from "viem";
+import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";
+
+const getSeenKey = (hash: Hex): string => `check/link/${hash}`;
+const getJobKey = (hash: Hex): string => `link-job/${hash}`;
+
+/** The blocks of the links whose files were opened in this tab. */
+export const blocksFromFiles: Map<Hex, readonly Uint8Array[] | undefined> = new Map();
+
+/** When this browser first opened a draw's link, in Unix seconds. */
+export function readSeenAt(hash: Hex): Promise<number | undefined> {
+  return readSetting<number>(getSeenKey(hash)).catch(() => undefined);
+}
+
+/** Without storage, the reader can still give a date. */
+export function saveSeenAt(hash: Hex, seenAt: number): Promise<void> {
+  return writeSetting(getSeenKey(hash), seenAt).catch(() => undefined);
+}
+
+/** The first job ID of the last run that was started for a link. */
+export function useLinkJob(hash: Hex): Setting<Hex> {
+  return useSetting(getJobKey(hash));
+}
+
+/** Remembers that run, so that nobody pays again for a result that only waits to be published. */
+export function saveLinkJob(hash: Hex, jobId: Hex): Promise<void> {
+  return writeSetting(getJobKey(hash), jobId);
+}

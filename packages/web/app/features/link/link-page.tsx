@@ -1,0 +1,154 @@
+import { FatalError, isQuorateError, systemClock, unixSeconds } from "@quorate/core";
+import { isDraw, type OpenedLink, openLink, parseLink, parseLinkFile } from "@quorate/sdk/internal/links";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { useParams } from "wouter";
+import { type Session, useSession } from "../../connection/index.ts";
+import { blocksFromFiles, readSeenAt, saveSeenAt } from "../../data/links.ts";
+import { useTask } from "../../lib/use-task.ts";
+import { LinkRules } from "../../parts/link-rules.tsx";
+import { LinkSharing } from "../../parts/link-sharing.tsx";
+import { UnpublishedJob } from "../../parts/unpublished-job.tsx";
+import { routes } from "../../routes.ts";
+import { ButtonLink, Card, Disclosure, ErrorNote, FileDrop, Moment, Note, Page, Wait } from "../../ui/index.ts";
+import { LinkResults } from "./link-results.tsx";
+import { OrganizerCard } from "./organizer-card.tsx";
+
+/** How often an open page looks for a new result. */
+const REFRESH_MS = 30_000;
+
+/** An announcement's link: its rules at first, and later its results. */
+export default function LinkPage(): ReactNode {
+  const { part = "" } = useParams<{ part?: string }>();
+  const session = useSession();
+  const { data, error, refetch } = useQuery({
+    queryKey: ["link", session.networkKey, part],
+    retry: false,
+    gcTime: 0,
+    refetchInterval: REFRESH_MS,
+    structuralSharing: false,
+    queryFn: ({ signal }) => loadLink(session, part, signal),
+  });
+
+  if (data === undefined) {
+    return (
+      <Page width="narrow" title="Announcement">
+        {error === null ? (
+          <Wait>Opening the link</Wait>
+        ) : (
+          <Unavailable part={part} error={error} onRetry={() => void refetch()} />
+        )}
+      </Page>
+    );
+  }
+
+  const { opened, seenAt } = data;
+  const { announcement, results } = opened;
+  return (
+    <Page width={results.length > 1 ? "wide" : "narrow"} title={announcement.name}>
+      <UnpublishedJob opened={opened} />
+      {results.length === 0 ? (
+        <>
+          <NoResult opened={opened} />
+          <Card title="Rules">
+            <LinkRules announcement={announcement} />
+          </Card>
+        </>
+      ) : (
+        <>
+          <LinkResults opened={opened} seenAt={seenAt} />
+          <Disclosure title="The announced rules">
+            <LinkRules announcement={announcement} />
+          </Disclosure>
+        </>
+      )}
+      <OrganizerCard opened={opened} />
+      <Card title="This link">
+        <div className="stack">
+          <LinkSharing opened={opened} />
+        </div>
+      </Card>
+    </Page>
+  );
+}
+
+async function loadLink(
+  { jobs: client, relays }: Session,
+  part: string,
+  signal: AbortSignal,
+): Promise<{ readonly opened: OpenedLink; readonly seenAt: number | undefined }> {
+  const link = parseLink(part);
+  const opened = await openLink({ client, relays }, { ...link, blocks: blocksFromFiles.get(link.hash) }, { signal });
+
+  const seenAt = await readSeenAt(link.hash);
+  const isBeforeLock = isDraw(opened.announcement.program) && opened.lockedAt === undefined;
+  if (seenAt !== undefined || !isBeforeLock) return { opened, seenAt };
+
+  // The later of two clocks, so that neither a slow device nor a lagging endpoint makes a late reader early.
+  const { timestamp } = await client.public.getBlock();
+  await saveSeenAt(link.hash, Math.max(Number(timestamp), unixSeconds(systemClock)));
+  return { opened, seenAt };
+}
+
+function NoResult({ opened: { lockedAt } }: { readonly opened: OpenedLink }): ReactNode {
+  if (lockedAt !== undefined) {
+    return (
+      <Note>
+        <p>
+          <strong>The list was locked on</strong> <Moment at={lockedAt} />. The winners will appear here once the
+          organizer publishes them.
+        </p>
+      </Note>
+    );
+  }
+
+  return (
+    <Note>
+      <p>
+        <strong>No result yet.</strong> It will appear on this page, so keep the link. Only the account below can add
+        one, and these rules can't change.
+      </p>
+    </Note>
+  );
+}
+
+function Unavailable({
+  part,
+  error,
+  onRetry,
+}: {
+  readonly part: string;
+  readonly error: unknown;
+  readonly onRetry: () => void;
+}): ReactNode {
+  const { networks } = useSession();
+  const reading = useTask();
+
+  const takeFile = async (file: File): Promise<void> => {
+    const { hash, blocks } = parseLinkFile(await file.text());
+    if (hash !== parseLink(part).hash) throw new FatalError("FORM_INCOMPLETE", "That's the file of another link.");
+    blocksFromFiles.set(hash, blocks);
+    onRetry();
+  };
+
+  return (
+    <>
+      <ErrorNote error={error} onRetry={onRetry}>
+        {networks.all.length > 1 && (
+          <ButtonLink isSmall href={routes.settings}>
+            Choose another network
+          </ButtonLink>
+        )}
+      </ErrorNote>
+      {isQuorateError(error, "LINK_NOT_FOUND") && (
+        <FileDrop
+          label="Have the link's file? Drop it here."
+          button="Choose a file"
+          accept={[".json", "application/json"]}
+          onFiles={([file]) => file && void reading.run(() => takeFile(file))}
+        />
+      )}
+      {reading.error !== undefined && <ErrorNote error={reading.error} />}
+    </>
+  );
+}

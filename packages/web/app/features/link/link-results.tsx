@@ -1,0 +1,89 @@
+import {
+  checkLinkResult,
+  formatLinkPart,
+  isDraw,
+  type LinkResult,
+  linkWording,
+  type OpenedLink,
+} from "@quorate/sdk/internal/links";
+import { type ReactNode, useState } from "react";
+import { useSession } from "../../connection/index.ts";
+import { toAppUrl } from "../../lib/share.ts";
+import { CertificateVerdict } from "../../parts/certificate-verdict.tsx";
+import { CheckedView } from "../../parts/checked-view.tsx";
+import { routes } from "../../routes.ts";
+import { Moment, Note } from "../../ui/index.ts";
+import styles from "./link-results.module.css";
+import { ReaderForm, type ReaderInput } from "./reader-form.tsx";
+
+type Props = { readonly opened: OpenedLink; readonly seenAt: number | undefined };
+
+/** Every result that the chain lists for a link, side by side. */
+export function LinkResults({ opened, seenAt }: Props): ReactNode {
+  const { results, announcement } = opened;
+  const isCount = announcement.program.name === "stv";
+
+  const getTitle = (index: number): string => {
+    if (!isCount) return `Result ${index + 1}`;
+    return index === 0 ? "First count" : `Recount ${index}`;
+  };
+
+  return (
+    <>
+      {results.length > 1 && (
+        <Note>
+          <p>The organizer published {results.length} results under this name. They're all here, oldest first.</p>
+        </Note>
+      )}
+      <div className={styles.results}>
+        {results.map((result, index) => (
+          <section key={result.hash} className="stack" aria-label={getTitle(index)}>
+            {results.length > 1 && (
+              <header className="row-apart">
+                <h2>{getTitle(index)}</h2>
+                <span className="soft small">
+                  <Moment at={result.recordedAt} />
+                </span>
+              </header>
+            )}
+            {result.state === "found" ? (
+              <FoundResult opened={opened} seenAt={seenAt} result={result} />
+            ) : (
+              <Note tone="warn">{linkWording.states[result.state]}</Note>
+            )}
+          </section>
+        ))}
+      </div>
+    </>
+  );
+}
+
+function FoundResult({
+  opened,
+  seenAt,
+  result,
+}: Props & { readonly result: Extract<LinkResult, { state: "found" }> }): ReactNode {
+  const { network } = useSession();
+  const [input, setInput] = useState<ReaderInput>();
+  const { notBefore, table } = input ?? {};
+  const states = opened.results.map(({ state }) => state);
+
+  return (
+    <>
+      <CheckedView
+        network={network}
+        check={(options) =>
+          checkLinkResult(opened, result, { ...options, accepts: { ...options.accepts, table }, notBefore, seenAt })
+        }
+        required={JSON.stringify([states, seenAt, input?.id])}
+        link={toAppUrl(routes.link(formatLinkPart(opened.link)))}
+        renderVerdict={(checked, retryButton) => (
+          <CertificateVerdict checked={checked} hasTable={table !== undefined} focusKey={input}>
+            {retryButton}
+          </CertificateVerdict>
+        )}
+      />
+      <ReaderForm isDraw={isDraw(opened.announcement.program)} onCompare={setInput} />
+    </>
+  );
+}
