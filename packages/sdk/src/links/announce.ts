@@ -47,8 +47,8 @@ export async function uploadLink(
   opened: Pick<OpenedLink, "block" | "results">,
   call: Call = {},
 ): Promise<void> {
-  // A server extends an announcement when it gets the paid result, so the order matters.
-  for (const block of listBlocks(opened)) await relays.putBlock(cidOfRawHash(sha256(block)), block, call);
+  // The announcement goes last. After a paid result, a server has room for it even if free links have used up theirs.
+  for (const block of listBlocks(opened).toReversed()) await relays.putBlock(cidOfRawHash(sha256(block)), block, call);
 }
 
 async function requireUnusedName({ client }: LinkClient, announcement: LinkAnnouncement): Promise<void> {

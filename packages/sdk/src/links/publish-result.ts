@@ -1,6 +1,7 @@
 import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES, pause, RetryableError } from "@quorate/core";
 import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
 import { type Hex, isAddressEqual, sha256 } from "viem";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { type Certificate, certificateToJson } from "../certificates/certificate.ts";
 import { packContents } from "../certificates/link.ts";
 import { openShown } from "../certificates/open-shown.ts";
@@ -89,7 +90,10 @@ async function record(
   const recordKey = getRecordKey(announcement.name, results.length);
   const header = { kind: "result", announcement: link.hash, request: certificate.request, recordKey } as const;
   const block = encodeLinkBlock(header, sealed);
-  await relays.putBlock(cidOfRawHash(sha256(block)), block, { signal });
+
+  // Until it's recorded, it counts as a job's result, because strangers can fill the room for free links.
+  const uploader = { signer: privateKeyToAccount(generatePrivateKey()), purpose: "result" } as const;
+  await relays.putBlock(cidOfRawHash(sha256(block)), block, { signal, uploader });
 
   onRecording?.();
   await deployResultRegistry(client, { signal });
