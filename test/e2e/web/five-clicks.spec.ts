@@ -47,9 +47,8 @@ for (const size of ["desktop", "phone"] as const) {
     // The most is for both rounds, at the price limit.
     expect(await readAmounts(amounts)).toStrictEqual([likely, parseUnits("1.066", DECIMALS)]);
     const [held = 0n] = await readAmounts(getPayButton(page));
-    const folded = await readAmounts(checkout.locator('[aria-label="Likely cost"] dd'));
-    const [taken, returned] = folded.slice(-2);
-    expect(taken).toBe(held);
+    const returned = held - likely;
+    await expect(checkout).toContainText(/Taken now0\.342\stUSDLikely comes back0\.06\stUSD/);
     await expect(checkout.getByText("Taken now")).toBeHidden();
     const gas = Number(/around ([\d.]+)\sETH/.exec((await amounts.getByText(/ETH/).textContent()) ?? "")?.[1]);
     expect(gas).toBeGreaterThan(0);
