@@ -22,8 +22,8 @@ const RewardCard = lazy(() => import("./reward-card.tsx"));
 /** The facts that readers see without unfolding anything. */
 const MAIN_FACTS: readonly string[] = ["tableRows", "tableLeftOut"];
 
-/** On a phone, a longer answer and its note would push the verdict off the screen. */
-const MAX_LEADING_CHARACTERS = 320;
+/** On a phone, a longer answer or note would push the verdict off the screen. */
+const MAX_LEADING_CHARACTERS = 240;
 
 /** The providers that a reader knows by address. */
 type KnownProviders = {
@@ -146,8 +146,8 @@ export function CertificateDocument({
  * stands above the real one.
  */
 function canLead({ lead, headline }: Summary): boolean {
-  const text = lead === undefined ? headline : lead.answer + lead.note;
-  return visibleText(text).length <= MAX_LEADING_CHARACTERS;
+  const texts = lead === undefined ? [headline] : [lead.answer, lead.note];
+  return texts.every((text) => visibleText(text).length <= MAX_LEADING_CHARACTERS);
 }
 
 /** A ready program's table, unless it's hidden. */

@@ -199,12 +199,13 @@ function Tabular({
   readonly title: string | undefined;
   readonly text: string;
 }): ReactNode {
-  const { columns, rows, formatCell, chart, rounds, elected = [] } = display;
-  const drawn = rounds ? (
-    <VoteChart rows={rows} rounds={rounds} elected={elected} />
-  ) : (
-    chart && <Bars {...display} {...chart} />
-  );
+  const { columns, rows, formatCell, chart, rounds, election } = display;
+  const drawn =
+    rounds && election ? (
+      <VoteChart rows={rows} rounds={rounds} {...election} />
+    ) : (
+      chart && <Bars {...display} {...chart} />
+    );
   const table = (
     <div className="stack-tight">
       <Table

@@ -212,6 +212,15 @@ describe("a ready program's result", () => {
     assert.equal(getAnswer("Sandra", "Fola"), "Sandra and Fola win.");
   });
 
+  it("of a count that elects nobody has a sentence, and no chart", () => {
+    const kinds = { blank: 2, invalid: 0, otherText: 0, equalRanks: 0, skippedRanks: 0, repeatedCandidate: 0 };
+    const printed = JSON.stringify({ ballots: 2, validBallots: 0, kinds, seats: 1, elected: [], rounds: [] });
+    const summary = summarize(identify("stv@1.2"), utf8(printed)) ?? assert.fail();
+
+    assert.match(summary.headline, /^Nobody is elected/);
+    assert.equal(describeDisplay(summary), undefined);
+  });
+
   it("isn't presented as one unless the program was identified", () => {
     for (const kind of ["custom", "unidentified", "hidden"])
       assert.equal(summarize(identify("draw", kind), drawn), undefined, kind);

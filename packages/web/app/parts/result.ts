@@ -146,7 +146,14 @@ export function getCell(row: Row | undefined, column: string): string {
 }
 
 /** A ready program's summary, with the winners of a count or a draw. */
-export type Summary = ResultSummary & { readonly elected?: readonly string[]; readonly draw?: DrawResult };
+export type Summary = ResultSummary & { readonly election?: ElectionResult; readonly draw?: DrawResult };
+
+/** What a count's chart needs besides its votes. */
+export type ElectionResult = {
+  readonly elected: readonly string[];
+  /** For each round, the candidates between whom the order for ties decided. */
+  readonly tied: readonly (readonly string[])[];
+};
 
 /** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
 export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): Summary | undefined {
@@ -156,8 +163,11 @@ export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Ar
   if (summary === undefined || (name !== "draw" && name !== "stv")) return summary;
 
   // A result that has a summary has these fields.
-  const { elected, winners, names } = JSON.parse(new TextDecoder().decode(bytes));
-  if (name === "stv") return { ...summary, ...(summary.votes && { table: summary.votes }), elected };
+  const { elected, rounds, winners, names } = JSON.parse(new TextDecoder().decode(bytes));
+  if (name === "stv") {
+    const tied = rounds.map((round: { tied?: unknown }) => (Array.isArray(round.tied) ? round.tied.map(String) : []));
+    return { ...summary, ...(summary.votes && { table: summary.votes }), election: { elected, tied } };
+  }
 
   const won = winners.map((winner: { name: unknown }) => String(winner.name));
   return { ...summary, draw: { winners: won, listLength: Number(names) } };
@@ -171,7 +181,7 @@ export type DisplayTable = {
   /** Bars are named by `x`, or else numbered. The reader picks one of `y`. */
   readonly chart: { readonly x: string | undefined; readonly y: readonly string[] } | undefined;
   readonly rounds?: Summary["rounds"];
-  readonly elected?: Summary["elected"];
+  readonly election?: Summary["election"];
 };
 
 /** More bars than this can't be read. */
@@ -195,7 +205,7 @@ export function guessDisplay({ columns, rows }: Pick<ResultTable, "columns" | "r
 
 /** Lays out a ready program's table as the program describes it. */
 export function describeDisplay(
-  { table, chart, rounds, elected }: Summary,
+  { table, chart, rounds, election }: Summary,
   headings?: Headings,
 ): DisplayTable | undefined {
   if (table === undefined || table.rows.length === 0) return undefined;
@@ -212,7 +222,7 @@ export function describeDisplay(
     formatCell: (cell, field) => (places.has(field) && isNumeric(cell) ? formatDecimal(cell, places.get(field)) : cell),
     chart: chart !== undefined && canChart(rows) ? { x: chart.x, y: [chart.y] } : undefined,
     rounds,
-    elected,
+    election,
   };
 }
 

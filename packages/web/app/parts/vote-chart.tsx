@@ -2,8 +2,9 @@ import { visibleText } from "@quorate/core";
 import { Check, ChevronLeft, ChevronRight } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { formatDecimal } from "../lib/format.ts";
+import { locale } from "../lib/locale.ts";
 import { Button } from "../ui/index.ts";
-import { type DisplayTable, getCell, MAX_ROWS } from "./result.ts";
+import { type DisplayTable, type ElectionResult, getCell, MAX_ROWS } from "./result.ts";
 import { roundVotes } from "./round-votes.ts";
 import styles from "./vote-chart.module.css";
 
@@ -12,10 +13,10 @@ export default function VoteChart({
   rows,
   rounds,
   elected,
-}: {
+  tied,
+}: ElectionResult & {
   readonly rows: DisplayTable["rows"];
   readonly rounds: NonNullable<DisplayTable["rounds"]>;
-  readonly elected: readonly string[];
 }): ReactNode {
   // A preview's rounds change with its settings, so the position counts from the end.
   const [stepsBack, setStepsBack] = useState(0);
@@ -23,6 +24,7 @@ export default function VoteChart({
   const setNumber = (next: number): void => setStepsBack(rounds.length - next);
 
   const { field = "", event = "", quota = "0" } = rounds[number - 1] ?? {};
+  const tiedNames = new Intl.ListFormat(locale).format(tied[number - 1] ?? []);
   const shown = rows.slice(0, MAX_ROWS);
   const rounded = roundVotes(
     shown.map((row) => getCell(row, field)),
@@ -79,6 +81,7 @@ export default function VoteChart({
           );
         })}
       </ul>
+      {tiedNames !== "" && <p className="small">The order for ties decided between {visibleText(tiedNames)}.</p>}
       <figcaption className="soft small">
         <span>The line is the quota for a seat: {formatDecimal(rounded.quota)} votes.</span>{" "}
         {!rounded.isExact && <span>Votes are rounded. The table has the exact figures.</span>}

@@ -70,22 +70,31 @@ test("a count opens on its winners and a chart with rounded votes, and its table
   visit,
   market,
 }) => {
-  const program = findProgram("stv@1.1");
+  const program = findProgram("stv@1.2");
   assert.ok(program);
-  const ballots = "ballots,1,2\n230,Ada Lovelace,Bela\n110,Bela,Chidi\n120,Chidi,Bela\n40,Daria,Ada Lovelace\n";
-  const files = { "draw.js": await program.source(), "list.csv": ballots };
-  const openCertificate = await certify(visit, market, realDraw({ args: ["seats=2"] }, files));
+  const ballots = ["230.5,Ada Lovelace,Bela", "100,Bela,Chidi", "89.5,Chidi,Bela", "40,Daria,Bela", "40,Emil,", "3,,"];
+  const files = { "draw.js": await program.source(), "list.csv": ["ballots,1,2", ...ballots].join("\n") };
+  const args = ["candidates=Ada Lovelace; Bela; Chidi; Daria; Emil", "seats=2", "ties=Daria; Emil"];
+  const openCertificate = await certify(visit, market, realDraw({ args }, files));
 
-  const page = await openCertificate("Everything");
-  await expect(page.getByText("Ada Lovelace and Bela are elected, from 500 ballots.")).toBeInViewport({ ratio: 1 });
+  const page = await openCertificate("Result and program");
+  await expect(page.getByText("Ada Lovelace and Bela are elected, from 503 ballots.")).toBeInViewport({ ratio: 1 });
+  await expect(page.getByText("500 valid, 3 blank and 0 invalid.")).toBeInViewport({ ratio: 1 });
   const chart = page.getByRole("figure", { name: "Votes by round" });
-  await expect(chart.getByRole("listitem")).toHaveText(["Ada Lovelace166.67", "Bela173.33", "Chidi120", "Daria40"]);
+  await expect(chart.getByRole("listitem")).toHaveText([
+    "Ada Lovelace166.67",
+    "Bela203.83",
+    "Chidi89.5",
+    "Emil40",
+    "Daria–",
+  ]);
   await expect(chart.getByRole("img", { name: "Elected" })).toHaveCount(2);
   await expect(chart).toContainText("Votes are rounded.");
-  await look(page, "result-count");
 
   await page.getByRole("button", { name: "Previous round" }).click();
   await expect(chart.getByRole("img", { name: "Elected" })).toHaveCount(1);
+  await expect(chart).toContainText("The order for ties decided between Daria and Emil.");
+  await look(page, "result-count");
   await page.getByRole("tab", { name: "Table" }).click();
   await expect(page.getByRole("row", { name: "Ada Lovelace" })).toContainText(/166\.6666\d+/);
 });
