@@ -1,4 +1,5 @@
 export { type Answers, type AnyDoubt, toFlag, withAnswer } from "./answers.ts";
+export { proposeCandidates } from "./ballots/propose-ballots.ts";
 export {
   type ColumnChoice,
   doubtfulColumns,

@@ -8,4 +8,6 @@ export const LEFT_OUT_REASONS = {
   heading: "it repeats the names of the columns",
   empty: "it's empty in the columns that are used",
   filtered: "the filter excludes it",
+  replaced: "another ballot of its voter counts",
+  voided: "its voter's ballots conflict",
 } as const;

@@ -1,7 +1,9 @@
+import { openBlt } from "./internal/formats/blt-source.ts";
 import { openCsv } from "./internal/formats/csv-source.ts";
 import { openSheet } from "./internal/formats/sheet-source.ts";
 import type { Bytes, Source } from "./internal/formats/source.ts";
 import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
+import { createBallotBody, findBallotLayout } from "./internal/rows/ballot-rows.ts";
 import { createBody } from "./internal/rows/body.ts";
 import { findLayout } from "./internal/rows/heading.ts";
 import type { Aside, Doubt, LeftOut, ReadOptions, TableDoubt, Tally, Understood } from "./types.ts";
@@ -10,6 +12,8 @@ import type { Aside, Doubt, LeftOut, ReadOptions, TableDoubt, Tally, Understood 
 export type OpenTable = {
   readonly known: Source["known"] & { readonly headerLine: number };
   readonly evidence: Understood["evidence"];
+  /** Set if the table was made from a BLT file. */
+  readonly blt?: Source["blt"] | undefined;
   /** Column names in order. An unnamed column has an empty string. */
   readonly names: readonly string[];
   /** The text above the heading. */
@@ -69,7 +73,8 @@ export function refuseRowDoubts({ doubts, rowDoubts: [doubt] }: OpenTable): void
  */
 export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
   const source = await openSource(bytes, options);
-  const layout = findLayout(source.head, options);
+  const isByVoters = options.expected?.isByVoters === true;
+  const layout = isByVoters ? findBallotLayout(source, options) : findLayout(source.head, options);
   if (layout.names.length === 0) throw new TableProblem("it holds no table");
   // Which line is the heading can't be asked before the sheet and the delimiter are known.
   const isSplit = source.doubts.every(({ option }) => option === "encoding");
@@ -86,6 +91,7 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
   return {
     known: { ...source.known, headerLine: layout.headerLine },
     evidence: source.evidence,
+    ...(source.blt && { blt: source.blt }),
     names: layout.names,
     titles: source.head
       .filter(({ line }) => layout.leading.has(line))
@@ -97,7 +103,9 @@ export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<
     tally,
     getLastRow: () => lastRow,
     async *rows() {
-      const body = createBody(layout, { ...options, expected }, isTentative);
+      const body = isByVoters
+        ? createBallotBody(layout, { ...options, delimiter: source.known.delimiter }, isTentative)
+        : createBody(layout, { ...options, expected }, isTentative);
       for await (const rows of source.rows()) yield body.take(rows);
       const end = body.end();
       refill(leftOut, end.leftOut);
@@ -130,7 +138,9 @@ async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
     throw new TableProblem(
       "it's a web page or XML, whatever its name says; open it in a spreadsheet and save it as .xlsx",
     );
-  return openCsv(bytes, options);
+
+  const blt = options.expected?.isByVoters ? await openBlt(bytes, options.encoding) : undefined;
+  return blt ?? openCsv(bytes, options);
 }
 
 async function readStart(bytes: Bytes): Promise<Uint8Array> {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { findProgram, programs } from "@quorate/programs";
+import { findProgram, programs, takesCandidates } from "@quorate/programs";
 import { toFlag, withAnswer } from "./answers.ts";
 import { expectTable, type PreparedTable, type PrepareOptions, prepareTable } from "./prepare-table.ts";
 import { readCells } from "./read-table.ts";
@@ -160,8 +160,8 @@ describe("a file that needs no change is sent byte for byte", () => {
     });
   }
 
-  it("as is every program's example", async () => {
-    for (const { name, version, example } of programs)
+  it("as is every program's example, except ballots that get sorted", async () => {
+    for (const { name, version, example } of programs.filter((one) => !takesCandidates(one)))
       assert.equal(
         (await prepare(`${name}@${version}`, example.text, { settings: example.options })).input?.isCopy,
         false,

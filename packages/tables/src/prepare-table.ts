@@ -1,6 +1,14 @@
 import { FatalError } from "@quorate/core";
-import { type Program, type ProgramColumn, type ProgramDescription, totalLineAsData } from "@quorate/programs";
+import {
+  type Program,
+  type ProgramColumn,
+  type ProgramDescription,
+  splitNames,
+  takesCandidates,
+  totalLineAsData,
+} from "@quorate/programs";
 import type { Answers } from "./answers.ts";
+import { type BallotReport, prepareBallots } from "./ballots/prepare-ballots.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
 import { wantedShape } from "./internal/columns/choose-columns.ts";
 import { markCurrencies } from "./internal/columns/currency-groups.ts";
@@ -71,11 +79,14 @@ export type PreparedTable = {
     readonly privateFilters?: Readonly<Record<string, LineFilter>>;
     /** The last line, if it's left out as a total. */
     readonly total?: FinalTotal | undefined;
+    /** Only for a count that is told its candidates. */
+    readonly ballots?: BallotReport | undefined;
   };
 };
 
 /** Returns what a ready program expects of its table, for the `expected` option of `readCells`. */
-export function expectTable({ columns }: TableProgram, settings: Readonly<Record<string, string>> = {}): Expected {
+export function expectTable(program: TableProgram, settings: Readonly<Record<string, string>> = {}): Expected {
+  const { columns } = program;
   const isLists = columns.length > 1 && columns.every(({ holds }) => holds === "name");
   const isBallots = columns.some(({ seriesUpTo }) => seriesUpTo !== undefined);
   const otherShape = isLists ? "lists" : undefined;
@@ -84,6 +95,7 @@ export function expectTable({ columns }: TableProgram, settings: Readonly<Record
     shape: isBallots ? "ballots" : otherShape,
     isLenient: true,
     hasNoTotals: settings["total-line"] === "data",
+    ...(takesCandidates(program) && { isByVoters: true }),
   };
 }
 
@@ -104,7 +116,7 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
   requireLineCount(rows.length, program, options.name);
   const early = source.doubts.length > 0 ? source.doubts : source.rowDoubts;
   if (early.length > 0) return { choice: {}, doubts: early };
-  if (rows.length === 0) throw unusable(options.name, "it has no lines of data");
+  if (rows.length === 0 && !takesCandidates(program)) throw unusable(options.name, "it has no lines of data");
 
   try {
     const prepared = mapping ? applyMapping(table, program, mapping, options) : applyProposal(table, program, options);
@@ -147,12 +159,23 @@ export function readFilters(cells: Cells, { where = {}, name }: PrepareOptions):
   return filters.length === 0 ? undefined : Object.fromEntries(filters);
 }
 
+/** Undefined unless the program is told its candidates. */
+export function listCandidates(program: TableProgram, { settings }: PrepareOptions): readonly string[] | undefined {
+  return takesCandidates(program) ? splitNames(settings?.candidates) : undefined;
+}
+
 function applyProposal(cells: Cells, program: TableProgram, options: PrepareOptions): PreparedTable {
   const { columns: given = {}, settings = {} } = options;
   const needed = neededColumns(program, settings);
   requireChoices(cells, given, needed, program, options.name);
 
-  const { mapping, doubt } = proposeMapping(cells, needed, given, readFilters(cells, options));
+  const { mapping, doubt } = proposeMapping(
+    cells,
+    needed,
+    given,
+    readFilters(cells, options),
+    listCandidates(program, options),
+  );
   if (doubt !== undefined) return { choice: mapping.columns, doubts: [doubt] };
 
   const { input, ...prepared } = applyMapping(cells, program, mapping, options);
@@ -174,6 +197,10 @@ function applyMapping(
   given: TableMapping,
   options: PrepareOptions,
 ): PreparedTable {
+  if (takesCandidates(program)) return prepareBallots(original, program, given, options);
+  if (given.time !== undefined)
+    throw new TableProblem('the mapping has "time", which only stv with the setting "candidates" reads; remove it');
+
   const { name: file, settings = {} } = options;
   requireDistinctFilters(given, original.columns);
 

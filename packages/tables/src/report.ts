@@ -112,6 +112,8 @@ const REASONS: Readonly<Record<string, string>> = {
   [LEFT_OUT_REASONS.heading]: "as a repeated heading",
   [LEFT_OUT_REASONS.empty]: "as empty in the columns used",
   [LEFT_OUT_REASONS.filtered]: "by the filter",
+  [LEFT_OUT_REASONS.replaced]: "as replaced by the voter's other ballot",
+  [LEFT_OUT_REASONS.voided]: "as a voter's conflicting ballots",
 };
 
 function quoted(name: string): string {

@@ -39,6 +39,11 @@ export type Expected = {
   readonly shape?: "ballots" | "lists" | undefined;
   /** Accept CSV as typed by hand: rows without their last, empty text cells, and quotes inside an unquoted cell. */
   readonly isLenient?: boolean | undefined;
+  /**
+   * Voters write its rows, so only the heading decides how it's read, and every line below that is a row. It may be a
+   * BLT file.
+   */
+  readonly isByVoters?: boolean | undefined;
   /** No line is a total, whatever its label. */
   readonly hasNoTotals?: boolean | undefined;
   /** Asterisks mark totals. Default: only between vertical bars, as in SAP's lists. */

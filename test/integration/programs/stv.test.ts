@@ -100,3 +100,70 @@ test("Scottish rule: following the advice on lots finishes a count with two ties
   const { rounds, elected } = await getResult<Count>("stv", table, ...settings, 'ties="B; A; c; D"');
   assert.deepEqual([rounds[1]?.event, elected], ["Surplus of B transferred", ["A", "B", "D"]]);
 });
+
+type Election = Count & { readonly ballots: number; readonly kinds: Record<string, number> };
+
+const announced = (table: string, ...settings: readonly string[]): Promise<Election> =>
+  getResult("stv@1.2", table, "candidates=A; B; C; D", "seats=1", ...settings);
+
+test("1.2 counts ordinary ballots as 1.1 does, by either method", async () => {
+  const table = "ballots,1,2,3\n12,A,C,\n1,A,,\n6,B,D,A\n3,C,B,\n2,D,C,\n";
+  for (const method of ["method=meek", "method=scottish"]) {
+    const old = await getResult<Count>("stv@1.1", table, "seats=2", method);
+    const count = await getResult<Count>("stv@1.2", table, "candidates=D; C; B; A", "seats=2", method);
+    assert.deepEqual([count.elected, count.rounds], [old.elected, old.rounds]);
+  }
+});
+
+test("1.2 reads a ballot as RCTab usually does, unless a setting says otherwise", async () => {
+  for (const [ballot, elected, ...settings] of [
+    ["Write-in,Abstain,B", "B"],
+    ["Write-in,B,", "", "other-text=end"],
+    ["overvote,B,", ""],
+    ["A; C,B,", ""],
+    ["overvote,B,", "B", "equal-ranks=skip"],
+    [",B,", "B"],
+    ["undervote,,B", ""],
+    [",B,", "", "skipped-ranks=0"],
+    [",,B", "B", "skipped-ranks=unlimited"],
+    [",Write-in,B", "B"],
+    ["A,a,B", "B", "withdrawn=A"],
+  ] as const)
+    assert.equal((await announced(`1,2,3\n${ballot}\n`, ...settings)).elected.join(), elected, `${ballot} ${settings}`);
+});
+
+test("1.2 counts each kind of ballot", async () => {
+  const { ballots, validBallots, kinds } = await announced(
+    "1,2,ballots\nA,B,1\n(blank),,2\nAbstain,,4\nA,overvote,8\n,B,16\nC,c,32\n",
+  );
+  assert.deepEqual([ballots, validBallots], [63, 57]);
+  assert.deepEqual(kinds, {
+    blank: 2,
+    invalid: 4,
+    otherText: 4,
+    equalRanks: 8,
+    skippedRanks: 16,
+    repeatedCandidate: 32,
+  });
+});
+
+test("1.2 settles a tie by the order for ties, and then by that of the candidates", async () => {
+  for (const method of ["method=meek", "method=scottish"]) {
+    const getWinner = async (ties: string) =>
+      (await announced("1\nA\nB\nC\nD\n", method, `ties=${ties}`)).elected.join();
+    assert.deepEqual([await getWinner("D; B; C; A"), await getWinner("D"), await getWinner("")], ["A", "C", "D"]);
+
+    const { rounds } = await announced("1,ballots\nA,3\nB,3\nC,2\nD,1\n", method);
+    const tied = rounds.flatMap((round) => ("tied" in round ? [round.tied] : []));
+    assert.deepEqual(tied, [["A", "B"]]);
+  }
+});
+
+test("1.2 adds decimal weights exactly, to 9 places", async () => {
+  const table = "1,2,ballots\nA,,0.1\nA,,0.2\nB,,176.3\nC,A,176.0000000019\n";
+  const { ballots, elected, rounds } = await announced(table);
+  assert.deepEqual([ballots, elected, rounds.at(-1)?.votes.A], [352.600000001, ["B"], undefined]);
+  assert.deepEqual([rounds[0]?.votes.A, rounds[0]?.votes.C], ["0.300000000", "176.000000001"]);
+  assert.equal((await announced(table, "method=scottish")).rounds[0]?.votes.B, "176.30000");
+  assert.match(await run("stv@1.2", "1,ballots\nA,-1\n", "candidates=A; B", "seats=1"), /line 2: "-1" isn't a weight/);
+});

@@ -1,4 +1,5 @@
 import type { ProgramColumn } from "@quorate/programs";
+import { proposeByHeadings } from "../ballots/propose-ballots.ts";
 import type { ColumnChoice } from "../columns.ts";
 import { chooseColumns } from "../internal/columns/choose-columns.ts";
 import { findFullName, parseJoined } from "../internal/columns/full-names.ts";
@@ -15,6 +16,7 @@ type Proposal = { readonly mapping: TableMapping; readonly doubt?: TableDoubt | 
 /**
  * Guesses the roles that the user left open.
  *
+ * @param candidates Only for a count that is told them. Empty until they're known.
  * @throws TableProblem if the table doesn't seem to have what the program needs.
  */
 export function proposeMapping(
@@ -22,9 +24,13 @@ export function proposeMapping(
   needed: readonly ProgramColumn[],
   given: ColumnChoice,
   where: RowFilters | undefined,
+  candidates: readonly string[] | undefined,
 ): Proposal {
   const complete = (found: Pick<TableMapping, "columns" | "ranking">): TableMapping =>
     ignoreRest({ version: 1, ...found, where }, table.columns);
+
+  const byHeadings = candidates && proposeByHeadings(table, candidates, given);
+  if (byHeadings !== undefined) return { mapping: complete(byHeadings) };
 
   const ranks = listRanks(needed);
   const first = given["1"];

@@ -1,11 +1,18 @@
 import { isQuorateError } from "@quorate/core";
-import type { ProgramColumn } from "@quorate/programs";
+import { type ProgramColumn, takesCandidates } from "@quorate/programs";
 import type { ColumnChoice } from "../columns.ts";
 import { splitWords } from "../internal/cells/cell-shapes.ts";
 import { isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
-import { neededColumns, type PrepareOptions, prepareTable, readFilters, type TableProgram } from "../prepare-table.ts";
+import {
+  listCandidates,
+  neededColumns,
+  type PrepareOptions,
+  prepareTable,
+  readFilters,
+  type TableProgram,
+} from "../prepare-table.ts";
 import type { Cells } from "../read-table.ts";
 import type { LeftOut, TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
@@ -72,6 +79,7 @@ export type MappingReview = {
 export function reviewMapping(cells: Cells, program: TableProgram, options: PrepareOptions = {}): MappingReview {
   const names = cells.columns;
   const needed = neededColumns(program, options.settings ?? {});
+  const isElection = takesCandidates(program);
   const counts = names.map((name) => {
     const counter = createValueCounter();
     for (const cell of listCells(cells, name)) counter.see(cell);
@@ -118,7 +126,13 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
 
   return {
     headings: names,
-    proposal: proposeWithoutDoubts(cells, needed, options.columns ?? {}, readFilters(cells, options)),
+    proposal: proposeWithoutDoubts(
+      cells,
+      needed,
+      options.columns ?? {},
+      readFilters(cells, options),
+      listCandidates(program, options),
+    ),
     view(given) {
       const mapping = respell(given, names);
       const roles = new Map(listRoles(mapping, names).map(({ column, role }) => [column, role]));
@@ -135,13 +149,13 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
           filter: filters.get(column.name),
           isPrivate: isPrivateColumn(cells, mapping, column.name),
         })),
-        roles: listChoices(needed, mapping),
+        roles: listChoices(needed, mapping, isElection),
         open: needed.filter(isOpen),
         totalLine: total?.isSum ? total.line : undefined,
         ...countRows(mapping),
       };
     },
-    setRole: (mapping, column, role) => assignRole(respell(mapping, names), names, column, role),
+    setRole: (mapping, column, role) => assignRole(respell(mapping, names), names, column, role, isElection),
     setFilter,
     setPublic,
     exclude: (mapping, column, values) => setFilter(mapping, column, listOtherValues(listCells(cells, column), values)),
@@ -153,12 +167,13 @@ function proposeWithoutDoubts(
   needed: readonly ProgramColumn[],
   given: ColumnChoice,
   where: RowFilters | undefined,
+  candidates: readonly string[] | undefined,
 ): TableMapping {
   try {
-    const { mapping, doubt } = proposeMapping(cells, needed, given, where);
+    const { mapping, doubt } = proposeMapping(cells, needed, given, where, candidates);
     if (doubt?.column === undefined) return mapping;
 
-    return proposeWithoutDoubts(cells, needed, { ...given, [doubt.column]: pickReading(doubt) }, where);
+    return proposeWithoutDoubts(cells, needed, { ...given, [doubt.column]: pickReading(doubt) }, where, candidates);
   } catch (error) {
     if (!(error instanceof TableProblem)) throw error;
     return ignoreRest({ version: 1, columns: given, where }, cells.columns);
@@ -176,7 +191,11 @@ function pickReading({ column = "", readings }: TableDoubt): string {
   return other === undefined ? named : "";
 }
 
-function listChoices(needed: readonly ProgramColumn[], { columns }: TableMapping): readonly string[] {
+function listChoices(
+  needed: readonly ProgramColumn[],
+  { columns }: TableMapping,
+  isElection: boolean,
+): readonly string[] {
   const ranks = listRanks(needed);
   const nextRank = ranks.findLastIndex((rank) => columns[rank]) + 2;
   const plain = needed.filter(({ seriesUpTo }) => seriesUpTo === undefined);
@@ -188,6 +207,7 @@ function listChoices(needed: readonly ProgramColumn[], { columns }: TableMapping
     ...joinable.map(({ name }) => `+${name}`),
     ...(ranks.length === 0 ? [] : LAYOUTS),
     "unique",
+    ...(isElection ? ["time"] : []),
     "ignore",
   ];
 }

@@ -1,4 +1,4 @@
-// A mapping, seen column by column. A role is a program's column, a layout of ballots, `unique` or `ignore`.
+// A mapping, seen column by column. A role is a program's column, a layout of ballots, `unique`, `time` or `ignore`.
 import { normalizeName } from "@quorate/programs";
 import { parseJoined } from "../internal/columns/full-names.ts";
 import { isRankedColumn } from "../internal/columns/ranking-grid.ts";
@@ -9,7 +9,7 @@ export const LAYOUTS: readonly Ranking["layout"][] = ["ranks", "reversed", "list
 
 /** Lists the columns that a mapping reads, with their roles. */
 export function listRoles(
-  { columns, ranking, unique }: Omit<TableMapping, "ignore">,
+  { columns, ranking, unique, time }: Omit<TableMapping, "ignore">,
   names: readonly string[],
 ): readonly { readonly column: string; readonly role: string }[] {
   const isOfFile = (name: string): boolean => name !== "" && !(ranking !== undefined && isRankedColumn(name));
@@ -21,6 +21,7 @@ export function listRoles(
     ...(ranking?.columns.map((column) => ({ column, role: ranking.layout })) ?? []),
     ...plain,
     ...(unique === undefined ? [] : [{ column: unique, role: "unique" }]),
+    ...(time === undefined ? [] : [{ column: time, role: "time" }]),
   ];
 }
 
@@ -43,7 +44,7 @@ export function matchHeading(name: string, names: readonly string[]): string {
 
 /** Spells a mapping's headings as a table does. */
 export function respell(mapping: TableMapping, names: readonly string[]): TableMapping {
-  const { columns, ranking, unique, where, ignore } = mapping;
+  const { columns, ranking, unique, time, where, ignore } = mapping;
   const match = (name: string): string => matchHeading(name, names);
   const matchJoined = (name: string): string => {
     const isOfFile = parseJoined(names, name) === undefined && !(ranking !== undefined && isRankedColumn(name));
@@ -56,6 +57,7 @@ export function respell(mapping: TableMapping, names: readonly string[]): TableM
     columns: Object.fromEntries(Object.entries(columns).map(([own, name]) => [own, matchJoined(name)])),
     ...(ranking && { ranking: { ...ranking, columns: ranking.columns.map(match) } }),
     ...(unique !== undefined && { unique: match(unique) }),
+    ...(time !== undefined && { time: match(time) }),
     ...(where && { where: Object.fromEntries(Object.entries(where).map(([name, filter]) => [match(name), filter])) }),
     ignore: ignore.map(match),
   };
@@ -98,7 +100,10 @@ export function assignRole(
   names: readonly string[],
   column: string,
   role: string,
+  isElection = false,
 ): TableMapping {
+  // Another program may have a column of that name.
+  const isTime = isElection && role === "time";
   const layout = LAYOUTS.find((one) => one === role);
   const isRank = (name: string): boolean => /^\d+$/.test(name);
 
@@ -113,14 +118,17 @@ export function assignRole(
   const others = previous?.columns.filter((name) => name !== column) ?? [];
   let ranking = previous && others.length > 0 ? { ...previous, columns: others } : undefined;
   let unique = mapping.unique === column ? undefined : mapping.unique;
+  let time = mapping.time === column ? undefined : mapping.time;
 
   if (layout !== undefined) {
     const isAlone = layout === "list" || previous?.layout === "list";
     ranking = { layout, columns: names.filter((name) => name === column || (!isAlone && others.includes(name))) };
   } else if (role === "unique") unique = column;
+  else if (isTime) time = column;
   else if (role.startsWith("+"))
     columns.set(role.slice(1), [columns.get(role.slice(1)) ?? [], column].flat().join("+"));
   else if (role !== "ignore") columns.set(role, column);
 
-  return ignoreRest({ ...mapping, columns: Object.fromEntries(columns), ranking, unique }, names);
+  const roles = { columns: Object.fromEntries(columns), ranking, unique, ...(isElection && { time }) };
+  return ignoreRest({ ...mapping, ...roles }, names);
 }

@@ -38,8 +38,13 @@ export type TableMapping = Omit<ReadOptions, "name" | "expected" | "keepLines" |
   /** How the numbers that `decimal` was answered for are written: `1.234` or `1,234`. It doesn't apply to the other. */
   readonly decimalExample?: string | undefined;
   readonly ranking?: Ranking | undefined;
-  /** A column in which no value may appear twice, such as the voters' email addresses. */
+  /**
+   * A column in which no value may appear twice, such as the voters' email addresses. For `stv` with `candidates`, a
+   * repeated value is a second vote. Equal ballots then count once, and conflicting ones are void.
+   */
   readonly unique?: string | undefined;
+  /** For `stv` with `candidates`: the column of times, so that a voter's latest ballot counts. It needs `unique`. */
+  readonly time?: string | undefined;
   readonly where?: RowFilters | undefined;
   /** Whether the last line is a total, which doesn't count. A table that ends otherwise is an error. Default: detected. */
   readonly endsWithTotal?: boolean | undefined;

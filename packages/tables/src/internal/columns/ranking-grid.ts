@@ -70,13 +70,7 @@ function fillsGaps({ columns, rows }: Cells, grid: readonly string[], other: str
  * @throws TableProblem if a ballot has no clear order.
  */
 export function readGrid(table: Cells, { layout, columns }: Ranking, maxRank: number, chosen: ColumnChoice): Derived {
-  const all = describeColumns(table)
-    .filter(({ name }) => columns.includes(name))
-    .map(toCandidate);
-  // A question that only one column has is part of that candidate's name.
-  const isOfForm = ({ question }: Candidate): boolean =>
-    question !== "" && all.filter((other) => other.question === question).length > 1;
-  const grid = all.map((column) => (isOfForm(column) ? column : { ...column, label: column.heading || column.name }));
+  const grid = listGridColumns(table, columns);
 
   const isReversed = layout === "reversed";
   const sources = grid.map(({ name, label }) => ({
@@ -88,6 +82,17 @@ export function readGrid(table: Cells, { layout, columns }: Ranking, maxRank: nu
     return isReversed ? [...ballot].reverse() : ballot;
   };
   return toRankedColumns(table, { sources, candidates: grid.length, maxRank, chosen, toBallot });
+}
+
+/** Names the candidate of each of a grid's columns. */
+export function listGridColumns(table: Cells, columns: readonly string[]): readonly Candidate[] {
+  const all = describeColumns(table)
+    .filter(({ name }) => columns.includes(name))
+    .map(toCandidate);
+  // A question that only one column has is part of that candidate's name.
+  const isOfForm = ({ question }: Candidate): boolean =>
+    question !== "" && all.filter((other) => other.question === question).length > 1;
+  return all.map((column) => (isOfForm(column) ? column : { ...column, label: column.heading || column.name }));
 }
 
 /** How to read ballots that don't have a column per rank. */
@@ -120,7 +125,7 @@ export function toRankedColumns(table: Cells, { sources, candidates, maxRank, ch
 }
 
 /** Reads `2`, `2nd`, `Second choice` or `2 (good)`. */
-function parseRankCell(cell: string): number | undefined {
+export function parseRankCell(cell: string): number | undefined {
   const [, leading] = /^([1-9]\d{0,2})(?:\.0|st|nd|rd|th|\.)?(?: |$)/i.exec(cell) ?? [];
   if (leading !== undefined) return Number(leading);
   return parseRank(/^\p{L}+$/u.test(cell) ? `${cell} choice` : cell);
@@ -145,9 +150,14 @@ function withoutPlaceholders(column: Column): Column {
 }
 
 function toCandidate(column: Column): Candidate {
-  const [, ...groups] = QUESTION_AND_LABEL.exec(column.heading) ?? [];
-  const [question = "", label = column.heading] = groups.filter((group) => group !== undefined);
-  return { ...column, question, label: label.trim() };
+  return { ...column, ...splitQuestion(column.heading) };
+}
+
+/** Splits a form's heading. The question is empty if it has none. */
+export function splitQuestion(heading: string): Pick<Candidate, "question" | "label"> {
+  const [, ...groups] = QUESTION_AND_LABEL.exec(heading) ?? [];
+  const [question = "", label = heading] = groups.filter((group) => group !== undefined);
+  return { question, label: label.trim() };
 }
 
 function findGrid(columns: readonly Column[]): readonly Candidate[] | undefined {

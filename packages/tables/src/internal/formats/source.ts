@@ -9,6 +9,8 @@ export type Source = {
   readonly known: Pick<Understood, "format" | "encoding" | "delimiter" | "sheet" | "sheets" | "hiddenSheets">;
   readonly evidence: Understood["evidence"];
   readonly doubts: readonly Doubt[];
+  /** What a BLT file says beside its ballots. */
+  readonly blt?: { readonly seats: number; readonly names: readonly string[]; readonly withdrawn: readonly string[] };
   /** The first rows. */
   readonly head: readonly RawRow[];
   /** All rows, in chunks. */

@@ -290,7 +290,8 @@ function headingDoubt(first: Line, lines: readonly Line[]): Doubt {
   };
 }
 
-function getColumnNames(cells: readonly string[]): readonly string[] {
+/** A row's trimmed cells, without the empty ones at its end. */
+export function getColumnNames(cells: readonly string[]): readonly string[] {
   const names = cells.map((cell) => cell.trim());
   // Spreadsheets write delimiters for columns that were emptied.
   return names.slice(0, names.findLastIndex((name) => name !== "") + 1);

@@ -1,0 +1,166 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
+import {
+  expectTable,
+  LEFT_OUT_REASONS,
+  type PrepareOptions,
+  prepareTable,
+  proposeCandidates,
+  readCells,
+  reviewMapping,
+  type TableMapping,
+} from "../index.ts";
+
+const stv = findProgram("stv@1.2") ?? assert.fail();
+const settings = { candidates: "Ada; Bo; Weiß", seats: "1" };
+
+const read = (text: string, options: PrepareOptions = {}) =>
+  readCells(utf8(text), { ...options, expected: expectTable(stv) });
+
+async function prepare(text: string, mapping?: Partial<TableMapping>, options: PrepareOptions = {}) {
+  const whole = mapping && ({ version: 1, columns: {}, ignore: [], ...mapping } as const);
+  const { input } = prepareTable(await read(text, options), stv, { settings, mapping: whole, ...options });
+  assert.ok(input !== undefined);
+  return { ...input, lines: new TextDecoder().decode(input.bytes).split("\n").slice(0, -1) };
+}
+
+test("sends sorted names and marks, and no text of a voter's", async () => {
+  const { lines, ballots } = await prepare("1,2\nweiss,I am Dev\nTotal,\n,ADA\nundervote,\nAda; Bo,Bo\n1,2\n");
+  assert.deepEqual(lines, [
+    "1,2",
+    "(blank),",
+    "(other text),",
+    "(other text),(other text)",
+    ",Ada",
+    "Weiß,(other text)",
+    "overvote,Bo",
+  ]);
+  assert.deepEqual(ballots?.otherLines, [2, 3, 7]);
+});
+
+test("keeps a grid's equal and skipped ranks, in either direction", async () => {
+  const columns = ["Q [Ada]", "Q [Bo]", "Q [Weiß]"];
+  const convert = async (row: string, layout: "ranks" | "reversed") =>
+    (await prepare(`${columns}\n${row}\n`, { ranking: { layout, columns } })).lines[1];
+
+  for (const [row, ranks, reversed] of [
+    ["2nd choice,1,3", "Bo,Ada,Weiß", "Weiß,Ada,Bo"],
+    ["1,2,2", "Ada,overvote", "overvote,Ada"],
+    ["1,-,3", "Ada,,Weiß", "Weiß,,Ada"],
+    [",,3", ",,Weiß", "Weiß"],
+    ["Abstain,1,2024", "Bo,(other text)", "Bo,(other text)"],
+  ] as const)
+    assert.deepEqual([await convert(row, "ranks"), await convert(row, "reversed")], [ranks, reversed]);
+});
+
+test("reads lists that leave out candidates or add others", async () => {
+  const ranking = { layout: "list", columns: ["Order"] } as const;
+  const { lines } = await prepare("Order\nBo;Dev;Eve;Ada;\nWeiß;\n", { ranking });
+  assert.deepEqual(lines, ["1,2,3", "Bo,(other text),Ada", "Weiß,,"]);
+});
+
+test("without times, a voter's equal ballots count once and conflicting ones are void", async () => {
+  const text = "ID,1\na,Ada\nA ,ada\nb,Ada\nb,Bo\n,Bo\n,Weiß\n";
+  const { lines, report, ballots } = await prepare(text, { columns: { 1: "1" }, unique: "ID" });
+  const { replaced, voided } = LEFT_OUT_REASONS;
+
+  assert.deepEqual(lines, ["1", "Ada", "Bo", "Weiß"]);
+  assert.deepEqual(report.leftOut, [
+    { line: 2, why: replaced },
+    { line: 4, why: voided },
+    { line: 5, why: voided },
+  ]);
+  assert.deepEqual(ballots?.anonymousLines, [6, 7]);
+});
+
+test("a voter's latest ballot counts only if it's certainly the latest", async () => {
+  const settle = async (ada: string, bo: string, other = "", dates?: "mdy") => {
+    const text = `ID;At;1\na;${ada};Ada\na;${bo};Bo\nb;${other};Weiß\n`;
+    const { lines } = await prepare(text, { columns: { 1: "1" }, unique: "ID", time: "At", dates });
+    return lines.slice(1, -1).join();
+  };
+
+  for (const [counted, ...times] of [
+    ["Ada", "2026/10/12 1:00:07 PM GMT+1", "2026/10/12 11:00:07 AM GMT+1"],
+    ["Bo", "2026-10-25T02:50:00+02:00", "2026-10-25T02:10:00+01:00"],
+    ["Ada", "2026-10-12T10:00:00.9Z", "2026-10-12T10:00:00.12Z"],
+    ["Ada", "10/12/26 10:00:00", "10/12/26 9:59:59"],
+    ["Ada", "1000", "999"],
+    ["Bo", "04.03.2026 09:00", "03.04.2026 09:00"],
+    ["Bo", "4/3/2026 9:00", "3/4/2026 9:00", "13/4/2026 9:00"],
+    ["", "4/3/2026 9:00", "3/4/2026 9:00"],
+    ["", "2026-10-12 10:00", "2026-10-12 10:00:00"],
+    ["", "2026-10-12 10:00", "later"],
+  ] as const)
+    assert.equal(await settle(times[0], times[1], times[2]), counted, times.join(" "));
+  assert.equal(await settle("4/3/2026 9:00", "3/4/2026 9:00", "", "mdy"), "Ada");
+});
+
+test("a filter leaves out a value that it doesn't list, before second votes are settled", async () => {
+  const where = { Member: { keep: ["Yes"], skip: ["No"] } };
+  const { lines } = await prepare("ID,Member,1\na,Yes,Ada\na,Maybe,Bo\n", { columns: { 1: "1" }, unique: "ID", where });
+  assert.deepEqual(lines, ["1", "Ada"]);
+});
+
+test("gives weights one spelling, and drops them if all are 1", async () => {
+  assert.deepEqual((await prepare("1;ballots\nBo;1.234,50\nAda;0,125\n")).lines, [
+    "1,ballots",
+    "Ada,0.1250",
+    "Bo,1234.5",
+  ]);
+  assert.deepEqual((await prepare("1,ballots\nBo,1\nAda,1.0\n")).lines, ["1", "Ada", "Bo"]);
+});
+
+test("converts BLT without its IDs, order and comments", async () => {
+  const blt = '4 1 # by Eve\n(z@b.org) 1 2 - 4 0\n(#7) 1 1=2 3 0\n1 0\n0\n"Ada"\n"Bo"\n"Weiß"\n"Write-in"\n"Title"';
+  assert.deepEqual((await prepare(blt)).lines, ["1,2,3", "(blank),,", "Bo,,(other text)", "overvote,Weiß,"]);
+
+  const mggg = '2,1,\n4,2,1,\n1.125,1,\n"Candidate 1","Ada","Red",\n"Candidate 2","Bo","",\n"Ward",';
+  assert.deepEqual((await prepare(mggg)).lines, ["1,2,ballots", "Ada,,1.1250", "Bo,Ada,4"]);
+});
+
+test("finds the heading below a title, and in Qualtrics' three lines", async () => {
+  assert.deepEqual((await prepare("Board,,\n\n1,2,3\nBo,,\n")).lines, ["1", "Bo"]);
+
+  const qualtrics = 'Q1_1,Q1_2\nTop 2 - Ada,Top 2 - Bo\n{"ImportId":"QID1_1"},{"ImportId":"QID1_2"}\n2,1\n';
+  const { lines, ballots } = await prepare(qualtrics);
+  assert.deepEqual([lines, ballots?.hasBallotInTitle], [["1,2", "Bo,Ada"], false]);
+});
+
+test("refuses the organizer's mistakes", async () => {
+  const names = "0\nAda\nBo\nWeiß\nTitle";
+  for (const [message, ...given] of [
+    [/a column for "Dev", who isn't a candidate/, "Q [Ada],Q [Bo],Q [Dev]\n1,2,3\n"],
+    [/"Ada" is a candidate, but heads/, "Ada,Bo\nBo,Ada\n", { columns: { 1: "Ada", 2: "Bo" } }],
+    [/also choose the column that identifies/, "At,1\n1,Ada\n", { columns: { 1: "1" }, time: "At" }],
+    [/line 3 needs a weight/, "1,ballots\nAda,2\nBo,\n"],
+    [/line 2 needs a weight/, "1,ballots\nAda,-2\n"],
+    [/line 3 has 3 cells/, "1,2\nAda,Bo\nAda,Bo,Weiß\n"],
+    [/don't name lines/, "1\nAda\n", undefined, { skipLines: [2] }],
+    [/says that 2 are elected/, `3 2\n1 1 0\n${names}`],
+    [/"Bo" withdrew/, `3 1\n-2\n1 1 0\n${names}`],
+    [/numbers from 1 to 3/, `3 1\n1 4 0\n${names}`],
+    [/has to end with 0/, `3 1\n1 2\n${names}`],
+    [/weight 1 after its ballot's ID/, `3 1\n(a) 2 1 0\n${names}`],
+    [/after the 0/, `3 1\n0\n1 2 0\n${names}`],
+  ] as const)
+    await assert.rejects(prepare(...(given as Parameters<typeof prepare>)), { code: "TABLE_UNREADABLE", message });
+
+  const released = findProgram("stv@1.1") ?? assert.fail();
+  const mapping = { version: 1, columns: { 1: "1" }, time: "At", ignore: [] } as const;
+  const cells = await read("At,1\n1,Ada\n");
+  assert.throws(() => prepareTable(cells, released, { mapping }), /only stv with the setting "candidates"/);
+});
+
+test("proposes the candidates from a sample's headings or cells", async () => {
+  const propose = async (text: string) => {
+    const cells = await read(text);
+    return proposeCandidates(cells, reviewMapping(cells, stv).proposal);
+  };
+  assert.deepEqual(await propose("Timestamp,Rank them [Bo],Rank them [Ada]\n"), ["Bo", "Ada"]);
+  assert.deepEqual(await propose("Voter,Choice 1,Choice 2\nx,Bo,Ada\ny,bo,-\nz,Abstain,\n"), ["Ada", "Bo"]);
+  assert.deepEqual(await propose("ID,Order\n1,Bo;Ada;\n2,Ada;Bo;\n"), ["Ada", "Bo"]);
+  assert.deepEqual(await propose("Voter,Choice 1,Choice 2\n"), []);
+});

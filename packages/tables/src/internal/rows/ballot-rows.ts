@@ -1,0 +1,85 @@
+// Finds the heading and rows of ballots. Voters write the rows, so nothing here depends on what a row says.
+import { LEFT_OUT_REASONS } from "../../left-out.ts";
+import type { LeftOut, ReadOptions } from "../../types.ts";
+import type { Source } from "../formats/source.ts";
+import { type RawRow, TableProblem } from "../formats/split-csv.ts";
+import type { createBody } from "./body.ts";
+import { findLayout, getColumnNames, type Layout, lineAfter } from "./heading.ts";
+import { countFilledCells } from "./layout.ts";
+import { hiddenDoubt } from "./line-doubts.ts";
+
+/** The heading is the first line that is about as wide as the table. No ballot can be wider. */
+export function findBallotLayout({ head, known, blt }: Source, { header }: ReadOptions): Layout {
+  const rows = head.filter(({ cells }) => countFilledCells(cells) > 0);
+  if (header === 0 && blt === undefined) return { ...findLayout(head, { header }), leading: new Map() };
+  if (rows.length === 0 || (header !== undefined && blt === undefined)) return findLayout(head, { header });
+
+  const widths = rows.map(({ cells }) => getColumnNames(cells).length);
+  const most = Math.max(...widths);
+  const isOneColumn = known.format === "csv" && rows[0]?.cells.length === 1;
+  const at = isOneColumn ? 0 : widths.findIndex((width) => width >= most * 0.6);
+
+  // Qualtrics writes a line of IDs, the questions, and a line of JSON.
+  const [ids, questions, metadata] = rows;
+  const isQualtrics =
+    /^(?:StartDate|ResponseId|Q(?:ID)?\d)/.test(ids?.cells[0] ?? "") &&
+    metadata?.cells.every((cell) => cell.startsWith('{"ImportId":')) === true;
+  if (!isQualtrics) return findLayout(head, { header: rows[at]?.line });
+
+  return { ...findLayout(head, { header: metadata?.line }), names: getColumnNames(questions?.cells ?? []) };
+}
+
+/**
+ * Takes every line below the heading for a ballot. A total or a remark names no candidate, so it changes no result.
+ *
+ * @param isTentative Whether the sheet or the delimiter is uncertain, so that a row that doesn't fit isn't an error yet.
+ * @throws TableProblem
+ */
+export function createBallotBody(
+  { headerLine, names }: Layout,
+  { keepLines = [], skipLines = [], hiddenRows, delimiter }: ReadOptions,
+  isTentative: boolean,
+): ReturnType<typeof createBody> {
+  if (keepLines.length + skipLines.length > 0)
+    throw new TableProblem("every line below its heading is a ballot; don't name lines to keep or skip");
+
+  const leftOut: LeftOut[] = [];
+  const hiddenLines: number[] = [];
+  let blankLines = 0;
+  let next = 1;
+
+  const fitWidth = (row: RawRow): RawRow => {
+    const width = getColumnNames(row.cells).length;
+    if (width <= names.length || isTentative) return row;
+    // With one column, a file doesn't show its delimiter, and only quotes the cells that have it.
+    if (names.length === 1 && row.typed === undefined) return { ...row, cells: [row.cells.join(delimiter)] };
+
+    throw new TableProblem(`line ${row.line} has ${width} cells, line ${headerLine} names ${names.length} columns`);
+  };
+
+  const see = (row: RawRow): readonly RawRow[] => {
+    const { line, isHidden } = row;
+    blankLines += line - next;
+    next = lineAfter(row);
+
+    const isSkipped = isHidden && hiddenRows === "skip";
+    if (line < headerLine) leftOut.push({ line, why: LEFT_OUT_REASONS.title });
+    else if (line > headerLine && isSkipped) leftOut.push({ line, why: LEFT_OUT_REASONS.hidden });
+    if (line <= headerLine || isSkipped) return [];
+
+    if (isHidden) hiddenLines.push(line);
+    return [fitWidth(row)];
+  };
+
+  return {
+    take: (rows) => rows.filter(({ cells }) => countFilledCells(cells) > 0).flatMap(see),
+    end: () => ({
+      rows: [],
+      leftOut,
+      asides: [],
+      lastRow: undefined,
+      doubts: hiddenRows === undefined && hiddenLines.length > 0 ? [hiddenDoubt(hiddenLines)] : [],
+      tally: { blankLines, keptLines: [], hiddenLines },
+    }),
+  };
+}
