@@ -97,13 +97,13 @@ test("finds a ready program's columns under other names, and asks if several cou
   await assertCode(draw("klassen.csv", ["name=Kind"]), "USAGE_PROGRAM");
 });
 
-test("each ready program's example is sent unchanged, unless it has a column to spare", async () => {
+test("each ready program's example is sent unchanged, unless it has a column to spare or ballots to sort", async () => {
   for (const { name, example } of programs) {
     writeFileSync(example.file, example.text);
     const settings = Object.entries(example.options).map(([option, value]) => `${option}=${value}`);
     const { files, tables } = await loadPackage(name, { ...limits, data: [example.file], set: settings }, folder);
     const isUnchanged = new TextDecoder().decode([...files.values()][1]) === example.text;
-    assert.equal(isUnchanged, tables?.[0]?.unused.length === 0, name);
+    assert.equal(isUnchanged, tables?.[0]?.unused.length === 0 && !("candidates" in example.options), name);
   }
 });
 

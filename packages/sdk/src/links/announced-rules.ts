@@ -23,6 +23,7 @@ const TABLE_TOPICS: Readonly<Record<string, keyof LinkWording["tableTopics"]>> =
   columns: "columns",
   ranking: "columns",
   unique: "columns",
+  time: "columns",
   ignore: "columns",
   where: "filters",
   skipHashes: "filters",

@@ -29,6 +29,7 @@ export function listMappingWarnings(name: string, table: PreparedFile): readonly
   const warnings = [
     ...Object.entries(mapping.where ?? {}).flatMap(describeFilter),
     ...listOpenFilters(options)
+      .filter(() => input.ballots === undefined)
       .filter((column) => filtered.length > 0 && !Object.hasOwn(privateFilters, column))
       .map((column) => `the ${describeOpenFilter(column)}`),
     ...describeTotals(table),
@@ -40,7 +41,7 @@ export function listMappingWarnings(name: string, table: PreparedFile): readonly
 }
 
 /** Warns about the filters of a rules hash, which is made before there is a table to guess from. */
-export function listRulesWarnings(options: PrepareOptions): readonly string[] {
+export function listRulesWarnings(options: PrepareOptions, isElection = false): readonly string[] {
   const { mapping, where = {} } = options;
   const columns = Object.keys(mapping?.where ?? where);
 
@@ -54,7 +55,9 @@ export function listRulesWarnings(options: PrepareOptions): readonly string[] {
       : `The filter on ${quote(column)} doesn't say whether it's public. The rules hash covers it, so readers' checks ` +
           `can fail if the job takes it for private. ${adviseStating(options)}`;
   });
-  return [...notPublic, ...listOpenFilters(options).map((column) => `The ${describeOpenFilter(column)}`)];
+  // A count's filter needn't list the values that it leaves out, since voters can enter any.
+  const open = isElection ? [] : listOpenFilters(options);
+  return [...notPublic, ...open.map((column) => `The ${describeOpenFilter(column)}`)];
 }
 
 /** The filters that a rules hash covers without the values that they leave out. */

@@ -8,6 +8,7 @@ import {
   type Program,
   programOfHash,
   settingsOf,
+  takesCandidates,
 } from "@quorate/programs";
 import {
   type Cells,
@@ -23,6 +24,7 @@ import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { getFormatOptions } from "../tables/record.ts";
 import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../tables/write-record.ts";
 import { changedOrigin } from "./add-origins.ts";
+import { listBallotWarnings, listCountWarnings } from "./ballot-warnings.ts";
 import { listMappingWarnings, listRulesWarnings } from "./mapping-warnings.ts";
 import { checkSavedEncoding } from "./saved-encoding.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
@@ -64,7 +66,7 @@ export async function withPreparedTables(
   const isForRules = files.size === 1 && context.tasks === undefined;
 
   const prepared = new Map<string, Uint8Array>();
-  const notes = hasNote && isForRules ? [...listRulesWarnings(typed)] : [];
+  const notes = hasNote && isForRules ? [...listRulesWarnings(typed, takesCandidates(program))] : [];
   const tables: FileReport[] = [];
   const read: PreparedFile[] = [];
   let added: Readonly<Record<string, string>> = {};
@@ -108,8 +110,11 @@ export async function withPreparedTables(
 
     added = { ...added, ...input.settings };
     notes.push(...warnings, ...listTableWarnings(file, result, spelling));
+    notes.push(...listBallotWarnings(file, preparedFile));
     if (hasNote && !isExtra) notes.push(...listMappingWarnings(file, preparedFile));
   }
+  if (hasNote) notes.push(...listCountWarnings(program, { manifest, files: prepared }, spelling));
+
   const missing = Object.fromEntries(Object.entries(added).filter(([name]) => settings[name] === undefined));
   const pkg = {
     manifest: { ...manifest, args: [...manifest.args, ...argumentsOf(missing)] },
@@ -209,7 +214,8 @@ function tryWithoutMapping(cells: Cells, program: Program, options: PrepareOptio
     const hasOwnHeadings = cells.columns.every((column) =>
       program.columns.some(({ name }) => name === column.toLowerCase()),
     );
-    if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || cells.rows.length === 0) throw error;
+    const isEmpty = cells.rows.length === 0 && !takesCandidates(program);
+    if (!isQuorateError(error, "TABLE_UNREADABLE") || hasOwnHeadings || isEmpty) throw error;
     return undefined;
   }
 }

@@ -68,8 +68,8 @@ function followsOptions(choices: TableChoices, options: TableChoices): boolean {
 
 /** Only a mapping has any of these. Unlike single options, it leaves no column or filter open. */
 function isMapping(options: TableChoices): boolean {
-  const { ignore, ranking, unique, endsWithTotal } = normalizeChoices(options);
-  return [ignore, ranking, unique, endsWithTotal, listSkipHashes(options)].some((each) => each !== undefined);
+  const { ignore, ranking, unique, time, endsWithTotal } = normalizeChoices(options);
+  return [ignore, ranking, unique, time, endsWithTotal, listSkipHashes(options)].some((each) => each !== undefined);
 }
 
 function serializeMapping(choices: TableChoices): string {

@@ -1,5 +1,5 @@
 import { equalBytes, type Package, visibleText, withDataNote } from "@quorate/core";
-import { extraFiles, nativeFormat, settingsOf } from "@quorate/programs";
+import { extraFiles, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs";
 import { sha256 } from "viem";
 import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { CertificateFact } from "../certificates/facts.ts";
@@ -7,10 +7,17 @@ import { decodeOrigins } from "../origins/recipe.ts";
 import { getReadyProgram, type IdentifiedJob, normalizeSetting } from "../rules/coverage.ts";
 import type { TableCoverage } from "../rules/table-rules.ts";
 import { describeChoices } from "./describe-choices.ts";
-import { describeLeftOut, describeRows, hasDroppedRows, hasUnannouncedValues, listPickingFilters } from "./left-out.ts";
+import {
+  countSecondVotes,
+  describeLeftOut,
+  describeRows,
+  hasDroppedRows,
+  hasUnannouncedValues,
+  listPickingFilters,
+} from "./left-out.ts";
 import { isPlainReading, NO_ORIGINAL, type RecordedTable, readTableRecord, serializeRecord } from "./record.ts";
 import { inspectData, type JobTable, type RereadTable, rereadOriginal, withFilterValues } from "./reread.ts";
-import { type TableWording, tableWording } from "./wording.ts";
+import { secondVoteWording, type TableWording, tableWording } from "./wording.ts";
 import { recordTable } from "./write-record.ts";
 
 type Reason = keyof TableWording["caveats"] | "tableRows";
@@ -140,7 +147,11 @@ async function checkTable(
     return claimed === undefined ? wording.unmet.unrecorded : wording.unmet.differs;
   }
 
-  const spare = verified === undefined ? await inspectData(table, claimed?.choices) : [];
+  const { secondVotes = secondVoteWording } = wording.leftOut;
+  const listSecondVotes = (one: RecordedTable): string => Object.values(countSecondVotes(one)).join();
+  if (claimed && verified && listSecondVotes(claimed) !== listSecondVotes(verified)) return secondVotes.differs;
+
+  const spare = verified === undefined ? await inspectData(table, claimed?.choices, claimed?.rows) : [];
   const known = verified ?? claimed;
   const choices = (claimed ?? verified)?.choices ?? { ignore: spare ?? [] };
   const { announced = {}, isComplete: isReadingRequired = false } = coverage ?? {};
@@ -166,13 +177,21 @@ async function checkTable(
     listPickingFilters(choices).length > 0 ? "privateFilter" : undefined,
   ] as const;
 
+  const describeSecondVotes = (one: RecordedTable): string => {
+    const { replaced, voided } = countSecondVotes(one);
+    return verified === undefined ? secondVotes.stated(replaced, voided) : secondVotes.checked(replaced, voided);
+  };
+
   const texts = {
     tableOriginal: describeOriginal(claimed, read, wording),
     ...describeChoices(choices, claimed?.stale),
     ...(known && { tableRows: describeRows(known, wording.leftOut) }),
+    ...(known &&
+      takesCandidates(table.program) &&
+      choices.unique !== undefined && { tableSecondVotes: describeSecondVotes(known) }),
     ...(read && { tableLeftOut: describeLeftOut(read, wording.leftOut) }),
   };
-  const labels = { ...wording.facts, ...wording.leftOut.facts };
+  const labels = { ...wording.facts, ...wording.leftOut.facts, tableSecondVotes: secondVotes.label };
   const suffix = isExtra(table) ? ` (${table.file})` : "";
   const facts = Object.entries(texts)
     .filter(([, text]) => text !== "")

@@ -9,6 +9,7 @@ export function describeChoices(
     columns = {},
     ranking,
     unique,
+    time,
     where = {},
     ignore = [],
     skipHashes,
@@ -20,6 +21,7 @@ export function describeChoices(
     ...(ranking === undefined ? [] : [`${quoteAll(ranking.columns)} → ${ranking.layout}`]),
     ...Object.entries(columns).map(([own, name]) => `${quote(name)} → ${/^\w+$/.test(own) ? own : quote(own)}`),
     ...(unique === undefined ? [] : [`${quote(unique)} → unique`]),
+    ...(time === undefined ? [] : [`${quote(time)} → time`]),
   ];
 
   return {

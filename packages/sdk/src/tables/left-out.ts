@@ -2,8 +2,15 @@
 import { compareNames } from "@quorate/programs";
 import type { LineFilter } from "@quorate/tables";
 import { quote } from "./describe-choices.ts";
-import { hashSkipped, listSkipHashes, REASONS, type RecordedTable, type TableChoices } from "./record.ts";
-import type { RowWording } from "./wording.ts";
+import {
+  hashSkipped,
+  type LeftOutReason,
+  listSkipHashes,
+  REASONS,
+  type RecordedTable,
+  type TableChoices,
+} from "./record.ts";
+import { type RowWording, secondVoteWording } from "./wording.ts";
 import { listReasons, type PreparedFile } from "./write-record.ts";
 
 /** Keeps a verdict readable. The sum of the rows still has the others. */
@@ -39,6 +46,9 @@ export function hasUnannouncedValues({ input }: PreparedFile, announced: TableCh
   const isListed = (column: string, value: string): boolean =>
     skipped.some(([name, hashes]) => isSame(name, column) && hashes.includes(hashSkipped(value)));
 
+  // Voters can enter any value, so a count's filter announces that all others are left out.
+  if (input.ballots !== undefined) return false;
+
   // A private filter has a caveat of its own.
   const picking = listPickingFilters(announced);
   return (input.filtered ?? [])
@@ -48,7 +58,9 @@ export function hasUnannouncedValues({ input }: PreparedFile, announced: TableCh
 
 /** Such as `11 in the file: 7 counted + 4 left out (3 by a filter, 1 as a total)`. */
 export function describeRows({ rows, leftOut, reasons = {} }: RecordedTable, wording: RowWording): string {
-  const parts = REASONS.flatMap((reason) => (reasons[reason] ? `${reasons[reason]} ${wording.reasons[reason]}` : []));
+  const parts = REASONS.flatMap((reason) =>
+    reasons[reason] ? `${reasons[reason]} ${nameReason(reason, wording)}` : [],
+  );
   return wording.sum(rows, leftOut) + (parts.length === 0 ? "" : ` (${parts.join(", ")})`);
 }
 
@@ -59,9 +71,19 @@ export function describeLeftOut(read: PreparedFile, wording: RowWording): string
   );
   const lines = [...listReasons(read)]
     .filter(([, reason]) => reason !== "filtered")
-    .map(([line, reason]) => `${wording.line(line)} ${wording.reasons[reason]}`);
+    .map(([line, reason]) => `${wording.line(line)} ${nameReason(reason, wording)}`);
 
   const shorten = (items: readonly string[]): readonly string[] =>
     items.length > MAX_LISTED ? [...items.slice(0, MAX_LISTED), "…"] : items;
   return [...shorten(values), ...shorten(lines)].join("; ");
+}
+
+/** How many rows are left out as second votes. */
+export function countSecondVotes({ reasons = {} }: RecordedTable): Record<"replaced" | "voided", number> {
+  const { replaced = 0, voided = 0 } = reasons;
+  return { replaced, voided };
+}
+
+function nameReason(reason: LeftOutReason, { reasons, secondVotes = secondVoteWording }: RowWording): string {
+  return reason === "replaced" || reason === "voided" ? secondVotes.reasons[reason] : reasons[reason];
 }

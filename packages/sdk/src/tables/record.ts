@@ -59,6 +59,8 @@ export const REASONS: readonly LeftOutReason[] = [
   "empty",
   "title",
   "heading",
+  "replaced",
+  "voided",
 ];
 
 const text = z.string().refine((value) => value.isWellFormed());
@@ -78,6 +80,7 @@ const mappingShape = {
   columns: z.record(text, text).default({}),
   ranking: z.strictObject({ layout: z.enum(["ranks", "reversed", "list"]), columns: texts.min(1) }).optional(),
   unique: text.optional(),
+  time: text.optional(),
   where: z.record(text, filter).optional(),
   ignore: texts.default([]),
   endsWithTotal: z.boolean().optional(),
@@ -155,6 +158,7 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
     columns = {},
     ranking,
     unique,
+    time,
     where = {},
     ignore,
     keepLines,
@@ -166,7 +170,7 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
   const toSet = (items: readonly (string | number)[] = []): readonly string[] => [...new Set(items.map(String))].sort();
 
   // A column that nothing else mentions can only have the role that its heading names.
-  const mentions = [...Object.values(columns).flatMap((name) => name.split("+")), ...Object.keys(where), unique];
+  const mentions = [...Object.values(columns).flatMap((name) => name.split("+")), ...Object.keys(where), unique, time];
   const isImplied = ([own, name]: readonly [string, string]): boolean =>
     name.toLowerCase() === own && mentions.filter((other) => other?.trim() === name).length === 1;
 
@@ -175,6 +179,7 @@ export function normalizeChoices(choices: TableChoices): Readonly<Record<string,
     columns: Object.fromEntries(Object.entries(columns).filter((pair) => !isImplied(pair))),
     ranking: ranking && { layout: ranking.layout, columns: toSet(ranking.columns) },
     unique,
+    time,
     where: Object.fromEntries(Object.entries(where).map(([column, { keep }]) => [column, toSet(keep)])),
     ignore: toSet(ignore),
     keepLines: toSet(keepLines),

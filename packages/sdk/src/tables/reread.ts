@@ -77,9 +77,11 @@ async function readAsClaimed(
 
   const alwaysCopy = !equalBytes(original, table.bytes);
   const { input } = prepareTable(cells, table.program, { ...options, mapping, alwaysCopy });
-  return (
-    input && { file: table.file, original, options, input, cells, hasDataInTitle: hasDataInTitle(cells, input.report) }
-  );
+  if (input === undefined) return undefined;
+
+  // A voter could type a title's text, so only a candidate or a rank counts there.
+  const isMisplaced = input.ballots?.hasBallotInTitle ?? hasDataInTitle(cells, input.report);
+  return { file: table.file, original, options, input, cells, hasDataInTitle: isMisplaced };
 }
 
 function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport): boolean {
@@ -92,12 +94,14 @@ function hasDataInTitle({ columns, rows, source }: Cells, { used }: TableReport)
  * Reads the data that a program got, by its headings, as the program does.
  *
  * @param claimed How the job says that it was copied from another file.
+ * @param rows How many rows the job says that it counts.
  * @returns The columns that the program passes over. Undefined if the table reader would refuse, question or change
  *   the data.
  */
 export async function inspectData(
   table: JobTable,
   claimed: TableChoices | undefined,
+  rows?: number,
 ): Promise<readonly string[] | undefined> {
   const { program, settings, bytes } = table;
   const format = claimed === undefined ? {} : { header: 1, delimiter: "," };
@@ -110,6 +114,9 @@ export async function inspectData(
     if (claimed?.keepLines?.length) return [];
 
     const { input } = prepareTable(cells, program, { settings, mapping });
+    // A count has exactly one line for each ballot that its record says was counted.
+    if (input?.ballots !== undefined && (rows ?? input.report.rows) !== input.report.rows) return undefined;
+
     return input !== undefined && equalBytes(input.bytes, bytes) ? mapping.ignore : undefined;
   });
 }
@@ -129,7 +136,7 @@ function mapByHeadings(names: readonly string[], { program, settings }: JobTable
 }
 
 function toMapping(choices: TableChoices, cells: Cells): TableMapping {
-  const { columns = {}, ranking, unique, delimiter, decimal, dates, endsWithTotal } = choices;
+  const { columns = {}, ranking, unique, time, delimiter, decimal, dates, endsWithTotal } = choices;
 
   // No rules hash covers a private filter. One that gets no caveat must have no effect, not even on the columns.
   const restored = new Map(
@@ -137,7 +144,7 @@ function toMapping(choices: TableChoices, cells: Cells): TableMapping {
   );
   const where = { ...Object.fromEntries(restored), ...choices.where };
   const ignore = (choices.ignore ?? []).filter((name) => !restored.has(name));
-  return { version: 1, columns, ignore, ranking, unique, where, delimiter, decimal, dates, endsWithTotal };
+  return { version: 1, columns, ignore, ranking, unique, time, where, delimiter, decimal, dates, endsWithTotal };
 }
 
 /**

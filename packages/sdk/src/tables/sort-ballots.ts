@@ -1,5 +1,7 @@
 // A file's order can tell who cast which ballot, as when it's sorted by name or time. A count doesn't depend on it.
 import { equalBytes, type Package, utf8 } from "@quorate/core";
+import { settingsOf } from "@quorate/programs";
+import { normalizeSetting } from "../rules/coverage.ts";
 import { hasOriginalHash } from "./record.ts";
 
 const MIN_ORDER_BITS = 64;
@@ -30,8 +32,14 @@ export function areBallotsSorted(bytes: Uint8Array): boolean {
   return sorted !== undefined && equalBytes(sorted.bytes, bytes);
 }
 
-/** Whether a certificate may show an `stv` job's ballots by default, because nothing traces them to voters. */
+/**
+ * Whether a certificate may show an `stv` job's ballots by default: nothing traces them to voters, or its rules say that
+ * weighted ballots are public.
+ */
 export function canShowBallots(pkg: Package): boolean {
+  const { "weighted-ballots": weighted } = settingsOf(pkg.manifest.args);
+  if (normalizeSetting("weighted-ballots", weighted) === "public") return true;
+
   const data = [...pkg.files].flatMap(([file, bytes]) => (file === pkg.manifest.program ? [] : [bytes]));
   return data.every(areBallotsSorted) && !(hasOriginalHash(pkg) && data.some(canGuessOrder));
 }

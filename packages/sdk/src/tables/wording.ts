@@ -29,10 +29,31 @@ export type RowWording = {
   sum(counted: number, leftOut: number): string;
   line(line: number): string;
   /** Each follows a count or a line. */
-  readonly reasons: Readonly<Record<LeftOutReason, string>>;
+  readonly reasons: Readonly<Record<Exclude<LeftOutReason, "replaced" | "voided">, string>>;
+  /** Default: the English texts. */
+  readonly secondVotes?: SecondVoteWording;
   /** @deprecated Unused. Such a certificate is refused. */
   readonly privateFilter: string;
   readonly ownCopy: string;
+};
+
+/** The texts about voters who cast several ballots. */
+export type SecondVoteWording = {
+  readonly label: string;
+  readonly reasons: Readonly<Record<"replaced" | "voided", string>>;
+  stated(replaced: number, voided: number): string;
+  checked(replaced: number, voided: number): string;
+  readonly differs: string;
+};
+
+/** The English texts about second votes. */
+export const secondVoteWording: SecondVoteWording = {
+  label: "Second votes",
+  reasons: { replaced: "as replaced by a second vote", voided: "as conflicting votes" },
+  stated: (replaced, voided) =>
+    `${replaced} replaced and ${voided} void, says the organizer. Only a check with the original table proves it.`,
+  checked: (replaced, voided) => `${replaced} replaced and ${voided} void, as in your table.`,
+  differs: "Your table has another number of second votes than the organizer states.",
 };
 
 /** The English texts. */
@@ -93,6 +114,7 @@ export const tableWording: Required<TableWording> = {
       title: "as a title",
       heading: "as a repeated heading",
     },
+    secondVotes: secondVoteWording,
     privateFilter:
       "That hash also covers how a table is read, which can't be checked because the job keeps a filter private.",
     ownCopy: "Your file is the certificate's own copy of the table. Ask the organizer for the original.",

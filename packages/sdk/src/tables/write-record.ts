@@ -35,7 +35,10 @@ export function recordTable({ file, original, options, input, hasOtherEncoding }
   const stale: StaleAnswer[] = [...(hasOtherEncoding ? ["encoding" as const] : []), ...(input.stale ?? [])];
 
   const reasons: Partial<Record<LeftOutReason, number>> = {};
-  for (const reason of listReasons({ options, input }).values()) reasons[reason] = (reasons[reason] ?? 0) + 1;
+  // The members' order would otherwise follow the rows', which a count keeps to itself.
+  const listed = [...listReasons({ options, input }).values()];
+  for (const reason of input.ballots === undefined ? listed : listed.sort())
+    reasons[reason] = (reasons[reason] ?? 0) + 1;
 
   return {
     file,
@@ -91,7 +94,7 @@ export function encodeTableRecord(given: PrepareOptions, files: readonly Prepare
  */
 export function toChoices(options: PrepareOptions, withheld: readonly string[]): TableChoices {
   const { mapping, keepLines, skipLines } = options;
-  const { columns = options.columns ?? {}, ranking, unique, endsWithTotal } = mapping ?? {};
+  const { columns = options.columns ?? {}, ranking, unique, time, endsWithTotal } = mapping ?? {};
   const typed = Object.entries(options.where ?? {}).map(([column, keep]) => [column, { keep }] as const);
   const all: readonly (readonly [string, RowFilter])[] = mapping ? Object.entries(mapping.where ?? {}) : typed;
   const privateColumns = all
@@ -104,14 +107,19 @@ export function toChoices(options: PrepareOptions, withheld: readonly string[]):
   const where = filters.length === 0 ? undefined : Object.fromEntries(sorted);
   const skipHashes = listSkipHashes({ where: Object.fromEntries(filters) });
 
-  const read = [Object.values(columns).flatMap((name) => [name, ...name.split("+")]), ranking?.columns, unique].flat();
+  const read = [
+    Object.values(columns).flatMap((name) => [name, ...name.split("+")]),
+    ranking?.columns,
+    unique,
+    time,
+  ].flat();
   const isUnread = (column: string): boolean =>
     !read.some((name) => name && normalizeName(name) === normalizeName(column));
   const ignore = mapping === undefined ? [] : [...mapping.ignore, ...privateColumns.filter(isUnread)];
 
   const hasNoTotals = options.settings?.["total-line"]?.trim().toLowerCase() === "data" || undefined;
   const format = { ...getFormatOptions(options), hasNoTotals, keepLines, skipLines };
-  return { ...format, columns, ranking, unique, where, skipHashes, ignore, endsWithTotal };
+  return { ...format, columns, ranking, unique, time, where, skipHashes, ignore, endsWithTotal };
 }
 
 /** Drops the answer that the last line is a total, once the mapping states it. Its number would only fit this file. */

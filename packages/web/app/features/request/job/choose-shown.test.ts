@@ -17,7 +17,7 @@ it("shares data by default only if it has no contact details, and can't be trace
   ] as const;
 
   for (const [name, text, shows] of cases) {
-    const manifest = { program: "main.js", env: {} } as Package["manifest"];
+    const manifest = { program: "main.js", args: [], env: {} } as unknown as Package["manifest"];
     assert.equal(adviseSharing(name, { manifest, files: new Map([["data.csv", utf8(text)]]) }).shows, shows, text);
   }
 });
@@ -25,7 +25,7 @@ it("shares data by default only if it has no contact details, and can't be trace
 it("hides a few ballots only if their job has the original's hash, as those up to 0.5.0 do", () => {
   const advise = (original: string, ballots: string): string => {
     const tables = [{ file: "data.csv", original, choices: {}, isConfirmed: true, rows: 2, leftOut: 0 }];
-    const manifest = { program: "main.js", env: {} } as Package["manifest"];
+    const manifest = { program: "main.js", args: [], env: {} } as unknown as Package["manifest"];
     const pkg = { manifest, files: new Map([["data.csv", utf8(`1\n${ballots}`)]]) };
     return adviseSharing("stv", withDataNote(pkg, JSON.stringify({ version: 1, options: {}, tables }))).shows;
   };

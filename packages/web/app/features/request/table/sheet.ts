@@ -1,5 +1,5 @@
 import { safeFileNames, utf8 } from "@quorate/core";
-import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf } from "@quorate/programs";
+import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
 import {
   encodeTableRecord,
@@ -119,7 +119,8 @@ export async function openSheet(
   return {
     keyOf(args) {
       const settings = settingsOf(args.split("\n"));
-      const parts = [neededColumns(program, settings), extraFiles(program, settings), settings.decimal];
+      const election = takesCandidates(program) ? [settings.candidates, settings.seats, settings.withdrawn] : [];
+      const parts = [neededColumns(program, settings), extraFiles(program, settings), settings.decimal, election];
       return isDescribed ? JSON.stringify(parts) : args;
     },
     prepare(chosen, args, others, mapped) {

@@ -1,0 +1,72 @@
+// What an organizer has to know about a count before they announce or pay for it.
+import type { Package } from "@quorate/core";
+import { nativeFormat, type Program, settingsOf, takesCandidates } from "@quorate/programs";
+import { createRowFilter } from "@quorate/tables";
+import { quote } from "../tables/describe-choices.ts";
+import { areBallotsSorted, canShowBallots } from "../tables/sort-ballots.ts";
+import type { PreparedFile } from "../tables/write-record.ts";
+import type { OptionSpelling } from "./types.ts";
+
+/** Warns about a count without `candidates`: a tie can stop it, and its ballots are sent as they are. */
+export function listCountWarnings(program: Program, pkg: Package, { option }: OptionSpelling): readonly string[] {
+  if (program.name !== "stv") return [];
+
+  const { manifest, files } = pkg;
+  const data = [...files].filter(([name]) => name !== manifest.program);
+  if (takesCandidates(program)) return data.length === 0 || canShowBallots(pkg) ? [] : [describeWeights(option)];
+
+  const stated = option("settings", "candidates=NAMES");
+  const version = program.version === "1.0" ? "use stv@1.2 with" : "add";
+  if (data.length === 0) {
+    const tie = settingsOf(manifest.args).ties?.trim() ? "A tie with a candidate who isn't in ties" : "A tie";
+    return [
+      `${tie} would stop this count, and so can a spoiled ballot. Settling it afterward changes the rules hash. ` +
+        `Unless you've already announced it, ${version} ${stated}, which nothing that a voter enters can stop.`,
+    ];
+  }
+
+  return data
+    .filter(([, bytes]) => !areBallotsSorted(bytes))
+    .map(([name, bytes]) => {
+      const extras = nativeFormat(program, name, bytes) ? "IDs and weights" : "weights";
+      return (
+        `Providers get the ballots in your file's order, with any ${extras}, which can reveal who voted how. ` +
+        `For a new election, ${version} ${stated}, which sorts them and sends no IDs.`
+      );
+    });
+}
+
+function describeWeights(option: OptionSpelling["option"]): string {
+  return (
+    "The ballots have weights, which can identify voters. Providers see them, and so would readers of a certificate " +
+    `that shows everything. If they're public anyway, announce ${option("settings", "weighted-ballots=public")}.`
+  );
+}
+
+/** Warns about the ballots of a count with `candidates` that may point to a mistake of the organizer's. */
+export function listBallotWarnings(file: string, { input }: PreparedFile): readonly string[] {
+  const { ballots, mapping, filtered = [] } = input;
+  if (ballots === undefined) return [];
+
+  const describe = (lines: readonly number[], what: string): readonly string[] => {
+    if (lines.length === 0) return [];
+    const which =
+      lines.length === 1 ? `line ${lines[0]} has` : `${lines.length} ballots, starting in line ${lines[0]}, have`;
+    return [`${file}: ${which} ${what}`];
+  };
+
+  const isUnforeseen = ({ column = "", value }: (typeof filtered)[number]): boolean => {
+    const filter = mapping.where?.[column];
+    return filter !== undefined && createRowFilter(filter)(value) === "new";
+  };
+  const unforeseen = filtered.filter(isUnforeseen).flatMap(({ lines }) => lines);
+
+  return [
+    ...describe(ballots.otherLines, "other text than a candidate or a rank. The job only gets a mark in its place."),
+    ...describe(ballots.anonymousLines, `nothing under ${quote(mapping.unique ?? "")}. Each such ballot counts.`),
+    ...describe(
+      unforeseen.sort((a, b) => a - b),
+      "a value that the filter doesn't list. Such a ballot is left out.",
+    ),
+  ];
+}
