@@ -167,6 +167,9 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     "author" in program ? `${title} ${version}, by ${program.author}` : `${title} ${version}`,
     "",
     about,
+    ...(name === "stv" && version === "1.1"
+      ? ["For a new election, state its candidates, so that no ballot can stop it: quorate program show stv@1.2"]
+      : []),
     "",
     "Columns of your table, saved as CSV:",
     ...columns.map((column) => `  ${column.name}: ${column.about}${column.isOptional ? " Optional." : ""}`),

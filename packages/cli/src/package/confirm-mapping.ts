@@ -19,6 +19,12 @@ const MEANINGS = new Map([
   ["unique", "no value may appear twice"],
 ]);
 
+/** For a count that settles second votes. */
+const VOTER_MEANINGS = new Map([
+  ["unique", "identifies the voter, who has one vote. Their conflicting ballots are void"],
+  ["time", "when the ballot was cast, so that a voter's latest one counts instead"],
+]);
+
 /**
  * Loads a package, and reports its tables. In a terminal, a table's mapping is confirmed once, and saved for tables
  * with the same headings. Scripts never get a saved mapping unless they pass it.
@@ -91,8 +97,10 @@ function createEditor(file: string, review: MappingReview): MappingEditor<TableM
   return {
     show(mapping) {
       const { roles, open, ...view } = review.view(mapping);
+      const meanings =
+        roles.includes("time") && roles.includes("ranks") ? new Map([...MEANINGS, ...VOTER_MEANINGS]) : MEANINGS;
       const explained = roles.flatMap((role) => {
-        const meaning = role.startsWith("+") ? `joined to the ${role.slice(1)}` : MEANINGS.get(role);
+        const meaning = role.startsWith("+") ? `joined to the ${role.slice(1)}` : meanings.get(role);
         return meaning === undefined ? [] : `  ${role}: ${meaning}`;
       });
       const optional = open.flatMap(({ name, about, isOptional }) =>

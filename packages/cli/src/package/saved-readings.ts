@@ -79,7 +79,7 @@ function findOtherMapping(home: string, program: string, table: Reading, options
 
   const isOther = ({ mapping: saved }: SavedMapping): boolean => {
     const has = (name: keyof TableMapping): boolean => isDeepStrictEqual(fold(saved[name]), fold(mapping[name]));
-    const hasRows = options.where !== undefined || (has("where") && has("unique"));
+    const hasRows = options.where !== undefined || (has("where") && has("unique") && has("time"));
     const hasColumns = options.column !== undefined || (has("columns") && has("ranking"));
     return !hasRows || !hasColumns || Object.keys(mapping.where ?? {}).some((column) => isExposed(saved, column));
   };
@@ -121,24 +121,26 @@ function listMappings(home: string, program: string, headings: readonly string[]
 
 /** @param known Headings that may contain a plus sign, which otherwise joins two. */
 function listHeadings(
-  { columns, ranking, unique, where = {}, ignore }: TableMapping,
+  { columns, ranking, unique, time, where = {}, ignore }: TableMapping,
   known: readonly string[],
 ): readonly string[] {
   const isKnown = (name: string): boolean => known.some((one) => normalizeName(one) === normalizeName(name));
   const read = Object.values(columns)
     .filter((name) => name !== "" && !(ranking && /^ranked \d+$/.test(name)))
     .flatMap((name) => (isKnown(name) ? name : name.split("+").map((part) => part.trim())));
-  return [...new Set([read, ranking?.columns ?? [], unique ?? [], Object.keys(where), ignore].flat())].sort();
+  return [
+    ...new Set([read, ranking?.columns ?? [], unique ?? [], time ?? [], Object.keys(where), ignore].flat()),
+  ].sort();
 }
 
 /** Another file with the same headings may have another format. */
 function readRoles(path: string): TableMapping {
-  const { version, columns, ranking, unique, where, ignore, endsWithTotal } = readJsonFile(
+  const { version, columns, ranking, unique, time, where, ignore, endsWithTotal } = readJsonFile(
     path,
     "mapping",
     parseTableMapping,
   );
-  return { version, columns, ranking, unique, where, ignore, endsWithTotal };
+  return { version, columns, ranking, unique, ...(time !== undefined && { time }), where, ignore, endsWithTotal };
 }
 
 /** Drops letter case, and the roles that no column has. */

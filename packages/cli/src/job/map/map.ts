@@ -107,7 +107,7 @@ async function loadWork(
   // A project's arguments are for a single run. Here each task has its own.
   const setsArguments = work.args.length > 0 || project !== undefined;
 
-  const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out));
+  const { program: pinned, programId } = await pinProgram(context, program, readProgramId(options.out), options.set);
   const origins = await fetchData(context, options, "job map");
   const given = { ...timed, origins, ...(setsArguments && { arg: work.args }) };
   const pkg = await loadAndConfirm(context, pinned, given, false, { tasks: work.tasks, isPaying: true });

@@ -30,7 +30,7 @@ export async function showRules(context: Context, program: string, options: Rule
     );
   }
 
-  const ready = existsSync(program) ? undefined : findProgram(program);
+  const ready = existsSync(program) ? undefined : findProgram(program, settingsOf(options.set ?? []));
   const inputs = ready === undefined ? withPlaceholders(options) : withoutData(ready, options);
   const pkg = await loadInputs(program, inputs, context);
   checkDrawOptions(pkg, options);

@@ -20,3 +20,12 @@ test("warns if it shows the hash of a table that stayed home", async () => {
   for (const safe of [pkg, await load(PLAIN, { header: 1 })])
     assert.equal(findTableWarning(safe, "everything"), undefined);
 });
+
+test("warns if it shows ballots that can be traced to voters", async () => {
+  const warn = async (text: string) => {
+    const settings = { candidates: "Ada; Bo", winners: "1" };
+    return findTableWarning(await loadProgram({ program: "stv", settings, files: { "t.csv": text } }), "everything");
+  };
+  assert.match((await warn("1,ballots\nBo,17.5\nAda,2\n")) ?? "", /who voted how/);
+  assert.equal(await warn("1\nBo\nAda\n"), undefined);
+});

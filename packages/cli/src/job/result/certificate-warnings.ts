@@ -1,6 +1,7 @@
-import type { Package } from "@quorate/core";
+import { type Package, programHashOf } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
 import type { CertificateShows } from "@quorate/sdk";
-import { hasOriginalHash, isPlainReading, readTableRecord } from "@quorate/sdk/internal";
+import { canShowBallots, hasOriginalHash, isPlainReading, readTableRecord } from "@quorate/sdk/internal";
 
 /** What a certificate reveals about a job's table, or can't prove of it. */
 export function findTableWarning(pkg: Package, shows: Exclude<CertificateShows, "result">): string | undefined {
@@ -11,8 +12,15 @@ export function findTableWarning(pkg: Package, shows: Exclude<CertificateShows, 
       : undefined;
   }
 
-  return hasOriginalHash(pkg)
-    ? "An earlier release put the original table's hash into this job. With it, readers can test guesses at what you " +
-        "left out, such as who cast each ballot. If that's secret, don't share this certificate, and run the job again."
+  if (hasOriginalHash(pkg))
+    return (
+      "An earlier release put the original table's hash into this job. With it, readers can test guesses at what you " +
+      "left out, such as who cast each ballot. If that's secret, don't share this certificate, and run the job again."
+    );
+
+  const isCount = pkg.files.has(pkg.manifest.program) && programOfHash(programHashOf(pkg))?.name === "stv";
+  return isCount && !canShowBallots(pkg)
+    ? "This certificate shows ballots whose order, IDs or weights can reveal who voted how. If the vote was secret, " +
+        "don't share it, and certify it with --show program."
     : undefined;
 }

@@ -71,7 +71,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
       market: { chainId: network.chainId, market: network.market },
     };
     const earlier = readSeries(folder);
-    const { program: pinned, programId } = await pinProgram(context, program, earlier);
+    const { program: pinned, programId } = await pinProgram(context, program, earlier, options.set);
     await rejectFixedSeed(pinned, options, home);
     const series = { ...own, ...(earlier ?? newSeries(program, options, every, now)), programId };
     const other = describeDifference(series, { every, ...own });
