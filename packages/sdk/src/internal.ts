@@ -51,6 +51,7 @@ export { findTermsProblem, termsNotTaken } from "./jobs/pricing/takers.ts";
 export { EMPTY_RESULT, requireOutput } from "./jobs/require-output.ts";
 export { isUnpaid } from "./jobs/run-job.ts";
 export { needsSecondPanel } from "./jobs/second-panel.ts";
+export { type SettledOutput, settleOutputs } from "./jobs/settle-outputs.ts";
 export { RUN_PREFIX } from "./jobs/storage/run-index.ts";
 export { parseRun } from "./jobs/storage/run-record.ts";
 export { judgeJob } from "./jobs/verify-job.ts";

@@ -1,4 +1,5 @@
 import { Verdict } from "@quorate/core";
+import { type SettledOutput, settleOutputs } from "@quorate/sdk/internal";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef } from "react";
 import { parseUnits } from "viem";
@@ -8,7 +9,6 @@ import { verdictWords } from "../../parts/verdicts.ts";
 import { Badge, ErrorNote, Wait } from "../../ui/index.ts";
 import styles from "./cheat-example.module.css";
 import { runExample } from "./run-example.ts";
-import { type Judged, settleOutputs } from "./settle-outputs.ts";
 import { falsify, findLeader } from "./totals.ts";
 
 const TEST_DOLLARS: Unit = { symbol: "tUSD", decimals: 6 };
@@ -31,7 +31,7 @@ export default function CheatExample({ attempt }: { readonly attempt: number }):
   );
 }
 
-async function playJob(signal: AbortSignal): Promise<readonly Judged[]> {
+async function playJob(signal: AbortSignal): Promise<readonly SettledOutput[]> {
   const first = await runExample(signal);
   const second = await runExample(signal);
   const third = falsify(await runExample(signal));
@@ -39,7 +39,7 @@ async function playJob(signal: AbortSignal): Promise<readonly Judged[]> {
   return settleOutputs([first, second, third], PRICE);
 }
 
-function Ending({ providers }: { readonly providers: readonly Judged[] }): ReactNode {
+function Ending({ providers }: { readonly providers: readonly SettledOutput[] }): ReactNode {
   const agreed = providers.filter(({ verdict }) => verdict === Verdict.Aligned);
 
   // On a phone, it starts below the screen's edge.
@@ -55,8 +55,8 @@ function Ending({ providers }: { readonly providers: readonly Judged[] }): React
         <Badge tone="info">Demonstration</Badge>
       </div>
       <ol className={styles.providers}>
-        {[...providers.entries()].map(([place, judged]) => (
-          <ProviderRow key={place} number={place + 1} judged={judged} />
+        {[...providers.entries()].map(([place, settled]) => (
+          <ProviderRow key={place} number={place + 1} settled={settled} />
         ))}
       </ol>
       <p className="soft small">
@@ -68,8 +68,8 @@ function Ending({ providers }: { readonly providers: readonly Judged[] }): React
   );
 }
 
-function ProviderRow({ number, judged }: { readonly number: number; readonly judged: Judged }): ReactNode {
-  const { output, verdict, paid, heldBond } = judged;
+function ProviderRow({ number, settled }: { readonly number: number; readonly settled: SettledOutput }): ReactNode {
+  const { output, verdict, paid, heldBond } = settled;
   const { group, total } = findLeader(output) ?? {};
   const { text, tone } = verdictWords[verdict];
 

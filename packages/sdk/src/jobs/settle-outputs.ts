@@ -8,10 +8,10 @@ import {
   type Verdict,
   ZERO_ADDRESS,
 } from "@quorate/core";
-import { completeJobOptions } from "@quorate/sdk/steps";
+import { completeJobOptions } from "../requester/request/build-request.ts";
 
 /** What the settlement rules make of one provider's result. Amounts are in base units. */
-export type Judged = {
+export type SettledOutput = {
   readonly output: Uint8Array;
   readonly verdict: Verdict;
   readonly paid: bigint;
@@ -19,7 +19,7 @@ export type Judged = {
 };
 
 /** Settles a job with default terms by the contract's rules, as if each output were one provider's, at this price. */
-export function settleOutputs(outputs: readonly Uint8Array[], price: bigint): readonly Judged[] {
+export function settleOutputs(outputs: readonly Uint8Array[], price: bigint): readonly SettledOutput[] {
   // Settlement doesn't depend on who asks for what.
   const request = completeJobOptions({ token: ZERO_ADDRESS, priceCeiling: price, seats: outputs.length }) as Request;
   const places = outputs.map(() => ({ provider: ZERO_ADDRESS, price }));
