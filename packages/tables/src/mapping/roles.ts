@@ -129,6 +129,11 @@ export function assignRole(
     columns.set(role.slice(1), [columns.get(role.slice(1)) ?? [], column].flat().join("+"));
   else if (role !== "ignore") columns.set(role, column);
 
-  const roles = { columns: Object.fromEntries(columns), ranking, unique, ...(isElection && { time }) };
+  const roles = {
+    columns: Object.fromEntries(columns),
+    ranking,
+    unique,
+    ...((time ?? mapping.time) !== undefined && { time }),
+  };
   return ignoreRest({ ...mapping, ...roles }, names);
 }

@@ -3,6 +3,8 @@ import type { Program } from "@quorate/programs";
 /** A ready program as people choose it. */
 export type ProgramWords = {
   readonly name: string;
+  /** What a new form starts with. A name alone can mean an earlier version, for the links that were shared with it. */
+  readonly id: string;
   /** The task that the program does for the user. */
   readonly title: string;
   readonly note: string;
@@ -28,10 +30,12 @@ const everyday: typeof forOthers = [
   ["chart", "Chart", "One bar for each name."],
 ];
 
+const NEW_FORMS: Readonly<Record<string, string>> = { stv: "stv@1.2" };
+
 /** Titles and descriptions of the ready programs. */
 export const programWords: readonly ProgramWords[] = [
-  ...forOthers.map(([name, title, note]) => ({ name, title, note, isForOthers: true })),
-  ...everyday.map(([name, title, note]) => ({ name, title, note, isForOthers: false })),
+  ...forOthers.map(([name, title, note]) => ({ name, id: NEW_FORMS[name] ?? name, title, note, isForOthers: true })),
+  ...everyday.map(([name, title, note]) => ({ name, id: NEW_FORMS[name] ?? name, title, note, isForOthers: false })),
 ];
 
 // The build doesn't translate the value of a member named `from`.
@@ -40,7 +44,15 @@ const sourceTitle = "Source of the number";
 /** What settings are called where the program's own name for them isn't plain, by program. */
 const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   draw: { seats: "Winners", seed: "Random number", from: sourceTitle },
-  stv: { seats: "People to elect", withdrawn: "Withdrawn candidates", ties: "Order for ties" },
+  stv: {
+    seats: "People to elect",
+    withdrawn: "Withdrawn candidates",
+    ties: "Order for ties",
+    "equal-ranks": "Equal ranks",
+    "skipped-ranks": "Skipped ranks allowed in a row",
+    "other-text": "Choices that aren't candidates",
+    "weighted-ballots": "Ballots with weights",
+  },
   tender: { weights: "Weights" },
   "quadratic-funding": { pool: "Money to share", cap: "Maximum per project" },
   "retro-funding": { total: "Money to share", quorum: "Minimum votes", least: "Minimum median" },
@@ -61,6 +73,9 @@ const sharedTitles: ReadonlyMap<string, string> = new Map([
 /** The values of settings that have only a few. The first is the default. */
 const CHOICES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "stv/method": { meek: "Meek's method", scottish: "Scottish council rules" },
+  "stv/equal-ranks": { end: "End the ballot there", skip: "Go on to the next choice" },
+  "stv/other-text": { skip: "Go on to the next choice", end: "End the ballot there" },
+  "stv/weighted-ballots": { hidden: "Keep them hidden", public: "Make them public" },
   "price-index/method": { laspeyres: "Laspeyres", paasche: "Paasche", fisher: "Fisher" },
   "total-line": { refuse: "Don't count them", data: "Count them as data" },
   twice: { refuse: "Stop with an error", add: "Add up their amounts" },

@@ -82,9 +82,9 @@ export default function HomePage(): ReactNode {
         <ul className={styles.programs}>
           {programWords
             .filter(({ isForOthers }) => isForOthers)
-            .map(({ name, title, note }) => (
-              <li key={name}>
-                <a href={routes.program(name)}>
+            .map(({ id, title, note }) => (
+              <li key={id}>
+                <a href={routes.program(id)}>
                   <strong>{title}</strong>
                   <span className="soft small">{note}</span>
                 </a>

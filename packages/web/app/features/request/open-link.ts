@@ -31,11 +31,12 @@ export async function chooseProgram(
 async function readyForm(
   name: string | undefined,
   published: string | undefined,
+  args = "",
 ): Promise<Draft & { readonly program: Program }> {
-  const { findProgram } = await import("@quorate/programs");
+  const { findProgram, settingsOf } = await import("@quorate/programs");
   const program =
     published === undefined
-      ? findProgram(name ?? "")
+      ? findProgram(name ?? "", settingsOf(args.split("\n")))
       : await import("./published-program.ts").then(({ readProgram }) => readProgram(published));
   if (program === undefined)
     throw new FatalError("LINK_INVALID", `There is no program called ${name}. Choose one below.`);
@@ -81,7 +82,8 @@ export function createLink(
   program: DraftFile | undefined,
 ): string | undefined {
   if (program === undefined) return undefined;
-  const [name = ""] = (draft.example ?? "").split("@");
+  // Its name alone means an earlier version until the candidates are stated.
+  const [name = ""] = draft.example === "stv@1.2" ? [draft.example] : (draft.example ?? "").split("@");
   if (draft.source === "ready" && draft.published === undefined)
     return String(new URLSearchParams({ program: name, ...(draft.args !== "" && { settings: draft.args }) }));
   if (program.name.endsWith(".wasm")) return undefined;
@@ -112,7 +114,7 @@ export async function parseLink(query: URLSearchParams): Promise<Draft | undefin
     };
   }
   if (name === null) return undefined;
-  const { program, ...form } = await readyForm(name, undefined);
+  const { program, ...form } = await readyForm(name, undefined, query.get("settings") ?? "");
   // A link never brings the number that decides a draw.
   const settings = (query.get("settings") ?? "")
     .split("\n")

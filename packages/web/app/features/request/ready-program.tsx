@@ -1,5 +1,5 @@
 import type { Program } from "@quorate/programs";
-import { argumentsOf, markTypedSeed } from "@quorate/programs";
+import { argumentsOf, markTypedSeed, takesCandidates } from "@quorate/programs";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
 import { Button, Disclosure, Note } from "../../ui/index.ts";
@@ -11,7 +11,9 @@ import { BoundLink, CreateLink } from "./link/link-step.tsx";
 import type { LinkPlan } from "./link/use-link-plan.ts";
 import { SettingField } from "./setting-field.tsx";
 import { StepCard } from "./step-card.tsx";
+import { CandidatesField } from "./table/candidates-field.tsx";
 import { MappingForm } from "./table/mapping-form.tsx";
+import { OrderNote } from "./table/order-note.tsx";
 import type { Prepared } from "./table/prepare.ts";
 import type { Terms } from "./terms/use-terms.ts";
 import type { StoredDraft } from "./use-draft.ts";
@@ -39,7 +41,9 @@ export default function ReadyProgram({
   const { sheet, shown } = prepared;
   const set = (name: string, value: string): void =>
     change({ args: argumentsOf({ ...settings, [name]: value }).join("\n") });
-  const options = program.options.filter(({ comesLater }) => comesLater === undefined);
+  const isElection = takesCandidates(program);
+  const hasOwnField = (name: string): boolean => isElection && name === "candidates";
+  const options = program.options.filter(({ name, comesLater }) => comesLater === undefined && !hasOwnField(name));
   const common = options.filter(({ name }) => !RARE.has(name));
   const needed = common.filter(({ otherwise }) => otherwise === undefined);
   const first = needed.length > 0 ? needed : common;
@@ -53,7 +57,9 @@ export default function ReadyProgram({
   );
 
   const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
-  const isComplete = Boolean(prepared.files?.data.length) && shown?.isSettled !== false && ready.problem === undefined;
+  const hasNoSample = isElection && stored.files.data.length === 0;
+  const hasColumns = hasNoSample || Boolean(prepared.files?.data.length);
+  const isComplete = hasColumns && shown?.isSettled !== false && ready.problem === undefined;
   const isIntroduced = (stored.files.data.length === 0 && linked === undefined) || author !== undefined;
   const canAnnounce = !isDraw && author === undefined && linked === undefined && !isExample(stored);
 
@@ -77,8 +83,10 @@ export default function ReadyProgram({
         </Note>
       )}
       {renderColumns()}
+      {program.name === "stv" && author === undefined && !isElection && <OrderNote prepared={prepared} />}
       {linked === undefined ? (
         <>
+          {isElection && <CandidatesField stored={stored} ready={ready} shown={shown} />}
           {first.length === 0 ? undefined : fields(first)}
           {rest.length === 0 ? undefined : <Disclosure title="More settings">{fields(rest)}</Disclosure>}
           {isIntroduced ? undefined : <Disclosure title="How it works">{program.about}</Disclosure>}
@@ -103,6 +111,14 @@ export default function ReadyProgram({
             You get one link, which shows the rules now and the result later. Publish it before you collect the data. A
             sample export with a few test rows is enough for that, and it's free.
           </p>
+          {isComplete && hasNoSample && (
+            <Note tone="warn">
+              <p>
+                Without a sample, your ballots must be a BLT file, or a table with only the columns 1, 2, 3 and so on.
+                If you use a form, add its export first, even an empty one.
+              </p>
+            </Note>
+          )}
           {isComplete && <CreateLink stored={stored} ready={ready} shown={shown} />}
         </StepCard>
       )}

@@ -23,8 +23,10 @@ export function adviseSharing(name: string, { manifest, files }: Package): Shari
   if (name !== "stv") return { shows: "program" };
   if (!data.every(areBallotsSorted))
     return {
-      shows: "program",
-      note: "Includes the ballots in your file's order, with any weights. That can reveal who voted how.",
+      shows: canShowBallots({ manifest, files }) ? "everything" : "program",
+      note: manifest.args.some((arg) => arg.startsWith("candidates="))
+        ? "Includes the sorted ballots with their weights. That can reveal who voted how."
+        : "Includes the ballots in your file's order, with any weights. That can reveal who voted how.",
     };
   if (!canShowBallots({ manifest, files }))
     return {

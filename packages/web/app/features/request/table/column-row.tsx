@@ -44,7 +44,7 @@ export function ColumnRow({ onFilter, ...props }: Props & { readonly onFilter: (
       >
         {view.roles.map((one) => (
           <option key={one} value={one}>
-            {one === "ignore" && keep !== undefined ? "Filter only" : nameRole(one)}
+            {one === "ignore" && keep !== undefined ? "Filter only" : nameRole(one, shown.candidates !== undefined)}
           </option>
         ))}
       </select>

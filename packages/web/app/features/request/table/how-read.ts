@@ -74,5 +74,7 @@ export function describeLeftOut(why: string, numbers: readonly number[]): string
   if (why === LEFT_OUT_REASONS.heading) return `Left out as a repeated heading: ${lines}.`;
   if (why === LEFT_OUT_REASONS.empty) return `Left out as empty in the columns used: ${lines}.`;
   if (why === LEFT_OUT_REASONS.filtered) return `Left out by the filter: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.replaced) return `Replaced by the same voter's other ballot: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.voided) return `Void, because one voter's ballots conflict: ${lines}.`;
   return `Left out as you said: ${lines}.`;
 }

@@ -5,6 +5,7 @@ import { count } from "../../../lib/format.ts";
 import { DownloadButton } from "../../../parts/result-view.tsx";
 import { Button, Checkbox, ErrorNote, Note } from "../../../ui/index.ts";
 import type { StoredDraft } from "../use-draft.ts";
+import { BallotNotes } from "./ballot-notes.tsx";
 import { ColumnRow } from "./column-row.tsx";
 import { describeLeftOut, describeRows } from "./how-read.ts";
 import styles from "./mapping-form.module.css";
@@ -49,8 +50,9 @@ export function MappingForm({
     return (
       <div className="stack-tight">
         <RowAccount view={view} />
-        <p className={`soft small ${styles.summary}`}>{describeRoles(view.columns)}</p>
+        <p className={`soft small ${styles.summary}`}>{describeRoles(shown)}</p>
         <MappingNotes shown={shown} />
+        <BallotNotes shown={shown} />
         {failure === undefined ? undefined : <ErrorNote error={failure} />}
         <div className="row">
           <Button isSmall isDisabled={isLocked} onPress={() => setEditing(true)}>
@@ -128,6 +130,7 @@ function Editor({
         </Checkbox>
       )}
       <MappingNotes shown={shown} isEditing />
+      <BallotNotes shown={shown} isEditing />
       <Button kind="primary" isDisabled={view.problem !== undefined} onPress={onAccept}>
         Read it like this
       </Button>
@@ -162,11 +165,11 @@ function isUsed({ role, keep }: ReviewedColumn): boolean {
   return role !== "ignore" || keep !== undefined;
 }
 
-function describeRoles(columns: readonly ReviewedColumn[]): string {
+function describeRoles({ view: { columns }, candidates }: ShownMapping): string {
   const roles = new Set(columns.map(({ role }) => role).filter((role) => role !== "ignore"));
   const describe = (role: string): string => {
     const names = columns.flatMap((column) => (column.role === role ? column.name : [])).join(", ");
-    return names === role ? names : `${names} → ${nameRole(role)}`;
+    return names === role ? names : `${names} → ${nameRole(role, candidates !== undefined)}`;
   };
   return [...roles].map(describe).join(" · ");
 }

@@ -4,8 +4,19 @@ export function nameValue(value: string): string {
   return value.length > 40 ? `${value.slice(0, 39)}…` : value || "Empty cell";
 }
 
-/** What a column's role is called. */
-export function nameRole(role: string): string {
+const ELECTION_ROLES: ReadonlyMap<string, string> = new Map([
+  ["unique", "Voter, with one vote"],
+  ["time", "Time of the vote"],
+  ["ballots", "Weight of the ballot"],
+]);
+
+/**
+ * What a column's role is called.
+ *
+ * @param isElection - The count is told its candidates, and settles second votes.
+ */
+export function nameRole(role: string, isElection = false): string {
+  if (isElection && ELECTION_ROLES.has(role)) return ELECTION_ROLES.get(role) as string;
   if (/^\d+$/.test(role)) return `Choice ${role}`;
   if (role.startsWith("+")) return `Joined to ${role.slice(1)}`;
 

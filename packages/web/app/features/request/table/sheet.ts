@@ -19,7 +19,9 @@ import {
   type MappingReview,
   type MappingView,
   neededColumns,
+  type PreparedTable,
   prepareTable,
+  proposeCandidates,
   readCells,
   requireTableSize,
   reviewMapping,
@@ -68,6 +70,10 @@ export type ShownMapping = {
   readonly isSettled: boolean;
   /** The mapping with the file's format, for scripts. */
   readonly file: Uint8Array;
+  /** For an election that is told its candidates: those that the table shows. */
+  readonly candidates?: readonly string[] | undefined;
+  /** What to tell its organizer about the ballots. */
+  readonly ballots?: NonNullable<PreparedTable["input"]>["ballots"];
   /** What an announcement says of it. That leaves out the private filters. */
   readonly announced: Pick<Reading, "keepLines" | "skipLines"> & { readonly mapping: TableMapping };
 };
@@ -144,7 +150,9 @@ export async function openSheet(
       const key = toKey(cells.columns.map((heading) => heading.toLowerCase()));
       const formerKey = toKey(cells.columns);
       const own = mapped?.key === key || mapped?.key === formerKey ? mapped : undefined;
-      const shown = { key, formerKey, ...showMapping(review, own, known) };
+      const mapping = showMapping(review, own, known);
+      const candidates = takesCandidates(program) ? proposeCandidates(cells, mapping.mapping) : undefined;
+      const shown = { key, formerKey, candidates, ...mapping };
       if (shown.view.problem !== undefined)
         return { sent: undefined, sheet: { ...sheet, doubts: [] }, shown, problem: undefined };
 
@@ -153,7 +161,8 @@ export async function openSheet(
       const { doubts, input } = prepareTable(cells, program, options);
       if (input === undefined) return { sent: undefined, sheet: { ...sheet, doubts }, shown, problem: undefined };
 
-      const sorted = published === undefined && program.name === "stv" ? sortBallots(input.bytes) : undefined;
+      const isUnsorted = published === undefined && program.name === "stv" && !takesCandidates(program);
+      const sorted = isUnsorted ? sortBallots(input.bytes) : undefined;
       const movedLines = sorted?.order.map((from, to) => [to + 2, from + 2] as const) ?? [];
       const locate = (message: string): string => toFileLines(toFileLines(message, { movedLines }), input.report);
 
@@ -170,7 +179,7 @@ export async function openSheet(
       return {
         sent,
         sheet: { ...sheet, doubts, report: input.report },
-        shown: { ...shown, file: writeMapping(input.mapping, known) },
+        shown: { ...shown, ballots: input.ballots, file: writeMapping(input.mapping, known) },
         locate,
         problem: undefined,
       };
