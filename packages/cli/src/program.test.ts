@@ -35,6 +35,7 @@ test("has these commands, and the reference lists them all", () => {
     ...[
       "preview",
       "rules",
+      "announce",
       "request",
       "run",
       "resume",
@@ -118,6 +119,7 @@ test("has these commands, and the reference lists them all", () => {
     "relay setup",
     "relay start",
     "relay install",
+    "relay remove-link",
     ...["start", "install", "use", "list"].map((name) => `worker ${name}`),
     "migrate",
     "create",

@@ -248,6 +248,7 @@ export type ErrorCode =
   | "LINK_INVALID"
   | "LINK_NAME_USED"
   | "LINK_NOT_FOUND"
+  | "LINK_PENDING"
   | "LINK_REMOVED"
   | "LINK_RULES_DIFFER"
   | "LOCAL_RUN_UNFINISHED"

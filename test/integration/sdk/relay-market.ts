@@ -5,6 +5,7 @@ import { startRelay } from "@quorate/relay";
 import type { NetworkFile } from "@quorate/sdk";
 import { createRelayClient } from "@quorate/wire";
 import { type Address, bytesToHex, type Hex } from "viem";
+import { serveTestBeacon } from "../../../packages/devnet/src/beacon.ts";
 import { type Chain, PRICE, startChain } from "./fixture.ts";
 import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 import { type Misbehave, serveConcurrently } from "./serve-jobs.ts";
@@ -24,14 +25,24 @@ export async function startRelayMarket({
   accounts = [2, 3, 4],
   funds = 10_000n * PRICE,
   misbehave,
+  hasBeacon = false,
 }: {
   accounts?: readonly number[];
   funds?: bigint;
   misbehave?: Misbehave;
+  /** Whether the relay serves the test beacon. Without it, a block decides draws. */
+  hasBeacon?: boolean;
 } = {}): Promise<RelayMarket> {
   const chain = await startChain();
   const dataDir = await mkdtemp(join(tmpdir(), "quorate-relay-"));
-  const relay = await startRelay({ host: "127.0.0.1", port: 0, dataDir, markets: [chain.domain] });
+  const getTime = async (): Promise<number> => Number((await chain.public.getBlock()).timestamp);
+  const relay = await startRelay({
+    host: "127.0.0.1",
+    port: 0,
+    dataDir,
+    markets: [chain.domain],
+    middleware: (next) => (hasBeacon ? serveTestBeacon(getTime, next) : next),
+  });
   // Providers finish the job in hand before they lose the relay.
   const [stop, disconnect] = [new AbortController(), new AbortController()];
   const relays = createRelayClient({

@@ -1,5 +1,6 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { lazyAction } from "../framework/action.ts";
+import { withTableOptions } from "../input/table-options.ts";
 import { noteDefaultTerms, withDrawOptions, withPackageOptions, withRequestOptions } from "../job/request/options.ts";
 import { withSecondPanelOptions } from "../job/request/second-panel.ts";
 import { withOutOptions } from "../job/result/save-result.ts";
@@ -18,7 +19,7 @@ const VERBOSE = ["--verbose", "show every offer, address and transaction"] as co
 /** `quorate job`: from a program to a verified result. */
 export function jobCommand(command: Command): void {
   withOutOptions(withPackageOptions(command.command("preview <program>")))
-    .description("run a program locally for free, as providers would")
+    .description("run a program or a link's job locally for free, as providers would")
     .action(lazyAction(async () => (await import("../job/result/preview-job.ts")).previewJob));
 
   const rules = withPackageOptions(command.command("rules <program>"))
@@ -26,6 +27,18 @@ export function jobCommand(command: Command): void {
     .option("--announce <name>", "also cover this draw's name, your account and the chain")
     .action(lazyAction(async () => (await import("../job/request/rules.ts")).showRules));
   for (const option of rules.options) if (option.name().startsWith("origin")) option.hideHelp();
+
+  withTableOptions(command.command("announce <program> [name]"))
+    .description("make a short link that shows a draw's or a count's rules now, and its result later")
+    .option("--set <name=value...>", "settings of the ready program. See quorate program show NAME")
+    .option("--mapping <file>", "confirmed mapping of its table, so that nothing is guessed")
+    .option("--out <file>", "save the link's file, with its results so far")
+    .addHelpText(
+      "after",
+      "\nWith a link or its file in place of the program, it gives that link to the servers again, which renews it or " +
+        "puts it back. To run a link's job: quorate job run LINK --data FILE",
+    )
+    .action(lazyAction(async () => (await import("../job/link/announce.ts")).announceJob));
 
   // A later `job open --yes` pays up to this price, so somebody has to have chosen it.
   withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>")), { needsPrice: true }))
@@ -36,7 +49,13 @@ export function jobCommand(command: Command): void {
   withSecondPanelOptions(
     withOutOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
   )
-    .description("run a whole job: preview, request, pay, wait and get the result")
+    .description("run a whole job: preview, request, pay, wait and get the result. With a link, publish it there")
+    .addOption(
+      new Option(
+        "--show <what>",
+        "what a link shows besides the result (default: everything for secret ballots and lists without contact details)",
+      ).choices(["program", "everything"]),
+    )
     .option(...WAIT)
     .option("--no-preview", "skip the local preview, and comparing the result with it")
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")

@@ -3,7 +3,7 @@ import { untilAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
 import { hasJoined, readMembership } from "../directory/store.ts";
-import { action } from "../framework/action.ts";
+import { action, lazyAction } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parsePort } from "../input/ports.ts";
@@ -40,6 +40,10 @@ export function relayCommand(command: Command): void {
       return install(context, { name: "relay", options: words, folder }, options);
     }),
   );
+  command
+    .command("remove-link <link>")
+    .description("stop serving an announcement link and its results, from the relay's next start")
+    .action(lazyAction(async () => (await import("../server/remove-link.ts")).removeLink));
 }
 
 /** Runs a relay until the command is stopped. After `launch` or `serve`, it also has the web app and the market's files. */

@@ -68,7 +68,7 @@ export async function loadAndConfirm(
 
   const preview = options.preview !== false && createNamePreview(context);
   const pkg = await loadPackage(program, options, home, mayRehearse, {
-    ...(ask && { ask, confirmMapping }),
+    ...(ask && { ask, confirmMapping: options.isAnnounced ? undefined : confirmMapping }),
     preview,
     ...hooks,
   });
@@ -79,7 +79,8 @@ export async function loadAndConfirm(
     const { file, mapping } = table;
     if (askedAboutLines.has(file)) saveLineAnswers(home, table);
 
-    const other = unsaved.has(file) ? undefined : findOtherReading(home, program, { ...table, withheld }, options);
+    const isSettled = unsaved.has(file) || options.isAnnounced === true;
+    const other = isSettled ? undefined : findOtherReading(home, program, { ...table, withheld }, options);
     if (other !== undefined && isPaying) throw new FatalError("USAGE_PROGRAM", `Nothing was locked or paid. ${other}`);
     if (other !== undefined) output.warn(other);
     if (!unsaved.has(file)) continue;

@@ -6,6 +6,7 @@ import { type Fallback, getAutoLimits } from "@quorate/sdk/internal";
 import { loadFallback } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/node";
+import type { TableMapping } from "@quorate/tables";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/request/origins.ts";
 import { findAnyProgram } from "./added-programs.ts";
@@ -33,8 +34,10 @@ export type ProgramOptions = PackageOptions &
     /** `name=Schüler`: what a column of the program is called in the table. */
     readonly column?: readonly string[] | undefined;
     readonly where?: readonly string[] | undefined;
-    /** The path of a mapping file. */
-    readonly mapping?: string | undefined;
+    /** A link's mapping, or the path of a mapping file. */
+    readonly mapping?: TableMapping | string | undefined;
+    /** Whether a link says how the table is read, so that no other mapping is proposed. */
+    readonly isAnnounced?: boolean | undefined;
   };
 
 export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;

@@ -5,18 +5,23 @@ import type { StatementInput } from "@quorate/proofs";
 import { createDomainClient } from "@quorate/wire";
 import * as z from "zod";
 import { getMarketDomain } from "../client/market-client.ts";
+import type { Network } from "../client/network.ts";
 import { getQueryMarket } from "../queries/client.ts";
 import { fetchDataset } from "../queries/fetch-dataset.ts";
 import type { CheckClient } from "./types.ts";
 
 const TIMEOUT_MS = 10_000;
 
+type AppClient = Pick<CheckClient, "relays" | "fetch"> & {
+  readonly network: Pick<Network, "chainId" | "queryMarket" | "app">;
+};
+
 /**
  * The URL of a network's web app: its `app`, or the first relay that serves one for this market.
  *
  * @throws FatalError `APP_NOT_FOUND`
  */
-export async function findApp(client: CheckClient, signal: AbortSignal | undefined): Promise<string> {
+export async function findApp(client: AppClient, signal: AbortSignal | undefined): Promise<string> {
   if (client.network.app !== undefined) return client.network.app;
 
   for (const url of client.relays.urls) {
@@ -46,7 +51,7 @@ export async function findLocalProvider(
 
 /** The data providers that an app lists. Undefined if the URL serves no app for this market. */
 async function fetchDataProviders(
-  { network, fetch = globalThis.fetch }: CheckClient,
+  { network, fetch = globalThis.fetch }: AppClient,
   app: string,
   signal: AbortSignal | undefined,
 ): Promise<readonly string[] | undefined> {

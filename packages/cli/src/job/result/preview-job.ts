@@ -5,6 +5,7 @@ import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import type { ProgramOptions } from "../../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package-options.ts";
 import { sizeProgram } from "../../package/preview.ts";
+import { findLinkSource } from "../link/link-source.ts";
 import { typedSeedWarnings } from "../request/typed-seed.ts";
 import { describeFiles, print } from "./print-result.ts";
 import { type OutOptions, requireDestination, saveResult } from "./save-result.ts";
@@ -12,13 +13,20 @@ import { type OutOptions, requireDestination, saveResult } from "./save-result.t
 /** `job preview`: writes the result where a job's result would go, and returns it. */
 export async function previewJob(
   context: Context,
-  program: string,
-  options: ProgramOptions & OutOptions,
+  argument: string,
+  typed: ProgramOptions & OutOptions,
 ): Promise<Uint8Array> {
   const { output: out } = context;
-  requireDestination(options);
+  requireDestination(typed);
+
+  const source = await findLinkSource(argument);
+  const link = source && (await (await import("../link/preview-link.ts")).preparePreview(context, source, typed));
+  const program = link?.program ?? argument;
+  const options = { ...typed, ...link?.options };
+
   const origins = options.origin && (await (await import("../request/origins.ts")).fetchData(context, options));
   const pkg = await loadAndConfirm(context, program, { ...options, origins }, true);
+  await link?.requireRules(pkg);
   for (const text of [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)])
     out.warn(text);
   if (pkg.isRehearsal) {

@@ -128,11 +128,22 @@ export function getRunOptions(
   };
 }
 
-async function continueRun(
+/** What a link adds to a run. */
+export type Publication = {
+  /** The command that continues it. */
+  readonly command: string;
+  readonly onRequested: (jobId: Hex) => void;
+  /** Called before the run counts as finished. Returns more fields for the JSON output. */
+  readonly publish: (client: JobClient, jobId: Hex) => Promise<object>;
+};
+
+/** Takes the run of an existing job to its result. */
+export async function continueRun(
   context: Context,
   client: JobClient,
   jobId: Hex,
   options: OpenOptions & OutOptions,
+  publication?: Publication,
 ): Promise<void> {
   const run = await findRun(client.runStore, jobId);
   const token = await getJobToken(context, jobId);
@@ -142,6 +153,7 @@ async function continueRun(
     getPackage: fetchPackage(context, client, jobId),
     resumed: run?.attempts.at(-1)?.jobId ?? jobId,
     start: (call) => resumeRun(client, jobId, { ...call, verify: false }),
+    publication,
   });
 }
 
@@ -159,9 +171,10 @@ export async function followRun(
     /** The job that an earlier command was interrupted in. */
     readonly resumed?: Hex;
     readonly start: (options: RunOptions) => Promise<RunOutput>;
+    readonly publication?: Publication | undefined;
   },
 ): Promise<void> {
-  const { token, options, getPackage } = run;
+  const { token, options, getPackage, publication } = run;
   const call = getRunOptions(context, token, options, "resume");
   let jobId = run.resumed;
   let isResumed = jobId !== undefined;
@@ -171,6 +184,7 @@ export async function followRun(
   const onEvent: RunOptions["onEvent"] = (event) => {
     if ("jobId" in event) jobId = event.jobId;
     if (event.type === "resumed") isResumed = true;
+    if (event.type === "requested" || event.type === "resumed") publication?.onRequested(event.jobId);
     part = PHASE_AFTER[event.type] ?? part;
     call.onEvent?.(event);
     if (event.type === "requested") context.output.progress(describeOffersWait(context, parseWait(options)));
@@ -178,7 +192,10 @@ export async function followRun(
   const onResult = async (result: RunOutput): Promise<void> => {
     const { cost, pruned, dishonest, run } = result;
     const members = { cost, pruned, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
-    await deliverResult(context, result.jobId, () => showResult(context, result, options, getPackage, members));
+    const published = await publication?.publish(client, result.jobId);
+    await deliverResult(context, result.jobId, () =>
+      showResult(context, result, options, getPackage, { ...members, ...published }),
+    );
   };
 
   try {
@@ -199,7 +216,12 @@ export async function followRun(
     await reportDishonestProviders(context, saved?.attempts ?? [], options);
 
     const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
-    throw withResumeHint(context, advise(context, error, "resume"), part, `job resume ${jobId}${out}`);
+    throw withResumeHint(
+      context,
+      advise(context, error, "resume"),
+      part,
+      publication?.command ?? `job resume ${jobId}${out}`,
+    );
   }
 }
 

@@ -1,0 +1,134 @@
+// `quorate check LINK`: shows a link's rules, and verifies each of its results.
+import { FatalError, RetryableError } from "@quorate/core";
+import type { Certificate, CheckedCertificate } from "@quorate/sdk";
+import {
+  checkLinkResult,
+  getKeptUntil,
+  type LinkResult,
+  type LinkSource,
+  linkWording,
+  type OpenedLink,
+  openLink,
+} from "@quorate/sdk/internal/links";
+import { type Context, reloadContext } from "../../framework/context.ts";
+import { parseAddress } from "../../input/units.ts";
+import {
+  type CheckOptions,
+  describeCheck,
+  getCheckSettings,
+  requireAccepted,
+  requireRpcUrls,
+  rethrowAsUsage,
+  toCheckJson,
+  writeRequestedFiles,
+} from "../result/check-steps.ts";
+import { parseRequirements } from "../result/requirements.ts";
+import { describeKeptUntil, describeRules, toRulesJson } from "./describe-link.ts";
+import { getLinkClient } from "./link-client.ts";
+
+type Verified = { readonly state: "found"; readonly certificate: Certificate; readonly checked: CheckedCertificate };
+type Finding = Verified | { readonly state: "missing" | "foreign" };
+
+/** Succeeds if the link shows a result, and all that it shows are accepted. */
+export async function checkLink(typed: Context, source: LinkSource, options: CheckOptions): Promise<void> {
+  const { output, signal } = typed;
+  if ((options.rules ?? options.requester ?? options.draw ?? options.offline) !== undefined)
+    throw usage(
+      "A link states its rules, account and name, and needs the chain. Leave out --rules, --requester, --draw and --offline.",
+    );
+
+  const context = withTypedNetwork(typed, options);
+  const links = await getLinkClient(context);
+  const opened = await openLink(links, source, { signal });
+  if (opened.results.length > 1 && (options.out ?? options.save ?? options.badge) !== undefined)
+    throw usage("This link has several results. Leave out --out, --save and --badge, and read them with --json.");
+
+  const findings: Finding[] = [];
+  for (const result of opened.results) findings.push(await checkResult(context, opened, result, options));
+  const verified = findings.filter((finding) => finding.state === "found");
+
+  const keptUntil = await getKeptUntil(links.relays, opened, { signal });
+  const lines = [
+    ...describeRules(opened.announcement),
+    describeKeptUntil(keptUntil),
+    ...findings.flatMap((finding, at) => [
+      "",
+      ...(findings.length > 1 ? [`Result ${at + 1} of ${findings.length}`] : []),
+      ...describeFinding(context, finding, options),
+    ]),
+  ];
+
+  try {
+    requireResults(opened, verified, options);
+  } catch (error) {
+    // With --json, the error is the one line of output.
+    if (!output.json) output.result({}, lines);
+    throw error;
+  }
+
+  for (const { certificate, checked } of verified) await writeRequestedFiles(certificate, checked, options);
+  const results = findings.map((finding) =>
+    finding.state === "found"
+      ? { state: "found", ...toCheckJson(finding.certificate, finding.checked, options) }
+      : finding,
+  );
+  output.result({ verdict: "accepted", announcement: toRulesJson(opened.announcement), keptUntil, results }, lines);
+}
+
+/** The selected network, with the market and endpoints that the reader typed. */
+function withTypedNetwork(context: Context, { market, rpc }: CheckOptions): Context {
+  const { name, network } = context.network();
+  requireRpcUrls(rpc);
+
+  const typed = {
+    market: market === undefined ? network.market : parseAddress(market, "--market"),
+    rpc: rpc ?? network.rpc,
+  };
+  return reloadContext(context, {}, { name, network: { ...network, ...typed } });
+}
+
+async function checkResult(
+  context: Context,
+  opened: OpenedLink,
+  result: LinkResult,
+  options: CheckOptions,
+): Promise<Finding> {
+  if (result.state !== "found") return { state: result.state };
+
+  const { chainId, market, rpc } = context.network().network;
+  const { notBefore, ...required } = parseRequirements(options);
+  const checked = await checkLinkResult(opened, result, {
+    ...getCheckSettings(context, options, chainId),
+    accepts: { chainId, market, ...required },
+    notBefore,
+    rpc,
+  }).catch(rethrowAsUsage);
+  return { state: "found", certificate: result.certificate, checked };
+}
+
+function describeFinding(context: Context, finding: Finding, options: CheckOptions): readonly string[] {
+  if (finding.state !== "found") return [linkWording.states[finding.state]];
+
+  const { certificate, checked } = finding;
+  return checked.verdict === "accepted" ? describeCheck(context, certificate, checked, options) : [checked.sentence];
+}
+
+function requireResults({ results, lockedAt }: OpenedLink, verified: readonly Verified[], options: CheckOptions): void {
+  if (results.length === 0) {
+    const lock = lockedAt === undefined ? "" : ` Its list was locked at ${new Date(lockedAt * 1_000).toISOString()}.`;
+    throw new RetryableError("LINK_PENDING", `This link has no result yet.${lock} Check it again later.`);
+  }
+
+  // A refusal is final, so it outranks a result that couldn't be checked.
+  const refused = verified.filter(({ checked }) => checked.verdict === "refused");
+  for (const { checked } of [...refused, ...verified]) requireAccepted(checked, options);
+  if (verified.length > 0) return;
+
+  throw results.some(({ state }) => state === "missing")
+    ? new RetryableError("LINK_NOT_FOUND", linkWording.states.missing)
+    : new FatalError("CERTIFICATE_REFUSED", linkWording.states.foreign);
+}
+
+function usage(message: string): FatalError {
+  return new FatalError("USAGE_CERTIFICATE", message);
+}

@@ -1,0 +1,154 @@
+// `job run LINK`: runs the job that a link announces, and shows its result there.
+import { FatalError, type Hex, isQuorateError, type Package, shellWord } from "@quorate/core";
+import { isUnpaid, MAX_LABEL } from "@quorate/sdk/internal";
+import {
+  getKeptUntil,
+  isDataPublic,
+  type LinkClient,
+  type LinkSource,
+  linkWording,
+  type OpenedLink,
+  openLink,
+  planResult,
+  publishResult,
+  type ResultPlan,
+} from "@quorate/sdk/internal/links";
+import { findRun, type JobClient } from "@quorate/sdk/jobs";
+import type { Context } from "../../framework/context.ts";
+import { getJobClient } from "../client.ts";
+import { loadJob } from "../request/job-request.ts";
+import { saveResult } from "../result/save-result.ts";
+import { shortId } from "../run/progress.ts";
+import { continueRun, type Publication } from "../run/run.ts";
+import { type RunFlags, runLoadedJob } from "../run/run-loaded.ts";
+import { describeKeptUntil } from "./describe-link.ts";
+import { getLinkClient } from "./link-client.ts";
+import { getJobNotePath, readJobNote, writeJobNote } from "./link-notes.ts";
+import { applyLink } from "./link-options.ts";
+
+type Published = NonNullable<ResultPlan["published"]>;
+
+/** Ends a run whose local result turns out to be on the link. */
+class AlreadyPublished extends Error {
+  readonly result: Published;
+
+  constructor(result: Published) {
+    super();
+    this.result = result;
+  }
+}
+
+/** @param argument The link or its file, as typed. */
+export async function runLink(context: Context, argument: string, source: LinkSource, typed: RunFlags): Promise<void> {
+  const { home, output, signal } = context;
+  const links = await getLinkClient(context);
+  const opened = await openLink(links, source, { signal });
+
+  // Where a link hides its data, only the local result tells whether it has this count already.
+  const preview = opened.results.length > 0 || typed.preview !== false;
+  const label = typed.label ?? opened.announcement.name.slice(0, MAX_LABEL);
+  const { program, options } = applyLink(home, opened, { ...typed, preview, label });
+  const job = await loadJob(context, program, options);
+  const { pkg } = job.work;
+
+  const notePath = getJobNotePath(home, opened.link, pkg);
+  const note = readJobNote(notePath);
+  const planned = { requester: context.address(), pkg, showsData: parseShow(opened, pkg, typed) ?? note?.showsData };
+  let plan = await planResult(opened, planned);
+  if (plan.published !== undefined) return showPublished(context, plan.published, typed);
+
+  const publication: Publication = {
+    command: describeCommand(argument, typed),
+    onRequested: (jobId) => writeJobNote(notePath, { jobId, showsData: plan.showsData }),
+    publish: (client, jobId) => publish(context, { ...client, relays: links.relays }, source, jobId, plan),
+  };
+
+  // The run may have been finished by `job resume`, or begun with other terms.
+  if (note !== undefined) {
+    const client = await getJobClient(context, { signs: true, judges: true, continues: note.jobId });
+    const jobId = await findPaidJob(context, client, note.jobId);
+    const published = opened.results.filter((each) => each.state === "found").find((each) => each.jobId === jobId);
+    if (published !== undefined) return showPublished(context, published, typed);
+    if (jobId !== undefined) return await continueRun(context, client, jobId, typed, publication);
+  }
+
+  const onPlan = async (result: Uint8Array | undefined): Promise<void> => {
+    plan = await planResult(await openLink(links, source, { signal }), { ...planned, output: result });
+    if (plan.published !== undefined) throw new AlreadyPublished(plan.published);
+
+    for (const warning of plan.warnings) output.warn(warning);
+    if (opened.results.some(({ state }) => state === "missing")) output.warn(linkWording.states.missing);
+    output.step(
+      `Anyone with the link will see the result${plan.showsData ? " and the data" : ", but not the data"}. ` +
+        "Recording it there takes one more transaction. If this stops, run the same command again.",
+    );
+  };
+
+  try {
+    await runLoadedJob(context, job, options, { ...publication, onPlan });
+  } catch (error) {
+    if (!(error instanceof AlreadyPublished)) throw error;
+    showPublished(context, error.result, typed);
+  }
+}
+
+/** Whether `--show` asks for the data. Undefined without it. */
+function parseShow({ announcement }: OpenedLink, pkg: Package, { show }: RunFlags): boolean | undefined {
+  if (show === undefined) return undefined;
+
+  if (show === "everything" && announcement.program.name === "stv" && !isDataPublic(pkg))
+    throw new FatalError(
+      "LINK_RULES_DIFFER",
+      "These ballots could identify voters, and the link didn't announce them as public. Leave out --show.",
+    );
+  return show === "everything";
+}
+
+/** The latest job of a run that has its result or may still get one. Undefined if it's unpaid, or has failed for good. */
+async function findPaidJob({ signal }: Context, client: JobClient, jobId: Hex): Promise<Hex | undefined> {
+  const run = await findRun(client.runStore, jobId);
+  const [first, last] = [run?.attempts[0], run?.attempts.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
+  if (last.end?.outcome === "result") return last.jobId;
+
+  return run?.finishedAt !== undefined || (await isUnpaid(client, first, signal)) ? undefined : last.jobId;
+}
+
+async function publish(
+  { output, signal }: Context,
+  client: JobClient & LinkClient,
+  source: LinkSource,
+  jobId: Hex,
+  { showsData }: ResultPlan,
+): Promise<object> {
+  output.progress("publishing the result on the link, once the job is final");
+  const onRecording = (): void => output.progress("recording the result on chain");
+  const opened = await publishResult(client, source, { jobId, showsData, onRecording, signal }).catch(
+    (error: unknown) => {
+      if (!signal.aborted && isQuorateError(error))
+        output.warn(`Job ${shortId(jobId)} has its result. To publish it, repeat this command. You won't pay twice.`);
+      throw error;
+    },
+  );
+
+  const keptUntil = await getKeptUntil(client.relays, opened, { signal });
+  output.step(`The link now shows the result. ${describeKeptUntil(keptUntil)}`);
+  return { keptUntil };
+}
+
+function showPublished({ output }: Context, { jobId, certificate }: Published, { out, overwrite }: RunFlags): void {
+  const bytes = certificate.result;
+  if (out !== undefined) saveResult(out, bytes, overwrite);
+
+  output.result({ jobId, bytes, cost: 0n, alreadyPublished: true, file: out }, [
+    `The link already has its result, from job ${shortId(jobId)}. You paid nothing. See it with quorate check.`,
+  ]);
+}
+
+/** With the options that decide which data the job has, and where its result goes. */
+function describeCommand(argument: string, { data, origin, mapping, out }: RunFlags): string {
+  const flags = Object.entries({ data, origin, mapping, out }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, ...[value].flat().map((word) => shellWord(String(word)))],
+  );
+  return ["job run", shellWord(argument), ...flags].join(" ");
+}

@@ -1,0 +1,151 @@
+// An election and a draw as one link each, through the commands. The relay's suite has the quotas and lifetimes.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { type CliOptions, fails, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
+import { createWeakKey } from "../../e2e/support/keys.ts";
+import { step } from "../../support/fixtures.ts";
+import { joinMarket, PASSPHRASE, startCliMarket } from "./scripted-market.ts";
+
+type Announced = { link: string; keptUntil: number; announcement: { program: string; settings: { ties?: string } } };
+type Checked = { keptUntil: number; results: { verdict: string; jobId: string; sentence: string }[] };
+
+const TERMS = ["--price", "1", "--spares", "0", "--offers", "3", "--yes"];
+const DIFFERS = { code: "LINK_RULES_DIFFER", exit: 4 };
+
+const toDays = (keptUntil: number): number => Math.round((keptUntil - Date.now() / 1_000) / 86_400);
+
+/** Runs `quorate relay start` until it's stopped, or the test ends. */
+async function startServer(t: TestContext, user: CliOptions, ...flags: string[]) {
+  const running = startCommand(["relay", "start", "--port", "0", ...flags], user);
+  const stop = async (): Promise<void> => {
+    running.child.kill("SIGTERM");
+    await running.ended();
+  };
+  t.after(stop);
+
+  const [, url = ""] = await running.says(/Relay at (\S+)\. /);
+  return { url, stop };
+}
+
+function setRelays({ home = "" }: CliOptions, relays: readonly string[]): void {
+  const file = join(home, "config.json");
+  const config = JSON.parse(readFileSync(file, "utf8"));
+  Object.assign(config.networks.test, { relays, app: "https://app.example/" });
+  writeFileSync(file, JSON.stringify(config));
+}
+
+test("a link shows its rules, and then its organizer's results", async (t) => {
+  const { market, folder, user } = await startCliMarket(t, { hasBeacon: true });
+  const write = (name: string, text: string): string => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  const countJobs = async (): Promise<number> => ((await ok(["job", "list"], user)).jobs as unknown[]).length;
+
+  // Only this second relay asks the chain, and the reader knows no other.
+  const reader = { ...user, home: join(folder, "reader") };
+  await joinMarket(market, reader.home);
+  const server = await startServer(t, reader);
+  setRelays(user, [...market.network.relays, server.url]);
+  setRelays(reader, [server.url]);
+
+  const ballots = write("ballots.csv", "1,2\nAda,\nAda,Bo\nBo,Ada\nCy,Bo\nMickey,\n");
+  const file = join(folder, "link.json");
+
+  const link = await step(t, "a count is announced with an order for ties, and has no result yet", async () => {
+    const rules = ["stv", "Board 2027", "--set", "winners=1"];
+    await fails(["job", "announce", ...rules], { code: "USAGE_PROGRAM", exit: 2 }, user);
+    const { link, keptUntil, announcement } = (await ok(
+      ["job", "announce", ...rules, "candidates=Ada;Bo;Cy"],
+      user,
+    )) as Announced;
+    assert.match(link, /^https:\/\/app\.example\/#\/link\/[\w-]{64}$/);
+    assert.deepEqual([toDays(keptUntil), announcement.settings.ties?.split("; ").sort()], [90, ["Ada", "Bo", "Cy"]]);
+
+    const { code, stdout, stderr } = await quorate(["check", link], reader);
+    assert.equal(code, 3);
+    assert.match(stdout.toString(), /Name: "Board 2027"\nOrganizer: 0x[\s\S]*candidates: Ada;Bo;Cy/);
+    assert.match(stderr, /LINK_PENDING/);
+    return link;
+  });
+
+  await step(t, "another account, or another setting, is refused before anything is requested", async () => {
+    await createWeakKey(user.home, "other", { passphrase: PASSPHRASE });
+    const run = ["job", "run", link, "--data", ballots, ...TERMS];
+    assert.match((await fails([...run, "--account", "other"], DIFFERS, user)).message, /is by account/);
+    assert.match((await fails([...run, "--set", "winners=2"], DIFFERS, user)).message, /settings differ.*winners/);
+    assert.equal(await countJobs(), 0);
+
+    const { outputText } = await ok(["job", "preview", link, "--data", ballots], reader);
+    assert.equal(JSON.parse(String(outputText)).ballots, 5);
+  });
+
+  await step(t, "a run that is killed after paying is published later, even after job resume", async () => {
+    const run = ["job", "run", link, "--data", ballots, ...TERMS];
+    const killed = startCommand(run, user);
+    const [, jobId = ""] = await killed.says(/will see the result and the data[\s\S]*job (0x\w{64})[\s\S]*started\./);
+    killed.child.kill("SIGKILL");
+    await killed.ended();
+    await ok(["job", "resume", jobId], user);
+
+    assert.equal((await ok(run, user)).jobId, jobId);
+    const { results, keptUntil } = (await ok(["check", link, "--again", "--table", ballots], reader)) as Checked;
+    assert.deepEqual(
+      [results.map((each) => [each.verdict, each.jobId]), toDays(keptUntil)],
+      [[["accepted", jobId]], 365],
+    );
+
+    for (const machine of [user, reader]) assert.equal((await ok(run, machine)).alreadyPublished, true);
+    assert.equal(await countJobs(), 1);
+  });
+
+  await step(t, "a recount warns before payment, and appears beside the first count", async () => {
+    const more = write("more.csv", `${readFileSync(ballots)}Bo,Cy\n`);
+    const { code, stderr } = await quorate(["job", "run", link, "--data", more, ...TERMS], user);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /can reveal how someone voted[\s\S]*requested job[\s\S]*The link now shows the result/);
+
+    const { stdout } = await quorate(["check", link], reader);
+    assert.match(stdout.toString(), /Result 1 of 2\n[\s\S]*Result 2 of 2\n/);
+  });
+
+  await step(t, "a draw is locked under the link's name, without the rows of a private filter", async () => {
+    const where = { paid: { keep: ["yes"], public: false } };
+    const mapping = write("mapping.json", JSON.stringify({ version: 1, columns: { name: "name" }, where, ignore: [] }));
+    const announce = ["job", "announce", "draw", "May raffle", "--set", "winners=2", "--mapping", mapping];
+    const { link: draw } = (await ok(announce, user)) as Announced;
+
+    const mining = setInterval(() => void market.chain.test.mine({ blocks: 1, interval: 5 }), 500);
+    const list = write("list.csv", "name,paid\nAda,yes\nBo,no\nCy,yes\nDi,no\nEd,no\n");
+    const run = ["job", "run", draw, "--data", list, "--show", "program", ...TERMS];
+    const { stdout, stderr } = await quorate(run, user).finally(() => clearInterval(mining));
+    assert.match(stderr, /but not the data[\s\S]*locked the list as "May raffle"/);
+    assert.doesNotMatch(stdout.toString(), /Bo|Di|Ed/);
+
+    const { results } = (await ok(["check", draw, "--not-before", "2020-01-01T00:00Z"], reader)) as Checked;
+    assert.match(results[0]?.sentence ?? "", /had to be public before .* You saw it before that/);
+    await fails(announce, { code: "LINK_NAME_USED", exit: 4 }, user);
+  });
+
+  await step(t, "anyone with its file puts a link back, unless the operator has removed it", async () => {
+    await ok(["job", "announce", link, "--out", file], reader);
+    await server.stop();
+
+    const data = ["--data", join(folder, "empty")];
+    const empty = await startServer(t, reader, ...data);
+    setRelays(reader, [empty.url]);
+    await fails(["check", link], { code: "LINK_NOT_FOUND", exit: 3 }, reader);
+    assert.equal(toDays(((await ok(["job", "announce", file], reader)) as Announced).keptUntil), 365);
+    assert.equal(((await ok(["check", link], reader)) as Checked).results.length, 2);
+
+    await ok(["relay", "remove-link", link], reader);
+    await empty.stop();
+    setRelays(reader, [(await startServer(t, reader, ...data)).url]);
+    await fails(["check", link], { code: "LINK_NOT_FOUND", exit: 3 }, reader);
+    const refused = await fails(["job", "announce", file], { code: "RELAY_PUBLISH_FAILED", exit: 4 }, reader);
+    assert.match(refused.message, /operator has removed the link/);
+    assert.equal(((await ok(["check", file], reader)) as Checked).results.length, 2);
+  });
+});
