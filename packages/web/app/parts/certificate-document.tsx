@@ -20,7 +20,7 @@ const FindName = lazy(() => import("./find-name.tsx"));
 const RewardCard = lazy(() => import("./reward-card.tsx"));
 
 /** The facts that readers see without unfolding anything. */
-const MAIN_FACTS: readonly string[] = ["tableRows", "tableLeftOut"];
+const MAIN_FACTS: readonly string[] = ["tableRows", "tableLeftOut", "tableSecondVotes"];
 
 /** On a phone, a longer answer or note would push the verdict off the screen. */
 const MAX_LEADING_CHARACTERS = 240;
