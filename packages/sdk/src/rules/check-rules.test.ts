@@ -110,10 +110,23 @@ test("a job is only said to have a hash that covers all of it", () => {
     [mapped, undefined, true, ["tableChosen"], [label, mappedHash]],
     [mapped, undefined, true, ["tableRows", "tableChosen"], [table.partialHash, mappedHash]],
   ] as const) {
-    const { met, facts } = accept(job, { rules }, { isWhole }).describe(reasons.map((reason) => ({ reason })));
+    const { met, facts } = accept(job, { rules, requester }, { isWhole }).describe(
+      reasons.map((reason) => ({ reason })),
+    );
     assert.deepEqual([...met, facts.at(-1)?.label, facts.at(-1)?.text], expected);
   }
   assert.deepEqual(accept(mapped, { settings: {} }, partly).describe([]).met, [wording.met.settings]);
+});
+
+test("a hash says that it names no account, unless it's a draw's or the reader requires one", () => {
+  const saysSo = (...given: Parameters<typeof check>): boolean =>
+    accept(...given)
+      .describe([])
+      .met.includes(wording.anyAccount);
+
+  assert.ok(saysSo(election, { rules: getRulesHash(election) }));
+  assert.ok(!saysSo(election, { rules: getRulesHash(election), requester }));
+  assert.ok(!saysSo(draw, { rules: getRulesHash(draw, announced) }));
 });
 
 test("a private filter excuses no other hash, also in a translation for an earlier release", () => {

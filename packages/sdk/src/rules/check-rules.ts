@@ -91,6 +91,7 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
   const describe: RuleFindings["describe"] = (tableCaveats) => {
     const isPartial = isReadingHidden || tableCoverage?.isComplete === false || tableCaveats.length > 0;
     const met = required.map((name) => (name === "rules" && isPartial ? wording.table.partly : wording.met[name]));
+    if (wanted !== undefined && (announced ?? accepts.requester) === undefined) met.push(wording.anyAccount);
 
     const own = isWhole || program.kind === "ready" ? addTableRules(base, choices) : undefined;
     const hash = isPartial ? own : (wanted ?? own);
@@ -112,7 +113,7 @@ export function checkRules(parameters: CheckRulesParameters): RuleFindings | str
 
 /** Adds the English texts that a translation for an earlier release lacks. */
 export function completeRulesWording(wording: RulesWording): Required<RulesWording> {
-  return { table: rulesWording.table, ...wording };
+  return { table: rulesWording.table, anyAccount: rulesWording.anyAccount, ...wording };
 }
 
 /** The draw that a job claims to be. The check of its seed decides whether it is. */

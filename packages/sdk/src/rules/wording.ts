@@ -26,6 +26,8 @@ export type RulesWording = {
   readonly unmet: Readonly<Record<"unknown" | "hiddenFiles" | "rules" | "engine" | "args" | "notReady", string>> & {
     settings(names: string): string;
   };
+  /** Follows `met.rules` if the reader requires no account. Default: the English text. */
+  readonly anyAccount?: string;
   /** About a hash and the way that a table was read. Default: the English texts. */
   readonly table?: Readonly<Record<"partly" | "partialHash" | "differs" | "privateFilter" | "hidden", string>>;
 };
@@ -63,7 +65,8 @@ export const rulesWording: Required<RulesWording> = {
     words:
       "An organizer can draw from several accounts, and announce only the best one afterward. Require the date and time at which you saw the announcement.",
   },
-  lockedEarly: "The list was locked before the time that you require, so the organizer could have known who wins.",
+  lockedEarly:
+    "The list was locked before the time that you require, so that time doesn't show that the draw was announced first. If you saw it late, require the time of the organizer's post.",
   notLocked: "It doesn't prove when a draw's list was locked, and you require a time.",
   facts: { engine: "Engine", limits: "Limits", rules: "Rules hash" },
   met: {
@@ -80,6 +83,7 @@ export const rulesWording: Required<RulesWording> = {
     notReady: "You require settings, but the job ran custom code, which only has arguments.",
     settings: (names) => `These settings differ from what you require: ${names}.`,
   },
+  anyAccount: "That hash names no account, so anyone could have run this job.",
   table: {
     partly: "The rules that you require cover only part of this job. They don't settle everything about its table.",
     partialHash: "Hash of part of its rules",
