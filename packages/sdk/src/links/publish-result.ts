@@ -144,8 +144,10 @@ async function keep({ relays }: LinkClient, opened: OpenedLink, signal: AbortSig
 
   for (let attempt = 1; ; attempt++) {
     await uploadLink(relays, opened, { signal });
-    const keptUntil = (await getKeptUntil(relays, opened, { signal })) ?? 0;
-    if (keptUntil > recordedAt + UNPAID_LIFETIME_S || attempt === EXTEND_ATTEMPTS) return opened;
+    const keptUntil = await getKeptUntil(relays, opened, { signal });
+    const isUnpaid = keptUntil !== undefined && keptUntil < recordedAt + UNPAID_LIFETIME_S;
+    if (!isUnpaid || attempt === EXTEND_ATTEMPTS) return opened;
+
     await pause(EXTEND_PAUSE_MS, signal);
   }
 }

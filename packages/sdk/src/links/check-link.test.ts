@@ -1,0 +1,107 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Package } from "@quorate/core";
+import { testAddress, testHash } from "@quorate/testkit";
+import { getAddress, type PublicClient } from "viem";
+import { examplePackage } from "../testing/example-package.ts";
+import { BY_BEACON, BY_BLOCK, COMMITTED_AT, createDrawChain, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
+import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } from "../testing/opened-link.ts";
+import type { LinkAnnouncement } from "./announcement.ts";
+import { type CheckLinkOptions, checkLinkResult } from "./check-link.ts";
+import type { LinkResult } from "./read-link.ts";
+
+const ballots = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\n" });
+const count = buildResult(ballots);
+
+const RAFFLE = { ...ELECTION, name: "May raffle", program: DRAW, settings: {} };
+const list = await examplePackage(DRAW);
+const withArgs = (pkg: Package, args: readonly string[]): Package => ({ ...pkg, manifest: { ...pkg.manifest, args } });
+const draw = buildResult(withArgs(list, getDrawArguments(BY_BEACON)));
+
+function check(
+  announcement: LinkAnnouncement,
+  result: FoundResult,
+  options: Partial<CheckLinkOptions> = {},
+  others: readonly LinkResult[] = [],
+) {
+  const reader = { client: market.client, accepts: market.accepts, knownProviders: market.providers, ...options };
+  return checkLinkResult(buildLink(announcement, [...others, result]), result, reader);
+}
+
+/** A chain on which the raffle is its account's first draw, or a later one. */
+const withDraws = (number: bigint): PublicClient => createDrawChain(BY_BEACON, { number }, market.client);
+
+test("a count that follows its link is green, and its verdict names the account and the deadline", async () => {
+  const { verdict, caveats, sentence } = await check(ELECTION, count);
+
+  assert.deepEqual([verdict, caveats], ["accepted", []]);
+  assert.match(sentence, new RegExp(`Account ${market.requester} ran it .* public before voting began`));
+});
+
+test("a recount says which one it is", async () => {
+  const { caveats, sentence } = await check(ELECTION, count, {}, [buildResult(ballots)]);
+
+  assert.deepEqual(caveats, []);
+  assert.match(sentence, /This is result 2 of 2/);
+});
+
+for (const state of ["missing", "foreign"] as const) {
+  test(`a ${state} result under the same name is a caveat for the others`, async () => {
+    const { caveats } = await check(ELECTION, count, {}, [{ state, hash: testHash(9), recordedAt: 1 }]);
+    assert.deepEqual(
+      caveats.map(({ reason }) => reason),
+      ["unseen"],
+    );
+  });
+}
+
+test("a count that hides its ballots meets the other rules, with a caveat", async () => {
+  const mapping = { version: 1, columns: {}, ignore: ["Email"] } as const;
+  const { verdict, caveats } = await check({ ...ELECTION, mapping }, buildResult(ballots, "program"));
+
+  assert.deepEqual([verdict, ...caveats.map(({ id }) => id)], ["accepted", "dataHidden"]);
+});
+
+const stranger = getAddress(testAddress(5));
+const otherTies = { ...ELECTION.settings, ties: "Ada; Bela; Chidi; Daria", seats: "1" };
+for (const [what, announcement, result, reason] of [
+  ["another account", { ...ELECTION, requester: stranger }, count, `and the link names ${stranger}.`],
+  ["another program", ELECTION, draw, "which is Single transferable vote 1.2."],
+  ["a hidden program", ELECTION, buildResult(ballots, "result"), "isn't the announced one"],
+  ["other settings", { ...ELECTION, settings: otherTies }, count, "announced ones: winners, ties."],
+  ["other columns", { ...ELECTION, mapping: { version: 1, columns: {}, ignore: ["Email"] } }, count, "in its columns."],
+  ["another draw's name", { ...RAFFLE, name: "June raffle" }, draw, "wasn't locked under the announced name."],
+] as const) {
+  test(`the refusal of a job with ${what} says so`, async () => {
+    const { verdict, sentence } = await check(announcement, result, { client: withDraws(1n) });
+
+    assert.equal(verdict, "refused");
+    assert.ok(sentence.includes(reason), sentence);
+  });
+}
+
+test("a draw that a block decided doesn't follow its link", async () => {
+  const client = createDrawChain(BY_BLOCK, {}, market.client);
+  const { verdict } = await check(RAFFLE, buildResult(withArgs(list, getDrawArguments(BY_BLOCK))), { client });
+
+  assert.equal(verdict, "refused");
+});
+
+const [before, after] = [COMMITTED_AT - 1, COMMITTED_AT + 1];
+const sameDay = new Date(COMMITTED_AT * 1_000).toISOString().slice(0, 10);
+for (const [what, number, reader, expected] of [
+  ["an account's only draw", 1n, {}, []],
+  ["one of several draws", 3n, {}, ["otherDraws"]],
+  ["one whose link this device saw before the lock", 3n, { seenAt: before }, []],
+  ["one whose link this device saw after the lock", 3n, { seenAt: after }, ["otherDraws"]],
+  ["one that the reader dates before the lock", 3n, { notBefore: before }, []],
+  ["one that the reader only dates to the lock's day", 3n, { notBefore: sameDay }, ["otherDraws"]],
+  ["one that the reader dates after the lock", 3n, { notBefore: after }, ["otherDraws", "seenLate"]],
+] as const) {
+  test(`the caveats of ${what}`, async () => {
+    const { verdict, caveats, sentence } = await check(RAFFLE, draw, { client: withDraws(number), ...reader });
+
+    assert.deepEqual([verdict, ...caveats.map(({ reason }) => reason)], ["accepted", ...expected]);
+    assert.match(sentence, /had to be public before 23 August 2023 at 15:49 UTC/);
+  });
+}

@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { deflateSync } from "node:zlib";
+import { findProgram, type Program } from "@quorate/programs";
+import { testHash } from "@quorate/testkit";
+import { hexToBytes } from "viem";
+import { buildLink, ELECTION } from "../testing/opened-link.ts";
+import { encodeAnnouncement, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
+import { formatLink, generateLinkKey, isLink, parseLink } from "./link.ts";
+import { encodeLinkFile, isLinkFile, parseLinkFile } from "./link-file.ts";
+import { MAX_INFLATED_BYTES, seal, unseal } from "./seal.ts";
+
+const link = { hash: testHash(7), key: generateLinkKey() };
+const roundTrip = (announcement: LinkAnnouncement): LinkAnnouncement =>
+  parseAnnouncement(JSON.parse(JSON.stringify(encodeAnnouncement(announcement))));
+
+test("a link adds 72 characters to its app's address, and never ends with one that messengers drop", () => {
+  for (let tries = 0; tries < 200; tries++) {
+    const made = { ...link, key: generateLinkKey() };
+    const text = formatLink("https://market.example", made);
+
+    assert.match(text, /^https:\/\/market\.example\/#\/link\/[\w-]{63}[a-zA-Z\d]$/);
+    assert.deepEqual(parseLink(` ${text}\n`), made);
+  }
+});
+
+test("a link that is cut off is still taken for one, and refused", () => {
+  const cut = formatLink("https://market.example", link).slice(0, -1);
+
+  assert.ok(isLink(cut));
+  assert.throws(() => parseLink(cut), { code: "LINK_INVALID" });
+  assert.ok(!isLink("https://market.example/#/certificate/2.abc"));
+});
+
+test("only a link's key opens its content", async () => {
+  const sealed = (await seal({ name: "Board election" }, link.key)) ?? assert.fail();
+
+  assert.deepEqual(await unseal(sealed, link.key), { name: "Board election" });
+  assert.equal(await unseal(sealed, generateLinkKey()), undefined);
+  assert.equal(await unseal(sealed.subarray(0, -1), link.key), undefined);
+});
+
+test("content that inflates beyond the limit is neither sealed nor opened", async () => {
+  const text = " ".repeat(MAX_INFLATED_BYTES);
+  const iv = new Uint8Array(12);
+  const key = await crypto.subtle.importKey("raw", new Uint8Array(hexToBytes(link.key)), "AES-GCM", false, ["encrypt"]);
+  const bomb = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, key, deflateSync(JSON.stringify(text)));
+
+  assert.equal(await seal(text, link.key), undefined);
+  assert.equal(await unseal(Buffer.concat([iv, new Uint8Array(bomb)]), link.key), undefined);
+});
+
+test("a link's file has the link and its blocks", () => {
+  const opened = buildLink(ELECTION);
+  const file = encodeLinkFile(opened);
+
+  assert.ok(isLinkFile(file));
+  assert.deepEqual(parseLinkFile(file), { ...opened.link, blocks: [opened.block] });
+  assert.throws(() => parseLinkFile(file.replace('"version": 1', '"version": 2')), { code: "LINK_INVALID" });
+});
+
+test("an announcement has no value of a private filter, and ignores its column", () => {
+  const where = { Email: { keep: ["ada@club.example"], public: false }, Status: { keep: ["Paid"], skip: ["Test"] } };
+  const { mapping } = roundTrip({ ...ELECTION, mapping: { version: 1, columns: {}, ignore: [], where } });
+
+  assert.deepEqual(mapping?.where, { Status: { keep: ["Paid"], skip: ["Test"], public: true } });
+  assert.deepEqual(mapping?.ignore, ["Email"]);
+});
+
+for (const [what, changes, message] of [
+  ["a count that a tie could stop", { program: findProgram("stv@1.1"), settings: { seats: "1" } }, /its candidates/],
+  ["a draw with its seed", { program: findProgram("draw"), settings: { seed: "00" } }, /leave out the seed/],
+  ["a program that isn't built in", { program: { ...ELECTION.program, sha256: "0".repeat(64) } }, /built-in/],
+  ["a missing setting", { settings: { candidates: "Ada; Bela" } }, /needs the option "winners"/],
+  ["an unknown setting", { settings: { ...ELECTION.settings, prize: "1" } }, /no option "prize"/],
+  ["a line break in a setting", { settings: { ...ELECTION.settings, seats: "1\nties=Ada" } }, /line break/],
+] as const) {
+  test(`${what} can be neither announced nor read`, () => {
+    const announcement = { ...ELECTION, ...changes } as LinkAnnouncement;
+    const { sha256 } = announcement.program as Program;
+    const forged = { ...(encodeAnnouncement(ELECTION) as object), program: sha256, settings: announcement.settings };
+
+    assert.throws(() => encodeAnnouncement(announcement), { code: "USAGE_PROGRAM", message });
+    assert.throws(() => parseAnnouncement(forged), { code: "LINK_INVALID" });
+  });
+}
+
+test("an announcement can't bring a date, or a name that could pass for another", () => {
+  const json = encodeAnnouncement(ELECTION) as object;
+
+  assert.equal(parseAnnouncement(json).name, ELECTION.name);
+  assert.throws(() => parseAnnouncement({ ...json, notBefore: 1 }), { code: "LINK_INVALID" });
+  assert.throws(() => parseAnnouncement({ ...json, name: "Board\u202eelection" }), { code: "LINK_INVALID" });
+});

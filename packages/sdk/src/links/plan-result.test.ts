@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { testAddress } from "@quorate/testkit";
+import { examplePackage } from "../testing/example-package.ts";
+import { DRAW } from "../testing/locked-draw.ts";
+import { buildLink, buildResult, COUNT, ELECTION, market } from "../testing/opened-link.ts";
+import { planResult } from "./plan-result.ts";
+import { MAX_RESULTS } from "./result-registry.ts";
+import { linkWording } from "./wording.ts";
+
+const { requester } = market;
+const { warnings } = linkWording;
+const pkg = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\n" });
+const more = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\nBela,Ada\n" });
+
+const RAFFLE = { ...ELECTION, program: DRAW, settings: { seats: "2" } };
+const planDraw = async (names: string, showsData?: boolean) =>
+  planResult(buildLink(RAFFLE), {
+    requester,
+    pkg: await examplePackage(DRAW, { text: `name\n${names}\n` }),
+    showsData,
+  });
+
+test("a first count shows its ballots, without a warning", async () => {
+  assert.deepEqual(await planResult(buildLink(ELECTION), { requester, pkg }), { showsData: true, warnings: [] });
+});
+
+test("another account is stopped before it pays", async () => {
+  await assert.rejects(planResult(buildLink(ELECTION), { requester: testAddress(5), pkg }), {
+    code: "LINK_RULES_DIFFER",
+  });
+});
+
+test("ballots that the link has counted need no payment, and others warn of the recount", async () => {
+  const first = buildResult(pkg);
+  const opened = buildLink(ELECTION, [first]);
+
+  assert.equal((await planResult(opened, { requester, pkg })).published, first);
+  assert.deepEqual(await planResult(opened, { requester, pkg: more }), {
+    showsData: true,
+    warnings: [warnings.ballotRecount],
+  });
+});
+
+test("a count with hidden ballots is recognized by its result", async () => {
+  const first = buildResult(pkg, "program", "Ada\n");
+  const plan = (output: string) => planResult(buildLink(ELECTION, [first]), { requester, pkg, output: utf8(output) });
+
+  assert.equal((await plan("Ada\n")).published, first);
+  assert.equal((await plan("Bela\n")).published, undefined);
+});
+
+test("a full link takes no further result", async () => {
+  const opened = buildLink(ELECTION, Array(MAX_RESULTS).fill(buildResult(pkg)));
+  await assert.rejects(planResult(opened, { requester, pkg: more }), { code: "LINK_FULL" });
+});
+
+test("weighted ballots stay hidden, whatever a front end asks for", async () => {
+  const weighted = await examplePackage(COUNT, { text: "1,ballots\nAda,176.3\nBela,2\n" });
+  const { showsData } = await planResult(buildLink(ELECTION), { requester, pkg: weighted, showsData: true });
+
+  assert.equal(showsData, false);
+});
+
+test("a list with contact details is hidden, unless the organizer says otherwise", async () => {
+  assert.equal((await planDraw("Ada\nBela")).showsData, true);
+  assert.equal((await planDraw("ada@club.example\nBela")).showsData, false);
+  assert.equal((await planDraw("ada@club.example\nBela", true)).showsData, true);
+});
+
+test("a list that is too large for a link is hidden, with a warning", async () => {
+  const names = randomBytes(1_100_000).toString("base64url");
+  assert.deepEqual(await planDraw(names, true), { showsData: false, warnings: [warnings.tooLarge] });
+});
