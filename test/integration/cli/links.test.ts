@@ -51,7 +51,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
   setRelays(user, [...market.network.relays, server.url]);
   setRelays(reader, [server.url]);
 
-  const ballots = write("ballots.csv", "1,2\nAda,\nAda,Bo\nBo,Ada\nCy,Bo\nMickey,\n");
+  const ballots = write("ballots.csv", "1,2\nBo,Ada\nAda,Bo\nMickey,\nAda,\nCy,Bo\n");
   const file = join(folder, "link.json");
 
   const link = await step(t, "a count is announced with an order for ties, and has no result yet", async () => {
@@ -131,6 +131,7 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
 
   await step(t, "anyone with its file puts a link back, unless the operator has removed it", async () => {
     await ok(["job", "announce", link, "--out", file], reader);
+    await fails(["job", "announce", link, "--out", ballots], { code: "FILE_EXISTS", exit: 2 }, reader);
     await server.stop();
 
     const data = ["--data", join(folder, "empty")];

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { FatalError, isQuorateError, shellWord } from "@quorate/core";
 import { drawTieOrder, findProgram, type Program, settingsOf, takesCandidates } from "@quorate/programs";
 import { parseTableMapping } from "@quorate/sdk/internal";
@@ -37,15 +38,28 @@ export async function announceJob(
   name: string | undefined,
   options: AnnounceOptions,
 ): Promise<void> {
-  if (options.out !== undefined) requireWritableFile(options.out);
-
   const source = await findLinkSource(subject);
+  const savedBlocks = await readSavedBlocks(options, source);
   if (source === undefined) return await createLink(context, subject, name, options);
 
   const hasRules = (name ?? options.set ?? options.mapping) !== undefined;
   if (hasRules || Object.keys(parseTableOptions(options)).length > 0)
     throw usage("A link's name and rules can't be changed. Leave them out, or announce a new link.");
-  await renewLink(context, source, options);
+  await renewLink(context, { ...source, blocks: [...(source.blocks ?? []), ...savedBlocks] }, options);
+}
+
+/** The file at `--out` may have the only copy of a result, or of another link's key. */
+async function readSavedBlocks(
+  { out }: AnnounceOptions,
+  source: LinkSource | undefined,
+): Promise<readonly Uint8Array[]> {
+  if (out === undefined) return [];
+  requireWritableFile(out);
+  if (!existsSync(out)) return [];
+
+  const saved = await findLinkSource(out);
+  if (saved !== undefined && saved.hash === source?.hash) return saved.blocks ?? [];
+  throw new FatalError("FILE_EXISTS", `${out} already exists, and isn't this link's file. Choose another name.`);
 }
 
 async function createLink(
@@ -59,6 +73,10 @@ async function createLink(
   if (program === undefined)
     throw usage(`${subject} is neither a built-in ready program nor a link. For custom code, see quorate job rules.`);
   if (name === undefined) throw usage('Add a name for it, as in: quorate job announce draw "May raffle"');
+  if (program.name === "stv" && !takesCandidates(program))
+    throw usage(
+      'An announced count needs its candidates, so that no ballot can stop it: stv --set "candidates=Ada;Bo"',
+    );
 
   const table = readTableRules(options);
   const settings = await readSettings(context, program, options);
@@ -69,6 +87,11 @@ async function createLink(
     safeWriteFile(getPrivateMappingPath(home, opened.link), `${JSON.stringify(table.mapping, null, 2)}\n`);
     output.warn("The link leaves out your private filters. To run its job on another machine, add your --mapping.");
   }
+  if (table.mapping === undefined && program.columns.length > 0)
+    output.warn(
+      `Without --mapping, your table needs exactly the columns in quorate program show ${program.name}@${program.version}. ` +
+        "Otherwise readers are warned that its columns were guessed.",
+    );
 
   saveFile(opened, options);
   await showLink(context, links, opened, options);
