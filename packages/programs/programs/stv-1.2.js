@@ -153,11 +153,18 @@ function countMeek(all, ballots, seats, ties) {
     rounds.push({ round: rounds.length + 1, event, ...describeTie(tied), quota: decimal(quota, 9), votes });
   };
 
+  const tally = (piles) => {
+    count(all, piles);
+    quota = all.reduce((sum, { votes }) => sum + votes, 0n) / BigInt(seats + 1) + 1n;
+  };
+
+  // Withdrawals can leave no contest.
+  if (all.length === seats) tally(pilesOf(ballots));
+
   while (those("elected").length < seats && those("elected").length + those("hopeful").length > seats) {
     const piles = pilesOf(ballots);
     for (let before; ; ) {
-      count(all, piles);
-      quota = all.reduce((sum, { votes }) => sum + votes, 0n) / BigInt(seats + 1) + 1n;
+      tally(piles);
       const winners = those("hopeful").filter(({ votes }) => votes >= quota);
       if (winners.length > 0) {
         for (const winner of winners) winner.state = "elected";
@@ -351,8 +358,10 @@ function readElection(settings) {
 
   const standing = candidates.length - new Set(withdrawn.map(toId)).size;
   const seats = /^\d+$/.test(get("seats", "")) ? Number(get("seats")) : 0;
-  if (standing < 2) return "An election needs two candidates or more, with semicolons between them.";
-  if (seats < 1 || seats >= standing) return `With ${standing} candidates, you can elect 1 to ${standing - 1}.`;
+  if (candidates.length < 2) return "An election needs two candidates or more, with semicolons between them.";
+  if (seats < 1 || seats >= candidates.length)
+    return `With ${candidates.length} candidates, you can elect 1 to ${candidates.length - 1}.`;
+  if (standing < seats) return `After the withdrawals, too few candidates are left to elect ${seats}.`;
 
   const skips = get("skipped-ranks", "1");
   if (!/^(?:\d{1,3}|unlimited)$/.test(skips)) return "skipped-ranks: write a number or unlimited.";

@@ -61,7 +61,7 @@ test("refuses an election's wrong rules before there are ballots", () => {
     [{ candidates: "Ada; Bela; Overvote" }, /"Overvote" can't be/],
     [{ seats: "3" }, /elect 1 to 2/],
     [{ seats: "two" }, /elect 1 to 2/],
-    [{ withdrawn: "ada" }, /elect 1 to 1/],
+    [{ withdrawn: "ada; Bela" }, /too few candidates/],
     [{ withdrawn: "Dev" }, /"Dev" is withdrawn, but/],
     [{ ties: "Ada; Dev" }, /"Dev" is in the order for ties, but/],
     [{ "skipped-ranks": "some" }, /a number or unlimited/],

@@ -128,6 +128,8 @@ test("1.2 reads a ballot as RCTab usually does, unless a setting says otherwise"
     [",,B", "B", "skipped-ranks=unlimited"],
     [",Write-in,B", "B"],
     ["A,a,B", "B", "withdrawn=A"],
+    ["A,B,", "B", "withdrawn=A; C; D"],
+    ["A,B,", "B", "withdrawn=A; C; D", "method=scottish"],
   ] as const)
     assert.equal((await announced(`1,2,3\n${ballot}\n`, ...settings)).elected.join(), elected, `${ballot} ${settings}`);
 });

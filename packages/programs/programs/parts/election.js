@@ -23,8 +23,10 @@ function readElection(settings) {
 
   const standing = candidates.length - new Set(withdrawn.map(toId)).size;
   const seats = /^\d+$/.test(get("seats", "")) ? Number(get("seats")) : 0;
-  if (standing < 2) return "An election needs two candidates or more, with semicolons between them.";
-  if (seats < 1 || seats >= standing) return `With ${standing} candidates, you can elect 1 to ${standing - 1}.`;
+  if (candidates.length < 2) return "An election needs two candidates or more, with semicolons between them.";
+  if (seats < 1 || seats >= candidates.length)
+    return `With ${candidates.length} candidates, you can elect 1 to ${candidates.length - 1}.`;
+  if (standing < seats) return `After the withdrawals, too few candidates are left to elect ${seats}.`;
 
   const skips = get("skipped-ranks", "1");
   if (!/^(?:\d{1,3}|unlimited)$/.test(skips)) return "skipped-ranks: write a number or unlimited.";
