@@ -1,4 +1,4 @@
-// A link is the hash of an encrypted block, and its key. See docs/protocol/links.md.
+// A link is the hash of an encrypted block, and its key. See docs/protocol/keys.md (Links).
 import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core";
 import { type Hex, hexToBytes } from "viem";
 

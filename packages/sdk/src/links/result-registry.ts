@@ -1,4 +1,4 @@
-// The chain lists a link's results, so that every reader sees the same ones. See docs/protocol/links.md.
+// The chain lists a link's results, so that every reader sees the same ones. See docs/protocol/keys.md (Links).
 import { drawRegistryAbi, jobMarketAbi } from "@quorate/abi";
 import { isLocalChain, quorumRead } from "@quorate/chain";
 import { FatalError, jobIdOf, type MarketDomain, Outcome } from "@quorate/core";
