@@ -1,13 +1,18 @@
-import type { Locator, Page } from "@playwright/test";
+// Tables and typed names on a phone, and announcements as text, which releases up to 0.5.0 wrote.
+
+import { readFile } from "node:fs/promises";
+import type { Locator } from "@playwright/test";
 import { drawRegistryAbi } from "@quorate/abi";
+import { findProgram, type Program } from "@quorate/programs";
 import { checkCertificate, DRAW_REGISTRY, parseCertificate } from "@quorate/sdk";
+import { writeAnnouncement } from "@quorate/sdk/internal";
 import { encodeFunctionData, pad } from "viem";
 import { backdateDraw, ROUND } from "../../presets/beacon.ts";
-import { assertAccessible, assertFits, savePicture } from "../support/looks.ts";
+import { assertAccessible } from "../support/looks.ts";
+import { expectVerdict, look, openPhone, type Phone, SCREEN } from "../support/phone.ts";
 import { AGREED } from "../support/request-form.ts";
-import { expect, test, type Visit } from "./fixtures.ts";
+import { expect, test } from "./fixtures.ts";
 
-const SCREEN = { width: 390, height: 664 };
 const NAMES = ["Ada", "Ben Okafor", "Chloé", "Dev; Jr.", "Lovelace, Emi", 'Fola "Flo"', "Žofia"];
 const CANDIDATES = ["Harbor", "Park", "Tower", "No Award"];
 
@@ -30,32 +35,6 @@ function makeExport(rows: number): string {
   return [["Start Date", "Response Type", "Name", "Email", "Language", ...questions, ...ranks], ...lines].join("\n");
 }
 
-async function openPhone(visit: Visit) {
-  const visitor = await visit({ hasTouch: true });
-  const { page } = visitor;
-  await page.setViewportSize(SCREEN);
-
-  const button = (name: string | RegExp): Locator => page.getByRole("button", { name, exact: true });
-  const press = (name: string | RegExp): Promise<void> => button(name).click();
-  return {
-    ...visitor,
-    button,
-    press,
-    verdict: page.getByRole("region", { name: "Verdict" }),
-    drop: (text: string) =>
-      page
-        .locator("input[type=file]")
-        .setInputFiles({ name: "election.csv", mimeType: "text/csv", buffer: Buffer.from(text) }),
-    async copy(name: string): Promise<string> {
-      await press(name);
-      await expect(button(/^Copied/)).toBeVisible();
-      return await page.evaluate(() => navigator.clipboard.readText());
-    },
-  };
-}
-
-type Phone = Awaited<ReturnType<typeof openPhone>>;
-
 /** Pays, and returns the link that is shared by default. */
 async function payAndShare({ page, press, copy }: Phone, name: string): Promise<string> {
   await press(/^Pay .+ and start$/);
@@ -66,20 +45,9 @@ async function payAndShare({ page, press, copy }: Phone, name: string): Promise<
   return link;
 }
 
-async function expectVerdict({ verdict }: Phone, tone: string, text: string | RegExp): Promise<void> {
-  await expect(verdict).toContainText(text);
-  await expect(verdict).toHaveAttribute("data-tone", tone);
-  await expect(verdict).toBeInViewport({ ratio: 1 });
-}
-
 async function expectWithinTwoScreens(part: Locator, name: string): Promise<void> {
   const bottom = await part.evaluate((element) => Math.ceil(element.getBoundingClientRect().bottom + scrollY));
   expect(bottom, `where ${name} ends`).toBeLessThanOrEqual(2 * SCREEN.height);
-}
-
-async function look(page: Page, name: string): Promise<void> {
-  await assertFits(page, name);
-  await savePicture(page, name);
 }
 
 test("a draw of seven typed names ends green for a reader who saw its announcement", async ({ visit, market }) => {
@@ -102,12 +70,6 @@ test("a draw of seven typed names ends green for a reader who saw its announceme
   await press("Continue to the draw");
   await page.keyboard.insertText("May raffle");
   await press("Use a test wallet");
-  const announcement = await organizer.copy("Copy the announcement");
-  expect(announcement).toContain("Name of the draw: “May raffle”\nWinners: 3\n");
-  await look(page, "draw-announce");
-
-  await press("Continue to the draw");
-  await expect(organizer.button("Lock the list and draw")).toBeInViewport();
   await press("Lock the list and draw");
   await expect(page.getByText(/The number comes in about \d+ minutes/)).toBeVisible();
   await look(page, "draw-wait");
@@ -121,8 +83,11 @@ test("a draw of seven typed names ends green for a reader who saw its announceme
   const link = await payAndShare(organizer, "draw");
   await organizer.leave();
 
-  // The organizer's next draw doesn't spoil this one.
   const from = parseCertificate(link).request.requester;
+  const draw = { chainId: market.network.chainId, requester: from, name: "May raffle" };
+  const announcement = writeAnnouncement({ program: findProgram("draw") as Program, settings: { seats: "3" }, draw });
+
+  // The organizer's next draw doesn't spoil this one.
   const args = [pad("0x01"), "June raffle", pad("0x02"), 600] as const;
   const data = encodeFunctionData({ abi: drawRegistryAbi, functionName: "commit", args });
   await rpc("anvil_impersonateAccount", from);
@@ -146,7 +111,8 @@ test("a draw of seven typed names ends green for a reader who saw its announceme
   await seen.fill("2023-09-15T11:00");
   await look(reader.page, "draw-compare");
   await reader.press("Compare");
-  await expectVerdict(reader, "bad", "locked before the time");
+  await expect(reader.verdict).toContainText("That says nothing against the organizer.");
+  await expect(reader.verdict).toHaveAttribute("data-tone", "warn");
   await reader.press("Change the comparison");
   await seen.fill("2023-09-14T18:00");
   await reader.press("Compare");
@@ -170,8 +136,7 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   };
 
   // The rules are announced from a sample, before anyone votes.
-  await organizer.open("#/");
-  await page.getByRole("link", { name: "Elect people" }).click();
+  await organizer.open("#/request?program=stv");
   await press("Add your table");
   await drop(makeExport(10));
   await expect(columns.getByRole("listitem")).toContainText(CANDIDATES);
@@ -190,14 +155,16 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await press("Read it like this");
   await press("Fill in the settings");
   await page.keyboard.insertText("1");
-  const announcement = await organizer.copy("Copy the announcement");
+  const download = page.waitForEvent("download");
+  await press(/mapping\.json/);
+  const mapping = JSON.parse(await readFile(await (await download).path(), "utf8"));
+  const announcement = writeAnnouncement({ program: findProgram("stv") as Program, settings: { seats: "1" }, mapping });
   expect(announcement).toContain("Rows left out, by “Response Type”: “Preview”");
-  await look(page, "count-announce");
 
   // The confirmed mapping applies to the real export, and stops at a value that it doesn't know.
   const votes = makeExport(60);
   await press("Start over");
-  await page.getByRole("button", { name: "Elect people" }).click();
+  await organizer.open("#/request?program=stv");
   await page.getByRole("textbox", { name: "People to elect" }).fill("1");
   await drop(votes.replace("Preview", "Spam"));
   await expect(page.getByText(/the new value "Spam"/)).toBeVisible();
@@ -212,7 +179,6 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await expect(page.getByText("60 rows: 47 counted, 13 left out.")).toBeVisible();
   await look(page, "count-one-voter");
   await press("Read it like this");
-  await expect(page.getByRole("region", { name: "Announcement" })).toHaveText(announcement);
   await expect(page.getByText(/The private filter on “Email” leaves out rows/)).toBeVisible();
   await press("Change columns and rows");
   await columns.getByRole("listitem", { name: "Email" }).getByRole("button", { name: "All rows" }).click();
@@ -243,8 +209,14 @@ test("a count from a 26-column export ends green, and its certificate exposes no
   await reader.press("Compare with the announcement");
   await reader.page.getByLabel("The organizer's announcement").fill(announcement);
   await reader.press("Compare");
+  await expectVerdict(reader, "info", "they name no account, so anyone could have run this job");
+  await look(reader.page, "count-any-account");
+  await reader.press("Change the comparison");
+  await reader.page.getByLabel("The organizer's account").fill(parseCertificate(link).request.requester);
+  await reader.press("Compare");
   await expectVerdict(reader, "good", "It follows the announcement");
   await expect(certificate).toContainText("Park is elected, from 48 ballots.");
+  await certificate.getByRole("tab", { name: "Table" }).click();
   await expect(certificate.getByRole("row", { name: "Park" }).getByRole("cell")).toHaveText(["Park", "18", "18", "30"]);
   await expectWithinTwoScreens(certificate, "the certificate");
   await look(reader.page, "count-green");
