@@ -4,6 +4,7 @@ import { readSetting, type Setting, useSetting, writeSetting } from "./settings.
 
 const getSeenKey = (hash: Hex): string => `check/link/${hash}`;
 const getJobKey = (hash: Hex): string => `link-job/${hash}`;
+const getPublishingKey = (jobId: Hex): string => `quorate.publishing/${jobId}`;
 
 /** The blocks of the links whose files were opened in this tab. */
 export const blocksFromFiles: Map<Hex, readonly Uint8Array[] | undefined> = new Map();
@@ -24,6 +25,17 @@ export function useLinkJob(hash: Hex): Setting<Hex> {
 }
 
 /** Remembers that run, so that nobody pays again for a result that only waits to be published. */
-export function saveLinkJob(hash: Hex, jobId: Hex): Promise<void> {
-  return writeSetting(getJobKey(hash), jobId);
+export async function saveLinkJob(hash: Hex, jobId: Hex): Promise<void> {
+  await writeSetting(getJobKey(hash), jobId);
+  sessionStorage.setItem(getPublishingKey(jobId), "yes");
+}
+
+/**
+ * Whether this tab started a run, and hasn't tried to publish its result yet. Anywhere else, a wallet's prompt would
+ * come out of the blue.
+ */
+export function takeTurnToPublish(firstJobId: Hex): boolean {
+  const isDue = sessionStorage.getItem(getPublishingKey(firstJobId)) !== null;
+  sessionStorage.removeItem(getPublishingKey(firstJobId));
+  return isDue;
 }

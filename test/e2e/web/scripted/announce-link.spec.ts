@@ -86,7 +86,7 @@ test("a draw of 500 names is one link, from its rules to its winners", async ({ 
   await press("Lock the list and draw");
   await expect(page.getByText(`Round ${ROUND.round} of drand decided.`)).toBeVisible();
   await press("Trust the founding providers");
-  await expect(page.getByText("The result and the data that counts will be public")).toBeInViewport();
+  await expect(page.getByText("Your link will show the winners and the whole list.")).toBeInViewport();
   await look(page, "link-draw-pay");
   await press(PAY);
   await expect(page.getByText(PUBLISHED)).toBeVisible();
@@ -128,7 +128,8 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await using second = await startOtherRelay(market);
   const [first = ""] = market.network.relays;
   const openBrowser = async (options: Parameters<typeof openPhone>[1] = {}): Promise<Phone> => {
-    const phone = await openPhone(visit, options);
+    // The providers only know the first relay.
+    const phone = await openPhone(visit, { expectsConsole: /Failed to load resource/, ...options });
     await useNetwork(phone, market, { relays: [first, second.url] });
     return phone;
   };
@@ -148,7 +149,7 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await look(announcer.page, "link-count-announced");
   await announcer.leave();
 
-  const reader = await openBrowser({ expectsConsole: /Failed to load resource/ });
+  const reader = await openBrowser();
   await reader.open(link);
   await expect(reader.page.getByRole("region", { name: "Rules" })).toContainText(/Harbor; Park; Tower.*Order for ties/);
   await look(reader.page, "link-count-rules");

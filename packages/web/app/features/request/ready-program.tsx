@@ -2,6 +2,7 @@ import type { Program } from "@quorate/programs";
 import { argumentsOf, markTypedSeed, takesCandidates } from "@quorate/programs";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
+import { routes } from "../../routes.ts";
 import { Button, Disclosure, Note } from "../../ui/index.ts";
 import { isExample } from "./draft.ts";
 import { getExampleSettings } from "./fixed-list.ts";
@@ -120,6 +121,12 @@ export default function ReadyProgram({
             </Note>
           )}
           {isComplete && <CreateLink stored={stored} ready={ready} shown={shown} />}
+          {isElection && (
+            <p className="soft small">
+              Did you announce this election as text, without candidates?{" "}
+              <a href={routes.program("stv")}>Count it with the version that you announced.</a>
+            </p>
+          )}
         </StepCard>
       )}
     </div>

@@ -8,7 +8,7 @@ import { useTask } from "../../../lib/use-task.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
 import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
 import { goToStep } from "../form-steps.ts";
-import { LinkPaymentNotes } from "../link/payment-notes.tsx";
+import { describePublishing, LinkWarnings } from "../link/payment-notes.tsx";
 import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
@@ -133,6 +133,7 @@ function Pay({
     if (isReviewing) return "You pay nothing until you accept the offers.";
     if (quote.options.welcomeNewcomers) return "Newcomers that you haven't chosen can read your program and data too.";
     if (isPolicyOpen) return "Any provider that your trust settings accept may get your program and data.";
+    if (linked !== undefined) return undefined;
     return "Only providers that you trust or chose can read your program and data.";
   };
 
@@ -141,7 +142,7 @@ function Pay({
       {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
       {isTyped ? <p className="small">A typed number can't show that the draw was fair.</p> : undefined}
       {ready?.isFixed ? <p className="small">The winners are drawn. Paying buys their certificate.</p> : undefined}
-      {linked && <LinkPaymentNotes linked={linked} />}
+      {linked && <LinkWarnings linked={linked} />}
       <Button
         kind="primary"
         isDisabled={!isConnected || needsSecret || paying.isBusy}
@@ -159,7 +160,9 @@ function Pay({
           ) : undefined}
         </>
       ) : (
-        <p className="soft small">{getAssurance()}</p>
+        <p className="soft small">
+          {linked && describePublishing(linked)} {getAssurance()}
+        </p>
       )}
     </>
   );

@@ -1,8 +1,9 @@
 import { formatLinkPart, openLink, parseLinkFile, publishResult } from "@quorate/sdk/internal/links";
 import { useMutation, useQuery } from "@tanstack/react-query";
-import { type ReactNode, useEffect, useMemo, useRef } from "react";
+import { type ReactNode, useEffect, useMemo } from "react";
 import type { Hex } from "viem";
 import { useJobClient, useSession } from "../../../connection/index.ts";
+import { takeTurnToPublish } from "../../../data/links.ts";
 import { useAttention } from "../../../lib/attention.ts";
 import { LinkSharing } from "../../../parts/link-sharing.tsx";
 import { routes } from "../../../routes.ts";
@@ -14,12 +15,11 @@ import type { RequestDraft } from "../draft.ts";
 export default function PublishCard({
   jobId,
   link: { file, showsData = false },
-  isAutomatic,
+  firstJobId,
 }: {
   readonly jobId: Hex;
   readonly link: NonNullable<RequestDraft["link"]>;
-  /** The payment was confirmed in this tab. Anywhere else, a wallet's prompt would come out of the blue. */
-  readonly isAutomatic: boolean;
+  readonly firstJobId: Hex;
 }): ReactNode {
   const { relays, networkKey } = useSession();
   const jobClient = useJobClient();
@@ -37,12 +37,9 @@ export default function PublishCard({
   useAttention(isPending);
 
   const canSend = jobClient.client.wallet !== undefined;
-  const hasStarted = useRef(false);
   useEffect(() => {
-    if (!isAutomatic || !canSend || hasStarted.current) return;
-    hasStarted.current = true;
-    publish();
-  }, [isAutomatic, canSend, publish]);
+    if (canSend && takeTurnToPublish(firstJobId)) publish();
+  }, [canSend, firstJobId, publish]);
 
   const opened = publishing.data ?? reading.data;
   const isPublished = opened?.results.some((result) => result.state === "found" && result.jobId === jobId);

@@ -4,7 +4,6 @@ import type { JobRecord, JobView } from "@quorate/sdk/steps";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName, useSession } from "../../../connection/index.ts";
-import { isConfirmed } from "../../../data/purchases.ts";
 import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { summarize } from "../../../parts/result.ts";
 import { Answer, ResultView } from "../../../parts/result-view.tsx";
@@ -34,8 +33,6 @@ export function ResultCard({
   const { output, error, draft = emptyDraft, canSend, resume } = page;
   const { account } = useSession();
   const [isSharing, setSharing] = useState(false);
-  // A purchase ends when its result arrives.
-  const [isPaidHere] = useState(() => isConfirmed(page.first.jobId));
   const summary = useMemo(() => output && summarize(program, output.bytes), [program, output]);
   const headings = useMemo(() => getHeadings(draft), [draft]);
   if (output === undefined || program === undefined) {
@@ -62,6 +59,11 @@ export function ResultCard({
 
   return (
     <>
+      {draft.link !== undefined && (
+        <Suspense>
+          <PublishCard jobId={output.jobId} link={draft.link} firstJobId={page.first.jobId} />
+        </Suspense>
+      )}
       <Agreement view={view}>
         {summary && <Answer summary={summary} />}
         {output.confirmed ? undefined : (
@@ -85,11 +87,6 @@ export function ResultCard({
           ) : undefined}
         </div>
       </Agreement>
-      {draft.link !== undefined && (
-        <Suspense>
-          <PublishCard jobId={output.jobId} link={draft.link} isAutomatic={isPaidHere} />
-        </Suspense>
-      )}
       {canDeriveKey ? undefined : <KeepCopy jobId={output.jobId} />}
       {isSharing ? (
         <Suspense>

@@ -2,22 +2,23 @@ import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import type { LinkPlan } from "./use-link-plan.ts";
 
-/** What paying makes public on a link. */
-export function LinkPaymentNotes({ linked: { plan } }: { readonly linked: LinkPlan }): ReactNode {
-  if (plan === undefined) return undefined;
+/** What an organizer has to know before they pay for a link's job. */
+export function LinkWarnings({ linked: { plan } }: { readonly linked: LinkPlan }): ReactNode {
+  if (plan === undefined || plan.warnings.length === 0) return undefined;
 
   return (
-    <>
-      {plan.warnings.length > 0 && (
-        <Note tone="warn">
-          <p className="small">{plan.warnings.join(" ")}</p>
-        </Note>
-      )}
-      <p className="small">
-        {plan.showsData
-          ? "The result and the data that counts will be public on your link."
-          : "The result will be public on your link, without the data."}
-      </p>
-    </>
+    <Note tone="warn">
+      <p className="small">{plan.warnings.join(" ")}</p>
+    </Note>
   );
+}
+
+/** Says what paying makes public on a link. */
+export function describePublishing({ opened, plan }: LinkPlan): string {
+  const program = opened?.announcement.program.name;
+  if (!plan?.showsData) return "Your link will show the result, but not the data.";
+  if (program === "stv") return "Your link will show the result, and the ballots without voters' names.";
+  return program === "draw"
+    ? "Your link will show the winners and the whole list."
+    : "Your link will show the result and the data.";
 }
