@@ -38,10 +38,12 @@ const HOLDER = `0x${"1".repeat(40)}`;
 const NAMES = ["a.txt", "z.csv", "x.blt", "fs", "lib.lua", "lib.js", "data/a.txt", "dev/stdin", "out/a.js", "tmp/a"];
 
 const VALUES: Readonly<Record<ReadySetting, string>> = {
+  candidates: "Ada; Chidi; Daria",
   cap: "510",
   decimal: "comma",
   decimals: "3",
   earlier: "1:500",
+  "equal-ranks": "skip",
   exclude: HOLDER,
   for: HOLDER,
   from: "a die",
@@ -49,6 +51,7 @@ const VALUES: Readonly<Record<ReadySetting, string>> = {
   lower: "allow",
   method: "scottish|paasche",
   most: "2",
+  "other-text": "end",
   places: "0",
   pool: "7",
   previous: "z.csv",
@@ -56,11 +59,13 @@ const VALUES: Readonly<Record<ReadySetting, string>> = {
   quorum: "3",
   seats: "3",
   seed: "7".repeat(64),
+  "skipped-ranks": "0",
   ties: "Daria; Chidi",
   total: "77",
   "total-line": "data",
   tree: "packed",
   twice: "add",
+  "weighted-ballots": "public",
   weights: "quality 100 of 100",
   withdrawn: "Ada",
 };
@@ -174,13 +179,14 @@ async function tryChanges(honest: Package, random: Random, changes: readonly Cha
   return count;
 }
 
-/** Without spare columns, whose caveat would hide a missing one. */
+/** Without spare columns or unsorted ballots, whose caveat would hide a missing one. */
 async function loadPlainExample(program: Program): Promise<Package> {
   const pkg = await examplePackage(program);
   const { file, text, options: settings } = program.example;
   const cells = await readCells(utf8(text), { expected: expectTable(program, settings) });
   const { input } = prepareTable(cells, program, { settings, alwaysCopy: true });
-  return input?.unconfirmed === undefined ? pkg : { ...pkg, files: new Map(pkg.files).set(file, input.bytes) };
+  const isPlain = input === undefined || (input.unconfirmed === undefined && input.ballots === undefined);
+  return isPlain ? pkg : { ...pkg, files: new Map(pkg.files).set(file, input.bytes) };
 }
 
 for (const [index, program] of programs.entries()) {
