@@ -1,24 +1,21 @@
 import { runtimeOf } from "@quorate/runtimes";
-import { identifyProgram } from "@quorate/sdk/certificates";
 import { hitLimit } from "@quorate/sdk/steps";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
-import { lazy, type ReactNode, Suspense, useMemo } from "react";
-import { formatBytes, formatInteger } from "../../lib/format.ts";
-import { type Headings, summarize } from "../../parts/result.ts";
-import { ResultView } from "../../parts/result-view.tsx";
-import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
+import { lazy, type ReactNode, Suspense } from "react";
+import { formatInteger } from "../../lib/format.ts";
+import type { Headings } from "../../parts/result.ts";
+import { Badge, Button, Card, ErrorNote, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
 import type { DraftLimits, Parts, PythonChoice } from "./draft.ts";
 import { formatLimits } from "./limits.ts";
-import { Logs } from "./logs.tsx";
 import styles from "./request.module.css";
 import type { Prepared } from "./table/prepare.ts";
-import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
 
 const NeededLimits = lazy(() => import("./needed-limits.tsx"));
 const ScriptNotes = lazy(() => import("./script-notes.tsx"));
+const Tried = lazy(() => import("./tried.tsx"));
 const TriedTasks = lazy(() => import("./tasks/tried-tasks.tsx"));
 
 /** The free run in this browser. */
@@ -65,15 +62,17 @@ export function ResultPane({
       );
 
     return (
-      <Tried
-        headings={headings}
-        parts={parts}
-        run={state.run}
-        logs={"diagnostics" in state.run ? locate(state.run.diagnostics.trim()) : ""}
-        isTrial={isTrial}
-        isEditing={isEditing}
-        outputLimit={parts.manifest.limits.outputBytes}
-      />
+      <Suspense>
+        <Tried
+          headings={headings}
+          parts={parts}
+          run={state.run}
+          logs={"diagnostics" in state.run ? locate(state.run.diagnostics.trim()) : ""}
+          isTrial={isTrial}
+          isEditing={isEditing}
+          outputLimit={parts.manifest.limits.outputBytes}
+        />
+      </Suspense>
     );
   };
 
@@ -142,76 +141,4 @@ export function ResultPane({
 
 function needsMore(run: TriedRun): boolean {
   return "usage" in run ? hitLimit(run) : run.kind === "out-of-time";
-}
-
-function Tried({
-  run: ended,
-  logs,
-  isTrial,
-  isEditing,
-  outputLimit,
-  headings,
-  parts,
-}: {
-  readonly headings: Headings;
-  readonly parts: Parts;
-  readonly run: TriedRun;
-  readonly logs: string;
-  readonly isTrial: boolean;
-  readonly isEditing: boolean;
-  readonly outputLimit: number;
-}): ReactNode {
-  const { tone, title, text } = describePreview(ended);
-  const program = useMemo(() => (ended.kind === "ok" ? identifyProgram(parts) : undefined), [ended, parts]);
-  const summary = useMemo(() => (ended.kind === "ok" ? summarize(program, ended.output) : undefined), [ended, program]);
-  return (
-    <>
-      <div className={isEditing ? styles.workbench : "stack"}>
-        {ended.kind === "ok" ? (
-          <div className="stack">
-            {isTrial ? (
-              <Note>
-                <p>
-                  <strong>This is a trial.</strong> The real winners are drawn after you lock the list.
-                </p>
-              </Note>
-            ) : undefined}
-            {summary?.draw && !isTrial ? (
-              <Note>
-                <p>
-                  <strong>Paying won't change these winners.</strong> It buys the certificate that others can check.
-                </p>
-              </Note>
-            ) : undefined}
-            {program?.kind === "ready" && program.name === "holder-rewards" ? (
-              <Note tone="warn">
-                <p>Holders may be missing or wrong. To compare this list with the token, use the command line.</p>
-              </Note>
-            ) : undefined}
-            {summary && !isTrial && <p>{summary.headline}</p>}
-            <ResultView bytes={ended.output} name="result" headings={headings} summary={summary} />
-          </div>
-        ) : (
-          <Note tone={tone}>
-            <p>
-              <strong>{title}.</strong> {text}
-            </p>
-          </Note>
-        )}
-        {logs !== "" || isEditing ? <Logs text={logs} /> : undefined}
-      </div>
-      {"usage" in ended ? (
-        <Disclosure title="How it ran">
-          <Facts
-            rows={[
-              ["Time here", `${formatInteger(Math.round(ended.usage.elapsedMs))} ms`],
-              ["Memory", formatBytes(ended.usage.memoryBytes)],
-              ["Output", `${formatBytes(ended.usage.outputBytes)} of ${formatBytes(outputLimit)}`],
-              ["Computing", `${formatInteger(ended.usage.fuel)} steps`],
-            ]}
-          />
-        </Disclosure>
-      ) : undefined}
-    </>
-  );
 }
