@@ -219,7 +219,7 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   const late = await openPhone(visit, { expectsConsole: /Failed to load resource/ });
   await useNetwork(late, market, { relays: [empty.url] });
   await late.open(link);
-  await expect(late.page.getByText("Anyone with its file can put it back.")).toBeVisible();
+  await expect(late.page.getByText("Have the link's file?")).toBeVisible();
   await look(late.page, "link-gone");
   await late.drop(file, "link.json");
   await late.press("Put it back");

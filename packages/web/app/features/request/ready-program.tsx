@@ -62,7 +62,8 @@ export default function ReadyProgram({
   const hasColumns = hasNoSample || Boolean(prepared.files?.data.length);
   const isComplete = hasColumns && shown?.isSettled !== false && ready.problem === undefined;
   const isIntroduced = (stored.files.data.length === 0 && linked === undefined) || author !== undefined;
-  const canAnnounce = !isDraw && author === undefined && linked === undefined && !isExample(stored);
+  const isEarlierCount = program.name === "stv" && author === undefined && !isElection;
+  const canAnnounce = !isDraw && !isEarlierCount && author === undefined && linked === undefined && !isExample(stored);
 
   const renderColumns = (): ReactNode => {
     const countsAll = shown === undefined || (shown.isSettled && shown.view.leftOut.length === 0);
@@ -84,7 +85,7 @@ export default function ReadyProgram({
         </Note>
       )}
       {renderColumns()}
-      {program.name === "stv" && author === undefined && !isElection && <OrderNote prepared={prepared} />}
+      {isEarlierCount && <OrderNote prepared={prepared} />}
       {linked === undefined ? (
         <>
           {isElection && <CandidatesField stored={stored} ready={ready} shown={shown} />}

@@ -57,7 +57,7 @@ export function CreateLink({
         isDisabled={isDisabled || isBusy}
         onChange={(drawName) => stored.change({ drawName })}
       />
-      {account === undefined && <WalletButtons isCompact />}
+      {account === undefined && (isNamed || isDrawing) && <WalletButtons isCompact />}
       {account !== undefined && author === undefined && (
         <Button
           kind={isNamed ? "primary" : "secondary"}
