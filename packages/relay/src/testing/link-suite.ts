@@ -79,7 +79,8 @@ export function testLinks({ world: start, start: restart }: Worlds): void {
 
     it("have their own room, apart from jobs', and paid ones apart from the rest", async () => {
       const limits = { linkBytes: 2 * BLOCK_BYTES, blockBytes: 3 * BLOCK_BYTES, sourceShare: 100 };
-      const world = await start(limits, { isPaidResult: async () => true });
+      let isPaid = true;
+      const world = await start(limits, { isPaidResult: async () => isPaid });
       const fill = async (create: () => Block): Promise<string[]> => [
         await upload(world, create()),
         await upload(world, create()),
@@ -93,6 +94,9 @@ export function testLinks({ world: start, start: restart }: Worlds): void {
       for (const block of [result, announcement]) assert.equal(await upload(world, block), "ok");
       assert.deepEqual(await readDays(world, announcement, result), [365, 365]);
       assert.equal(await upload(world, createResult(announcement.hash)), "RELAY_FULL");
+
+      isPaid = false;
+      assert.equal(await upload(world, result), "ok", "it keeps its place among the paid ones");
     });
 
     it("give a source only a share of each room, and a paid result beyond it 90 days", async () => {
