@@ -28,7 +28,7 @@ export function formatLinkPart({ hash, key }: Link): string {
   return toBase64Url(concatBytes(hexToBytes(hash), hexToBytes(key)));
 }
 
-/** @param app The URL of a web app of the link's market. */
+/** The URL that opens a link in a web app of its market. */
 export function formatLink(app: string, link: Link): string {
   return new URL(`${ROUTE}${formatLinkPart(link)}`, app).href;
 }

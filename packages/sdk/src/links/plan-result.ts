@@ -4,7 +4,6 @@ import type { Address } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import type { RuleFindings } from "../rules/check-rules.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";
-import { checkTables } from "../tables/check-tables.ts";
 import { canShowBallots } from "../tables/sort-ballots.ts";
 import { tableWording } from "../tables/wording.ts";
 import { compareRules } from "./announced-rules.ts";
@@ -114,6 +113,8 @@ function isSame(
 
 async function listTableClauses(pkg: Package, { tableCoverage: coverage }: RuleFindings): Promise<readonly string[]> {
   const job = { ...pkg, program: identifyProgram(pkg) } as IdentifiedJob;
+  // It imports the table reader, which a page with a link's rules doesn't need.
+  const { checkTables } = await import("../tables/check-tables.ts");
   const found = await checkTables({ job, published: undefined, coverage, wording: tableWording });
   if (typeof found === "string") throw rulesDiffer(found);
   return found.caveats.map(({ clause }) => clause);
