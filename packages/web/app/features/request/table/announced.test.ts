@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { readDataNote, utf8 } from "@quorate/core";
 import { findProgram, type Program } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
 import { checkCertificate, makePackage } from "@quorate/sdk";
 import { writeAnnouncement } from "@quorate/sdk/internal";
+import { loadProgram } from "@quorate/sdk/node";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import type { TableMapping } from "@quorate/tables";
 import { buildParts } from "../build-parts.ts";
@@ -84,4 +85,26 @@ it("announces a stated total instead of the line that the user was asked about",
 
   assert.deepEqual([view.totalLine, shown?.announced.skipLines, shown?.view.counted], [4, undefined, 2]);
   assert.doesNotMatch(sent?.note ?? "skipLines", /skipLines/);
+});
+
+it("a count with candidates sends what the SDK sends, and reads its table again when they change", async () => {
+  const text = `${VOTES}ann@x.example,Total,=1/0\n`;
+  const sheet = await openSheet({ name: "votes.csv", bytes: utf8(text) }, { example: "stv@1.2" });
+  const settings = { candidates: "Harbor; Park; Tower", seats: "1" };
+  const stated = `candidates=${settings.candidates}\nseats=1`;
+  assert.notEqual(sheet.keyOf(stated), sheet.keyOf(args));
+
+  const unique = { ...mapping, unique: "Email", ignore: [] };
+  const key = sheet.prepare({}, stated, []).shown?.key ?? "";
+  const { sent, shown } = sheet.prepare({}, stated, [], { key, mapping: unique, isAccepted: true });
+  assert.equal(shown?.view.counted, 3);
+
+  const loaded = await loadProgram({
+    program: "stv",
+    settings,
+    files: { "votes.csv": text },
+    table: { mapping: unique },
+  });
+  assert.deepEqual(sent?.data[0]?.bytes, loaded.files.get("votes.csv"));
+  assert.deepEqual(JSON.parse(sent?.note ?? "").tables, JSON.parse(readDataNote(loaded) ?? "").tables);
 });
