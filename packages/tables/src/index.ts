@@ -30,11 +30,9 @@ export {
   canChooseColumn,
   expectTable,
   neededColumns,
-  type PreparedTable,
-  type PrepareOptions,
   prepareTable,
-  type TableProgram,
 } from "./prepare-table.ts";
+export type { PreparedTable, PrepareOptions, TableProgram } from "./prepare-types.ts";
 export { splitJsonArray, splitJsonObject, toJsonCell } from "./printed-json.ts";
 export { readOfficeTable } from "./read-office-table.ts";
 export { type Cells, interpretCells, readCells, readTable } from "./read-table.ts";

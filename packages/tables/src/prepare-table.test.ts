@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { findProgram, programs, takesCandidates } from "@quorate/programs";
 import { toFlag, withAnswer } from "./answers.ts";
-import { expectTable, type PreparedTable, type PrepareOptions, prepareTable } from "./prepare-table.ts";
+import { expectTable, prepareTable } from "./prepare-table.ts";
+import type { PreparedTable, PrepareOptions } from "./prepare-types.ts";
 import { readCells } from "./read-table.ts";
 import { describeReport } from "./report.ts";
 

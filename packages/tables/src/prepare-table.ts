@@ -1,14 +1,12 @@
 import { FatalError } from "@quorate/core";
 import {
-  type Program,
   type ProgramColumn,
   type ProgramDescription,
   splitNames,
   takesCandidates,
   totalLineAsData,
 } from "@quorate/programs";
-import type { Answers } from "./answers.ts";
-import { type BallotReport, prepareBallots } from "./ballots/prepare-ballots.ts";
+import { prepareBallots } from "./ballots/prepare-ballots.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
 import { wantedShape } from "./internal/columns/choose-columns.ts";
 import { markCurrencies } from "./internal/columns/currency-groups.ts";
@@ -20,69 +18,20 @@ import type { UsedColumn } from "./internal/columns/require-comparable.ts";
 import { TableProblem } from "./internal/formats/split-csv.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
-import { type FinalTotal, findFinalTotal, requireStatedEnd, withoutStatedTotal } from "./mapping/final-total.ts";
-import { type LeftOutRows, listFilteredRows } from "./mapping/left-out-rows.ts";
+import { findFinalTotal, requireStatedEnd, withoutStatedTotal } from "./mapping/final-total.ts";
+import { listFilteredRows } from "./mapping/left-out-rows.ts";
 import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
 import { listDeciding, listRoles, requireDistinctFilters, requireSameColumns, respell } from "./mapping/roles.ts";
 import { createRowFilter, filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
-import type { LineFilter, RowFilters, TableMapping } from "./mapping/types.ts";
+import type { RowFilters, TableMapping } from "./mapping/types.ts";
 import { listMovedLines } from "./moved-lines.ts";
+import type { PreparedTable, PrepareOptions, TableProgram } from "./prepare-types.ts";
 import type { Cells } from "./read-table.ts";
-import { createReport, type TableReport } from "./report.ts";
+import { createReport } from "./report.ts";
 import { requireValues, unusable } from "./select-columns.ts";
 import { requireLineCount } from "./table-size.ts";
-import type { Expected, TableDoubt } from "./types.ts";
-
-/** The parts of a ready program's description that are needed to read its table. */
-export type TableProgram = Pick<ProgramDescription, "name" | "columns" | "options"> &
-  Partial<Pick<Program, "version" | "maxLines">>;
-
-/** Options of {@link prepareTable}. */
-export type PrepareOptions = Answers & {
-  /** The file's name, for messages. */
-  readonly name?: string | undefined;
-  /** The program's settings, by name. */
-  readonly settings?: Readonly<Record<string, string>> | undefined;
-  /** By column, the values whose rows count. */
-  readonly where?: Readonly<Record<string, readonly string[]>> | undefined;
-  /** A confirmed mapping, which replaces `columns` and `where`. Pass its format options to `readCells` too. */
-  readonly mapping?: TableMapping | undefined;
-  /** Always make a copy, so the program never gets a column that it doesn't use. */
-  readonly alwaysCopy?: boolean | undefined;
-};
-
-/** A table ready for a program, or the doubts to resolve first. */
-export type PreparedTable = {
-  /** The file's column for each of the program's, as far as that's settled. */
-  readonly choice: ColumnChoice;
-  /** `input` is absent until all of them are resolved. */
-  readonly doubts: readonly TableDoubt[];
-  readonly input?: {
-    readonly bytes: Uint8Array;
-    /** False if `bytes` is the file itself. */
-    readonly isCopy: boolean;
-    /** Settings that the program needs to read the table as it was read here. */
-    readonly settings: Readonly<Record<string, string>>;
-    readonly report: TableReport;
-    /** The mapping that was given, or else proposed. */
-    readonly mapping: TableMapping;
-    /** What a proposal guessed and ignored. Undefined if there is nothing to confirm. Never pass over it in silence. */
-    readonly unconfirmed?: { readonly guessed: TableReport["used"]; readonly ignored: readonly string[] } | undefined;
-    /** Whether the program would read the file itself in the same way. */
-    readonly isReadable: boolean;
-    /** The mapping's answers that weren't applied, because this file was saved differently. */
-    readonly stale?: readonly ("decimal" | "dates")[];
-    /** The rows that the filters leave out, by value. */
-    readonly filtered?: readonly LeftOutRows[];
-    /** What to send instead of the private filters. */
-    readonly privateFilters?: Readonly<Record<string, LineFilter>>;
-    /** The last line, if it's left out as a total. */
-    readonly total?: FinalTotal | undefined;
-    /** Only for a count that is told its candidates. */
-    readonly ballots?: BallotReport | undefined;
-  };
-};
+import type { Expected } from "./types.ts";
 
 /** Returns what a ready program expects of its table, for the `expected` option of `readCells`. */
 export function expectTable(program: TableProgram, settings: Readonly<Record<string, string>> = {}): Expected {

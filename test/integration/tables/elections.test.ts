@@ -169,7 +169,7 @@ test("states second votes as the organizer's claim, which the original table che
   const file = utf8("Timestamp,Email,1\n1,a,Ada\n2,a,Weiß\n3,b,Ada\n3,b,Weiß\n4,c,Ada\n");
   const pkg = await load(rules, file);
   const getFact = async (table?: Uint8Array) =>
-    (await check(pkg, rules, table)).ruleFacts.find(({ id }) => id === "tableSecondVotes")?.text;
+    (await check(pkg, rules, table)).ruleFacts?.find(({ id }) => id === "tableSecondVotes")?.text;
 
   assert.match((await getFact()) ?? "", /^1 replaced and 2 void, says the organizer\./);
   assert.equal(await getFact(file), "1 replaced and 2 void, as in your table.");

@@ -9,7 +9,7 @@ import { listPrivateFilters } from "../mapping/private-filters.ts";
 import { listRoles, requireDistinctFilters, requireSameColumns, respell } from "../mapping/roles.ts";
 import { filterRows, listCells } from "../mapping/row-filter.ts";
 import type { TableMapping } from "../mapping/types.ts";
-import type { PreparedTable, PrepareOptions, TableProgram } from "../prepare-table.ts";
+import type { PreparedTable, PrepareOptions, TableProgram } from "../prepare-types.ts";
 import type { Cells } from "../read-table.ts";
 import { createReport } from "../report.ts";
 import { requireValues } from "../select-columns.ts";
@@ -17,17 +17,6 @@ import { writeTable } from "../write-table.ts";
 import { createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
 import { readTimes } from "./read-times.ts";
 import { settleSecondVotes } from "./second-votes.ts";
-
-/** What the organizer should know about the ballots that count. */
-export type BallotReport = {
-  /** The lines with a choice that isn't a candidate, or with a rank that isn't one. */
-  readonly otherLines: readonly number[];
-  /** The lines that are empty in the column of voters. */
-  readonly anonymousLines: readonly number[];
-  readonly isWeighted: boolean;
-  /** A line above the heading has a candidate or a rank, as a misplaced ballot would. */
-  readonly hasBallotInTitle: boolean;
-};
 
 /**
  * Writes the ballots sorted, without IDs, and with nothing but candidates' names and marks.

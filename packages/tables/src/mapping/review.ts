@@ -5,14 +5,8 @@ import { splitWords } from "../internal/cells/cell-shapes.ts";
 import { isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
-import {
-  listCandidates,
-  neededColumns,
-  type PrepareOptions,
-  prepareTable,
-  readFilters,
-  type TableProgram,
-} from "../prepare-table.ts";
+import { listCandidates, neededColumns, prepareTable, readFilters } from "../prepare-table.ts";
+import type { PrepareOptions, TableProgram } from "../prepare-types.ts";
 import type { Cells } from "../read-table.ts";
 import type { LeftOut, TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
