@@ -121,6 +121,11 @@ test("converts BLT without its IDs, order and comments", async () => {
   assert.deepEqual((await prepare(mggg)).lines, ["1,2,ballots", "Ada,,1.1250", "Bo,Ada,4"]);
 });
 
+test("a voter can't make a table pass for BLT", async () => {
+  const { lines } = await prepare('#\t1\n3\t1\t\n4\t"Ada\n0\n"\n5\tBo\n', { columns: { 1: "1" }, ignore: ["#"] });
+  assert.deepEqual(lines, ["1", "(other text)", "(other text)", "Bo"]);
+});
+
 test("finds the heading below a title, and in Qualtrics' three lines", async () => {
   assert.deepEqual((await prepare("Board,,\n\n1,2,3\nBo,,\n")).lines, ["1", "Bo"]);
 

@@ -26,7 +26,10 @@ export async function openBlt(bytes: Bytes, encoding: string | undefined): Promi
   const source = await openText(bytes, encoding);
   let text = "";
   for await (const piece of source.pieces()) text += piece;
-  if (!isBlt(text)) return undefined;
+
+  // Some forms head their first column with #. That line isn't a comment, or the voters' rows would decide the format.
+  const hasHeading = /^#[,;\t|]/.test(text);
+  if (hasHeading || !isBlt(text)) return undefined;
 
   const lines = splitLines(text);
   const zero = lines.findIndex((line) => /^0[\s,]*(?:#|$)/.test(line.text));
