@@ -20,11 +20,15 @@ const LANGUAGES: Readonly<Record<string, RegExp>> = {
   "main.sql": /^\s*(select|with)\b[^$?]*;\s*$/i,
 };
 
+/** No release has these versions, so there is nothing to compare them with. */
+const UNRELEASED: readonly string[] = ["stv@1.2"];
+
 const read = (path: string): Buffer => readFileSync(join(root, path));
 
 /** Collects calls from every file of the repository. The same call may be found several times. */
 export function collectCalls(): readonly Call[] {
-  const examples = [...programs, ...newestPrograms.map((program) => ({ ...program, version: undefined }))].map(
+  const released = programs.filter(({ name, version }) => !UNRELEASED.includes(`${name}@${version}`));
+  const examples = [...released, ...newestPrograms.map((program) => ({ ...program, version: undefined }))].map(
     ({ name, version, example }) => withTable(version ? `${name}@${version}` : name, example.text, example.file),
   );
 
