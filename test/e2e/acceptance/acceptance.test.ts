@@ -8,7 +8,15 @@ import { installAndStartMarket } from "./install.ts";
 import { launchAndJoin } from "./launch.ts";
 import { runMcpServer } from "./mcp.ts";
 import { runBackend, runConsumer, runLender } from "./projects.ts";
-import { deployMarket, manageAccounts, orderJob, runBatches, runJobInSteps, writePrograms } from "./scenarios.ts";
+import {
+  countByLink,
+  deployMarket,
+  manageAccounts,
+  orderJob,
+  runBatches,
+  runJobInSteps,
+  writePrograms,
+} from "./scenarios.ts";
 import { openTerminal } from "./terminal.ts";
 
 test("the installed package on the oldest supported Node", { concurrency: 4 }, async (t) => {
@@ -24,6 +32,7 @@ test("the installed package on the oldest supported Node", { concurrency: 4 }, a
     t.test("creates the backend", () => runBackend(user)),
     t.test("creates the MCP server, which keeps to its daily budget", () => runMcpServer(user)),
     t.test("runs a job step by step", () => runJobInSteps(openTerminal(user, "steps"), market)),
+    t.test("counts an election by its link", () => countByLink(openTerminal(user, "link"), market)),
     t.test("runs a batch and a recurring job", () => runBatches(openTerminal(user, "batches"), market)),
     t.test("follows a contract's order", () => orderJob(openTerminal(user, "orders"), market)),
     t.test("deploys a market and starts its relay", () => deployMarket(openTerminal(user, "deploy"), market)),

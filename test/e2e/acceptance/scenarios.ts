@@ -55,6 +55,22 @@ export async function runJobInSteps(terminal: Terminal, market: Market): Promise
   assert.match(await run("quorate job list"), new RegExp(`^${unwanted.jobId.slice(0, 10)} .* canceled`, "m"));
 }
 
+export async function countByLink(terminal: Terminal, market: Market): Promise<void> {
+  const { run, write } = terminal;
+  const organizer = await joinMarket(terminal, market);
+  await run("quorate trust founders");
+  write("ballots.csv", "1,2\nAda,Bela\nAda,\nBela,Ada\nAbstain,\n");
+
+  const rules = `stv "Board election" --set winners=1 candidates="Ada; Bela"`;
+  const { link } = JSON.parse(await run(`quorate job announce ${rules} --json`));
+  await run(`quorate job run '${link}' --data ballots.csv --price 150 --yes`);
+
+  const { keptUntil, results } = JSON.parse(await run(`quorate check '${link}' --json`));
+  assert.deepEqual(results[0].caveats, []);
+  assert.match(results[0].sentence, new RegExp(`Account ${organizer} ran it`));
+  assert.ok(keptUntil > Date.now() / 1_000 + 360 * 86_400, "the market's relays keep a paid result for a year");
+}
+
 export async function runBatches(terminal: Terminal, market: Market): Promise<void> {
   const { run, read, write } = terminal;
   await joinMarket(terminal, market);
