@@ -52,7 +52,7 @@ export function encodeAnnouncement(announcement: LinkAnnouncement): unknown {
   const { chainId, market, requester, name, program, mapping, keepLines, skipLines } = announcement;
   const settings = Object.fromEntries(Object.entries(announcement.settings).filter(([, value]) => value.trim() !== ""));
 
-  const problem = findProblem(program, settings);
+  const problem = findProblem(program, settings) ?? findUnstatedFilter(mapping);
   if (problem !== undefined) throw new FatalError("USAGE_PROGRAM", `${problem} Nothing was announced.`);
 
   const rules = { settings, mapping: mapping && withoutPrivateFilters(mapping), keepLines, skipLines };
@@ -93,6 +93,13 @@ function findProblem(program: Program, settings: Readonly<Record<string, string>
   if (Object.values(settings).some((value) => value.includes("\n"))) return "A setting can't have a line break.";
 
   return settingsProblem({ ...program, options: program.options.filter((each) => !later.includes(each)) }, settings);
+}
+
+/** A job would guess, and could keep values private that the link has shown to everyone. */
+function findUnstatedFilter(mapping: TableMapping | undefined): string | undefined {
+  const [column] = Object.entries(mapping?.where ?? {}).find(([, filter]) => filter.public === undefined) ?? [];
+  if (column === undefined) return undefined;
+  return `A link shows the values of a public filter, so add "public": true or false to the filter on ${JSON.stringify(column)}.`;
 }
 
 /** As in a job's record, the column of a private filter counts as ignored. Every other filter says that it's public. */

@@ -60,11 +60,19 @@ test("a link's file has the link and its blocks", () => {
 });
 
 test("an announcement has no value of a private filter, and ignores its column", () => {
-  const where = { Email: { keep: ["ada@club.example"], public: false }, Status: { keep: ["Paid"], skip: ["Test"] } };
+  const where = {
+    Email: { keep: ["ada@club.example"], public: false },
+    Status: { keep: ["Paid"], skip: ["Test"], public: true },
+  };
   const { mapping } = roundTrip({ ...ELECTION, mapping: { version: 1, columns: {}, ignore: [], where } });
 
   assert.deepEqual(mapping?.where, { Status: { keep: ["Paid"], skip: ["Test"], public: true } });
   assert.deepEqual(mapping?.ignore, ["Email"]);
+});
+
+test("a filter that doesn't say whether it's public isn't announced", () => {
+  const mapping = { version: 1, columns: {}, ignore: [], where: { Email: { keep: ["ada@club.example"] } } } as const;
+  assert.throws(() => encodeAnnouncement({ ...ELECTION, mapping }), { message: /"public": true or false/ });
 });
 
 for (const [what, changes, message] of [
