@@ -128,6 +128,17 @@ test("a result that the servers lack is listed as missing, until its file puts i
   assert.deepEqual(listStates(await openLink(fresh, link)), ["found"]);
 });
 
+test("the organizer's own job restores its lost result, and is never recorded twice", async (t) => {
+  const { context, link, runJob, countSent } = await setUp(t);
+  const job = await runJob();
+  const { block } = await publishResult(context, link, job);
+  const sent = await countSent();
+
+  const fresh = { ...context, relays: memoryRelays(market.accepts) };
+  await publishResult(fresh, { ...link, blocks: [block] }, job);
+  assert.deepEqual([listStates(await openLink(fresh, link)), await countSent()], [["found"], sent]);
+});
+
 test("a link opens only on its own market, and with its own key", async (t) => {
   const { chain, context, link } = await setUp(t);
 

@@ -1,4 +1,4 @@
-import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES } from "@quorate/core";
+import { cidOfRawHash, FatalError, isQuorateError, MAX_BLOCK_BYTES } from "@quorate/core";
 import { encodeLinkBlock, type RelayClient } from "@quorate/wire";
 import { sha256 } from "viem";
 import { readCommitment } from "../draws/registry.ts";
@@ -49,6 +49,19 @@ export async function uploadLink(
 ): Promise<void> {
   // The announcement goes last. After a paid result, a server has room for it even if free links have used up theirs.
   for (const block of listBlocks(opened).toReversed()) await relays.putBlock(cidOfRawHash(sha256(block)), block, call);
+}
+
+/**
+ * Renews an announcement before its job is paid for. It may have come from a file.
+ *
+ * @throws `RELAY_PUBLISH_FAILED` if every server's operator has removed it. Any other failure may have passed by the
+ *   time that there is a result.
+ */
+export async function requireServed(relays: RelayClient, { block }: OpenedLink, call: Call = {}): Promise<void> {
+  await uploadLink(relays, { block, results: [] }, call).catch((error: unknown) => {
+    const codes = isQuorateError(error) ? String(error.details?.codes).split(",") : undefined;
+    if (codes === undefined || codes.every((code) => code === "LINK_REMOVED")) throw error;
+  });
 }
 
 async function requireUnusedName({ client }: LinkClient, announcement: LinkAnnouncement): Promise<void> {

@@ -14,6 +14,7 @@ import { listSkipHashes, normalizeChoices, type TableChoices } from "../tables/r
 import { tableWording } from "../tables/wording.ts";
 import { toChoices } from "../tables/write-record.ts";
 import { isDraw, type LinkAnnouncement } from "./announcement.ts";
+import { listDifferingColumns } from "./optional-columns.ts";
 import { type LinkWording, linkWording } from "./wording.ts";
 
 /** A job, or as much of it as a certificate shows. */
@@ -59,9 +60,12 @@ export function compareRules(
 
   const accepts = { chainId, market, rules: hashAnnouncement(announcement)[isWhole ? "rules" : "withoutTable"] };
   const findings = checkRules({ accepts, pkg, program, isWhole, requester, wording: rulesWording, locale: "en" });
-  if (typeof findings !== "string") return findings;
-
   const job = { ...pkg, program };
+  if (typeof findings !== "string") {
+    const hasOtherColumns = isWhole && announcement.mapping && listDifferingColumns(announcement, job).length > 0;
+    return hasOtherColumns ? differs.table(tableTopics.columns) : findings;
+  }
+
   const settings = listDifferingSettings(announcement, job);
   if (settings.length > 0) return differs.settings(settings.join(", "));
 
@@ -69,10 +73,10 @@ export function compareRules(
   return topics.length === 0 ? differs.other : differs.table(topics.map((topic) => tableTopics[topic]).join(", "));
 }
 
-/** Whether a draw's job says that it was locked under the announced name. The check of its seed decides if it was. */
+/** Whether a draw's job claims the announced name, and a beacon. The check of its seed decides if that's true. */
 export function hasAnnouncedName({ name }: LinkAnnouncement, { manifest }: Package): boolean {
   const source = parseSeedSource(settingsOf(manifest.args).from ?? "");
-  return source !== undefined && "name" in source.id && source.id.name === name;
+  return source !== undefined && "beacon" in source && "name" in source.id && source.id.name === name;
 }
 
 /** The settings that a link fixes, including those that keep their default. */

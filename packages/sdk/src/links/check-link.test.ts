@@ -47,7 +47,9 @@ test("a recount says which one it is", async () => {
 
 for (const state of ["missing", "foreign"] as const) {
   test(`a ${state} result under the same name is a caveat for the others`, async () => {
-    const { caveats } = await check(ELECTION, count, {}, [{ state, hash: testHash(9), recordedAt: 1 }]);
+    const { caveats } = await check(ELECTION, count, {}, [
+      { state, isCertain: true, hash: testHash(9), recordedAt: 1 },
+    ]);
     assert.deepEqual(
       caveats.map(({ reason }) => reason),
       ["unseen"],
@@ -62,6 +64,21 @@ test("a count that hides its ballots meets the other rules, with a caveat", asyn
   assert.deepEqual([verdict, ...caveats.map(({ id }) => id)], ["accepted", "dataHidden"]);
 });
 
+const weighted = buildResult(await examplePackage(COUNT, { text: "1,Ballots\nAda,1\nAda,1\nBela,5\n" }));
+const mapColumns = (columns: Record<string, string>): LinkAnnouncement => ({
+  ...ELECTION,
+  mapping: { version: 1, columns, ignore: [] },
+});
+
+test("weights are a caveat if a link without a mapping says nothing of them", async () => {
+  const { caveats } = await check(ELECTION, weighted);
+  assert.ok(caveats.some(({ reason }) => reason === "otherColumns"));
+
+  const settings = { ...ELECTION.settings, "weighted-ballots": "hidden" };
+  const { caveats: others } = await check({ ...ELECTION, settings }, weighted);
+  assert.ok(!others.some(({ reason }) => reason === "otherColumns"));
+});
+
 const stranger = getAddress(testAddress(5));
 const otherTies = { ...ELECTION.settings, ties: "Ada; Bela; Chidi; Daria", seats: "1" };
 for (const [what, announcement, result, reason] of [
@@ -70,7 +87,9 @@ for (const [what, announcement, result, reason] of [
   ["a hidden program", ELECTION, buildResult(ballots, "result"), "isn't the announced one"],
   ["other settings", { ...ELECTION, settings: otherTies }, count, "announced ones: winners, ties."],
   ["other columns", { ...ELECTION, mapping: { version: 1, columns: {}, ignore: ["Email"] } }, count, "in its columns."],
-  ["another draw's name", { ...RAFFLE, name: "June raffle" }, draw, "wasn't locked under the announced name."],
+  ["weights that its mapping lacks", mapColumns({ 1: "1" }), weighted, "in its columns."],
+  ["none of the announced weights", mapColumns({ 1: "1", ballots: "ballots" }), count, "in its columns."],
+  ["another draw's name", { ...RAFFLE, name: "June raffle" }, draw, "wasn't locked under the announced name"],
 ] as const) {
   test(`the refusal of a job with ${what} says so`, async () => {
     const { verdict, sentence } = await check(announcement, result, { client: withDraws(1n) });

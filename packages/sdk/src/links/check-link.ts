@@ -11,6 +11,7 @@ import { type CertificateWording, certificateWording } from "../certificates/wor
 import { isSurelyAfter, parseNotBefore } from "../draws/not-before.ts";
 import { compareRules, getRequiredRules, hasAnnouncedName } from "./announced-rules.ts";
 import { isDraw, type LinkAnnouncement } from "./announcement.ts";
+import { listDifferingColumns } from "./optional-columns.ts";
 import type { LinkResult, OpenedLink } from "./read-link.ts";
 import { linkWording as words } from "./wording.ts";
 
@@ -46,8 +47,16 @@ export async function checkLinkResult(
   const checked = await checkCertificate(result.certificate, { ...options, accepts });
   if (checked.verdict === "refused") return explainRefusal(announcement, checked, wording);
 
-  const { settlement, program, draw } = checked;
-  if (checked.verdict !== "accepted" || settlement === undefined || program === undefined) return checked;
+  const { settlement, program, draw, package: pkg } = checked;
+  if (checked.verdict !== "accepted" || settlement === undefined || program?.kind !== "ready") return checked;
+
+  const columns = pkg && showsData(result.certificate) ? listDifferingColumns(announcement, { ...pkg, program }) : [];
+  if (columns.length > 0 && announcement.mapping !== undefined) {
+    const steps = [{ id: "here", state: "refused", words: "" }] as const;
+    const { certificate, jobId, shows } = checked;
+    const refused = { verdict: "refused", sentence: "", caveats: [], explanation: [], facts: [], steps } as const;
+    return explainRefusal(announcement, { ...refused, certificate, jobId, package: pkg, shows }, wording);
+  }
 
   const deadline = draw?.committedAt ?? settlement.settledAt ?? result.recordedAt;
   const isSeenInTime = isSurelyAfter(deadline, seenAt) || isSurelyAfter(deadline, notBefore);
@@ -56,6 +65,7 @@ export async function checkLinkResult(
   // The verdict itself names the account and the time, which replaces a certificate's caveats about them.
   const caveats = [
     ...checked.caveats.filter(({ id }) => id !== "draw" && id !== "drawAccount"),
+    ...(columns.length > 0 ? [toColumnCaveat(columns)] : []),
     ...listDrawCaveats(checked, isSeenInTime, wording),
     ...(isSeenLate ? [toCaveat("seenLate")] : []),
     ...(opened.results.some(({ state }) => state !== "found") ? [toCaveat("unseen")] : []),
@@ -117,6 +127,10 @@ function* listDrawCaveats(
   const { otherDraws = 0 } = draw;
   if (otherDraws > 0 && !isSeenInTime)
     yield { id: "drawAccount", reason: "otherDraws", ...words.caveats.otherDraws(otherDraws) };
+}
+
+function toColumnCaveat(columns: readonly string[]): CertificateCaveat {
+  return { id: "typedChoice", reason: "otherColumns", ...words.caveats.otherColumns(columns.join(", ")) };
 }
 
 function toCaveat(reason: "seenLate" | "unseen"): CertificateCaveat {

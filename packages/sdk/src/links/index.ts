@@ -1,13 +1,13 @@
 // Announcement links, for the command line and the web app. Any release may change these.
 export { findApp } from "../checks/discover.ts";
-export { announce, uploadLink } from "./announce.ts";
+export { announce, requireServed, uploadLink } from "./announce.ts";
 export { listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
 export { isDraw, type LinkAnnouncement } from "./announcement.ts";
 export { checkLinkResult } from "./check-link.ts";
 export { formatLink, formatLinkPart, isLink, type Link, parseLink } from "./link.ts";
 export { encodeLinkFile, isLinkFile, parseLinkFile } from "./link-file.ts";
 export { hasContactDetails, isDataPublic, planResult, type ResultPlan } from "./plan-result.ts";
-export { publishResult } from "./publish-result.ts";
+export { keepLink, publishResult } from "./publish-result.ts";
 export {
   fetchAnnouncement,
   getKeptUntil,

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
-import { testAddress } from "@quorate/testkit";
+import { testAddress, testHash } from "@quorate/testkit";
+import { getDrawDigest } from "../draws/registry.ts";
+import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
+import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { DRAW } from "../testing/locked-draw.ts";
 import { buildLink, buildResult, COUNT, ELECTION, market } from "../testing/opened-link.ts";
@@ -16,10 +19,12 @@ const pkg = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\n" });
 const more = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\nBela,Ada\n" });
 
 const RAFFLE = { ...ELECTION, program: DRAW, settings: { seats: "2" } };
+const options = { seats: "2", seed: PLACEHOLDERS.number, from: PLACEHOLDERS.source };
+const buildTrial = (names: string) => examplePackage(DRAW, { text: `name\n${names}\n`, options });
 const planDraw = async (names: string, showsData?: boolean) =>
   planResult(buildLink(RAFFLE), {
     requester,
-    pkg: await examplePackage(DRAW, { text: `name\n${names}\n` }),
+    pkg: await buildTrial(names),
     showsData,
   });
 
@@ -50,6 +55,28 @@ test("a count with hidden ballots is recognized by its result", async () => {
 
   assert.equal((await plan("Ada\n")).published, first);
   assert.equal((await plan("Bela\n")).published, undefined);
+});
+
+test("nothing is paid while a silent server may have the result, but a lost one can be counted again", async () => {
+  const plan = (isCertain: boolean) => {
+    const lost = { state: "missing", isCertain, hash: testHash(1), recordedAt: 1 } as const;
+    return planResult(buildLink(ELECTION, [lost]), { requester, pkg });
+  };
+
+  await assert.rejects(plan(false), { code: "LINK_NOT_FOUND" });
+  assert.deepEqual((await plan(true)).warnings, [
+    warnings.ballotRecount,
+    warnings.caveat(linkWording.caveats.unseen.clause),
+  ]);
+});
+
+test("a draw that no beacon decides is stopped before payment", async () => {
+  const trial = await buildTrial("Ada\nBela");
+  const lockDigest = getDrawDigest(toFixedDraw(trial, ["seed", "from"]), "block");
+  const differs = { code: "LINK_RULES_DIFFER", message: /with a beacon/ };
+
+  await assert.rejects(planResult({ ...buildLink(RAFFLE), lockDigest }, { requester, pkg: trial }), differs);
+  await assert.rejects(planResult(buildLink(RAFFLE), { requester, pkg: await examplePackage(DRAW) }), differs);
 });
 
 test("a full link takes no further result", async () => {

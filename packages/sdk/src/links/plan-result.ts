@@ -1,14 +1,20 @@
 // What has to be true before an organizer pays for a link's job.
 import { concatBytes, decodePackage, equalBytes, FatalError, MAX_BLOCK_BYTES, type Package } from "@quorate/core";
+import { settingsOf } from "@quorate/programs";
 import type { Address } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
+import { certificateWording } from "../certificates/wording.ts";
+import { getDrawDigest } from "../draws/registry.ts";
+import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
+import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { RuleFindings } from "../rules/check-rules.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";
 import { canShowBallots } from "../tables/sort-ballots.ts";
 import { tableWording } from "../tables/wording.ts";
-import { compareRules } from "./announced-rules.ts";
+import { compareRules, hasAnnouncedName } from "./announced-rules.ts";
 import { isDraw } from "./announcement.ts";
-import type { LinkResult, OpenedLink } from "./read-link.ts";
+import { listDifferingColumns } from "./optional-columns.ts";
+import { type LinkResult, type OpenedLink, requireKnownResults } from "./read-link.ts";
 import { MAX_RESULTS } from "./result-registry.ts";
 import { deflate, MAX_INFLATED_BYTES } from "./seal.ts";
 import { linkWording as words } from "./wording.ts";
@@ -39,7 +45,7 @@ const MAX_CONTENT_BYTES = MAX_BLOCK_BYTES - 64 * 1_024;
 /**
  * Checks a job against its link, before its list is locked or anything is paid.
  *
- * @throws FatalError `LINK_RULES_DIFFER`, which says which rule; `LINK_FULL`
+ * @throws FatalError `LINK_RULES_DIFFER`, which says which rule; `LINK_FULL`; RetryableError `LINK_NOT_FOUND`
  */
 export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<ResultPlan> {
   const { announcement, results } = opened;
@@ -51,6 +57,8 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   const published = results.filter((result) => result.state === "found").find((each) => isSame(opened, each, job));
   if (published !== undefined) return { published, showsData: false, warnings: [] };
 
+  requireKnownResults(opened);
+  if (isDraw(announcement.program)) requireBeacon(opened, pkg);
   if (results.length >= MAX_RESULTS) throw linkFull();
   if (!(await fitsLink([output])))
     throw new FatalError("LINK_FULL", "This result is too large for a link. You haven't paid. Share it as a file.");
@@ -58,7 +66,11 @@ export async function planResult(opened: OpenedLink, job: PlannedJob): Promise<R
   const isCount = announcement.program.name === "stv";
   const wantsData = (isCount ? undefined : job.showsData) ?? isDataPublic(pkg);
   const showsData = wantsData && (await fitsLink([output, ...listData(pkg)]));
-  const clauses = showsData ? await listTableClauses(pkg, rules) : [];
+  const clauses = [
+    ...(showsData ? await listTableClauses(opened, pkg, rules) : []),
+    ...(isCount && !wantsData ? [certificateWording.caveats.dataHidden.clause] : []),
+    ...(results.some(({ state }) => state !== "found") ? [words.caveats.unseen.clause] : []),
+  ];
 
   const recount = isCount ? words.warnings.ballotRecount : words.warnings.recount;
   const warnings = [
@@ -96,6 +108,19 @@ export function linkFull(): FatalError {
   return new FatalError("LINK_FULL", `A link shows at most ${MAX_RESULTS} results. Announce a new one.`);
 }
 
+/** A lock can't be changed, and an earlier command may have made it for a block's seed. */
+function requireBeacon({ announcement, lockDigest }: OpenedLink, pkg: Package): void {
+  const later = announcement.program.options.filter(({ comesLater }) => comesLater !== undefined);
+  const draw = toFixedDraw(
+    pkg,
+    later.map(({ name }) => name),
+  );
+
+  const hasSeed = settingsOf(pkg.manifest.args).seed !== PLACEHOLDERS.number;
+  if (lockDigest === getDrawDigest(draw, "block") || (hasSeed && !hasAnnouncedName(announcement, pkg)))
+    throw rulesDiffer(words.differs.drawName);
+}
+
 function isSame(
   { announcement }: OpenedLink,
   { certificate }: Extract<LinkResult, { state: "found" }>,
@@ -111,13 +136,20 @@ function isSame(
   return own.length === other.length && own.every((bytes, at) => equalBytes(bytes, other[at] as Uint8Array));
 }
 
-async function listTableClauses(pkg: Package, { tableCoverage: coverage }: RuleFindings): Promise<readonly string[]> {
+async function listTableClauses(
+  { announcement }: OpenedLink,
+  pkg: Package,
+  { tableCoverage: coverage }: RuleFindings,
+): Promise<readonly string[]> {
   const job = { ...pkg, program: identifyProgram(pkg) } as IdentifiedJob;
   // It imports the table reader, which a page with a link's rules doesn't need.
   const { checkTables } = await import("../tables/check-tables.ts");
   const found = await checkTables({ job, published: undefined, coverage, wording: tableWording });
   if (typeof found === "string") throw rulesDiffer(found);
-  return found.caveats.map(({ clause }) => clause);
+
+  const columns = listDifferingColumns(announcement, job);
+  const caveats = [...found.caveats, ...(columns.length > 0 ? [words.caveats.otherColumns(columns.join(", "))] : [])];
+  return caveats.map(({ clause }) => clause);
 }
 
 async function fitsLink(contents: readonly Uint8Array[]): Promise<boolean> {

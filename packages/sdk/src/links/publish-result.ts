@@ -1,4 +1,4 @@
-import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES, pause, RetryableError } from "@quorate/core";
+import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES, type Package, pause, RetryableError } from "@quorate/core";
 import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
 import { type Hex, isAddressEqual, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
@@ -10,12 +10,21 @@ import { requireAccount } from "../internal/sending/send-call.ts";
 import { untilMined } from "../internal/sending/until-mined.ts";
 import type { Requester } from "../requester/index.ts";
 import { certifyLasting } from "../requester/results/certify-lasting.ts";
+import { canShowBallots } from "../tables/sort-ballots.ts";
 import { uploadLink } from "./announce.ts";
 import { compareRules, hasAnnouncedName } from "./announced-rules.ts";
-import { isDraw } from "./announcement.ts";
+import { isDraw, type LinkAnnouncement } from "./announcement.ts";
 import { showsData } from "./check-link.ts";
 import { linkFull, rulesDiffer } from "./plan-result.ts";
-import { getKeptUntil, type LinkClient, type LinkSource, listBlocks, type OpenedLink, openLink } from "./read-link.ts";
+import {
+  getKeptUntil,
+  type LinkClient,
+  type LinkSource,
+  listBlocks,
+  type OpenedLink,
+  openLink,
+  requireKnownResults,
+} from "./read-link.ts";
 import { deployResultRegistry, getRecordKey, MAX_RESULTS, sendRecord } from "./result-registry.ts";
 import { seal } from "./seal.ts";
 import { linkWording as words } from "./wording.ts";
@@ -38,6 +47,8 @@ export type PublishResultParameters = {
   readonly signal?: AbortSignal | undefined;
 };
 
+type SealedResult = Pick<Certificate, "request"> & { readonly sealed: Uint8Array };
+
 /** A server's endpoint may see the record later than ours. Until then, it only grants an announcement's 90 days. */
 const EXTEND_ATTEMPTS = 4;
 const EXTEND_PAUSE_MS = 2_000;
@@ -58,38 +69,41 @@ export async function publishResult(
   const { jobId, signal } = parameters;
 
   const before = await openLink(context, source, { signal });
-  if (hasJob(before, jobId)) return await keep(context, before, signal);
+  if (hasJob(before, jobId)) return await keepLink(context, before, signal);
 
   const { address } = requireAccount(client);
   if (!isAddressEqual(address, before.announcement.requester))
     throw rulesDiffer(words.differs.account(address, before.announcement.requester));
 
-  const { certificate, sealed } = await sealCertificate(context, before, parameters);
-  await requireRules(before, certificate);
+  // A recorded result that the servers lack may be this one.
+  const result = await sealCertificate(context, before, parameters);
+  const candidates = before.results.flatMap(({ state }, at) =>
+    state === "missing" ? [toBlock(before, result, at)] : [],
+  );
 
   const recorded = await sending(async () => {
     // A pending transaction from a closed tab may be this same record.
     await untilMined(client, { signal });
-    const current = await reopen(context, before, [], signal);
-    return hasJob(current, jobId) ? current : await record(context, current, { certificate, sealed }, parameters);
+    const current = await reopen(context, before, candidates, signal);
+    return hasJob(current, jobId) ? current : await record(context, current, result, parameters);
   });
-  return await keep(context, recorded, signal);
+  return await keepLink(context, recorded, signal);
 }
 
 /** Uploads first, so that the chain never lists a result that no server had. */
 async function record(
   context: PublishClient,
   opened: OpenedLink,
-  { certificate, sealed }: Awaited<ReturnType<typeof sealCertificate>>,
+  result: SealedResult,
   { jobId, onRecording, signal }: PublishResultParameters,
 ): Promise<OpenedLink> {
   const { client, relays } = context;
-  const { link, announcement, results } = opened;
+  const { announcement, results } = opened;
+  requireKnownResults(opened);
   if (results.length >= MAX_RESULTS) throw linkFull();
 
   const recordKey = getRecordKey(announcement.name, results.length);
-  const header = { kind: "result", announcement: link.hash, request: certificate.request, recordKey } as const;
-  const block = encodeLinkBlock(header, sealed);
+  const block = toBlock(opened, result, results.length);
 
   // Until it's recorded, it counts as a job's result, because strangers can fill the room for free links.
   const uploader = { signer: privateKeyToAccount(generatePrivateKey()), purpose: "result" } as const;
@@ -115,31 +129,45 @@ async function record(
 
 async function sealCertificate(
   { requester }: PublishClient,
-  { link }: OpenedLink,
+  { link, announcement }: OpenedLink,
   { jobId, showsData, signal }: PublishResultParameters,
-): Promise<{ readonly certificate: Certificate; readonly sealed: Uint8Array }> {
+): Promise<SealedResult> {
   for (const shows of showsData ? (["everything", "program"] as const) : (["program"] as const)) {
     const certificate = await certifyLasting(requester, jobId, { shows, ...(signal && { signal }) });
+    const pkg = await requireRules(announcement, certificate);
+    if (shows === "everything" && announcement.program.name === "stv" && !canShowBallots(pkg)) continue;
+
     const sealed = await seal(packContents(certificateToJson(certificate)), link.key);
     if (sealed !== undefined && sealed.length + MAX_LINK_HEADER_BYTES <= MAX_BLOCK_BYTES)
-      return { certificate, sealed };
+      return { request: certificate.request, sealed };
   }
   throw new FatalError("LINK_FULL", "This result is too large for a link. Share its certificate as a file.");
 }
 
-/** A record can't be taken back. */
-async function requireRules({ announcement }: OpenedLink, certificate: Certificate): Promise<void> {
+/** A record can't be taken back. Returns the files that the certificate shows. */
+async function requireRules(announcement: LinkAnnouncement, certificate: Certificate): Promise<Package> {
   const pkg = await openShown(certificate, certificateWording);
   const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
 
   const compared = compareRules(announcement, job);
   if (typeof compared === "string") throw rulesDiffer(compared);
-  if (isDraw(announcement.program) && !(pkg && hasAnnouncedName(announcement, pkg)))
+  if (isDraw(announcement.program) && !hasAnnouncedName(announcement, pkg as Package))
     throw rulesDiffer(words.differs.drawName);
+
+  return pkg as Package;
 }
 
-/** Servers keep a link for a year once they can see that its result is paid for and recorded. */
-async function keep({ relays }: LinkClient, opened: OpenedLink, signal: AbortSignal | undefined): Promise<OpenedLink> {
+function toBlock({ link, announcement }: OpenedLink, { request, sealed }: SealedResult, index: number): Uint8Array {
+  const recordKey = getRecordKey(announcement.name, index);
+  return encodeLinkBlock({ kind: "result", announcement: link.hash, request, recordKey }, sealed);
+}
+
+/** Uploads a link until the servers keep it for a year, which they do once they see that its result is recorded. */
+export async function keepLink(
+  { relays }: LinkClient,
+  opened: OpenedLink,
+  signal: AbortSignal | undefined,
+): Promise<OpenedLink> {
   const recordedAt = Math.max(...opened.results.map((result) => result.recordedAt));
 
   for (let attempt = 1; ; attempt++) {

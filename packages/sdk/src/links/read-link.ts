@@ -19,13 +19,14 @@ export type LinkSource = Link & { readonly blocks?: readonly Uint8Array[] | unde
 /**
  * One result that the organizer has recorded under the link's name.
  *
- * - `missing`: no server that answered has it.
+ * - `missing`: no server that answered has it. `isCertain` if they all answered.
  * - `foreign`: it belongs to another link with the same name, or can't be read.
  */
 export type LinkResult = ResultRecord &
   (
     | { readonly state: "found"; readonly block: Uint8Array; readonly certificate: Certificate; readonly jobId: Hex }
-    | { readonly state: "missing" | "foreign" }
+    | { readonly state: "missing"; readonly isCertain: boolean }
+    | { readonly state: "foreign" }
   );
 
 /** What a link shows right now. */
@@ -38,6 +39,8 @@ export type OpenedLink = {
   readonly results: readonly LinkResult[];
   /** When the organizer locked a draw's list under this name, in Unix seconds. */
   readonly lockedAt?: number | undefined;
+  /** What that lock committed to. */
+  readonly lockDigest?: Hex | undefined;
 };
 
 type Call = { readonly signal?: AbortSignal | undefined };
@@ -59,7 +62,8 @@ export async function openLink(context: LinkClient, source: LinkSource, call: Ca
   ]);
 
   const results = await Promise.all(records.map((record) => fetchResult(relays, source, record, call)));
-  return { link: { hash: source.hash, key: source.key }, announcement, block, results, lockedAt: lock?.committedAt };
+  const link = { hash: source.hash, key: source.key };
+  return { link, announcement, block, results, lockedAt: lock?.committedAt, lockDigest: lock?.digest };
 }
 
 /**
@@ -73,7 +77,7 @@ export async function fetchAnnouncement(
   call: Call = {},
 ): Promise<Pick<OpenedLink, "announcement" | "block">> {
   const block = await fetchBlock(relays, source, source.hash, call);
-  if (block === undefined) {
+  if (typeof block === "string") {
     throw new RetryableError(
       "LINK_NOT_FOUND",
       "None of this market's servers that answered has this link. It may have expired, been removed, or belong to " +
@@ -87,6 +91,20 @@ export async function fetchAnnouncement(
     throw new FatalError("LINK_INVALID", "This link is incomplete or damaged. Ask the sender for the whole link.");
 
   return { announcement: parseAnnouncement(json), block };
+}
+
+/**
+ * A result that only a silent server has could be the very one that the organizer is about to pay for or record.
+ *
+ * @throws RetryableError `LINK_NOT_FOUND`
+ */
+export function requireKnownResults({ results }: OpenedLink): void {
+  if (results.every((result) => result.state !== "missing" || result.isCertain)) return;
+  throw new RetryableError(
+    "LINK_NOT_FOUND",
+    "The link has a result that can't be fetched, because a server isn't answering. It could be this same result, so " +
+      "nothing more was paid. Try again, or use the link's file.",
+  );
 }
 
 /** The blocks of a link that this reader has. */
@@ -112,7 +130,7 @@ async function fetchResult(
   call: Call,
 ): Promise<LinkResult> {
   const block = await fetchBlock(relays, source, record.hash, call);
-  if (block === undefined) return { ...record, state: "missing" };
+  if (typeof block === "string") return { ...record, state: "missing", isCertain: block === "absent" };
 
   const header = parseLinkBlock(block);
   const isOwn = header?.kind === "result" && header.announcement === source.hash;
@@ -135,13 +153,13 @@ async function fetchBlock(
   { blocks = [] }: LinkSource,
   hash: Hex,
   { signal }: Call,
-): Promise<Uint8Array | undefined> {
+): Promise<Uint8Array | "absent" | "unknown"> {
   try {
     return blocks.find((block) => sha256(block) === hash) ?? (await relays.getBlock(cidOfRawHash(hash), { signal }));
   } catch (error) {
     signal?.throwIfAborted();
     if (!isQuorateError(error)) throw error;
-    return undefined;
+    return error.code === "BLOCK_NOT_FOUND" ? "absent" : "unknown";
   }
 }
 

@@ -1,6 +1,6 @@
-// The encrypted content of a link's block: a random nonce, then deflated JSON under AES-GCM.
+// The encrypted content of a link's block: a nonce, then deflated JSON under AES-GCM.
 import { concatBytes, readJson, utf8 } from "@quorate/core";
-import { type Hex, hexToBytes } from "viem";
+import { type Hex, hexToBytes, sha256 } from "viem";
 
 /** A small block could otherwise fill a reader's memory. */
 export const MAX_INFLATED_BYTES: number = 32 * 1_048_576;
@@ -12,8 +12,10 @@ export async function seal(json: unknown, key: Hex): Promise<Uint8Array | undefi
   const text = utf8(JSON.stringify(json));
   if (text.length > MAX_INFLATED_BYTES) return undefined;
 
-  const iv = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
-  const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await importKey(key), await deflate(text));
+  // The nonce follows from the content, so that an organizer can make a lost block again.
+  const deflated = await deflate(text);
+  const iv = sha256(concatBytes(hexToBytes(key), deflated), "bytes").slice(0, NONCE_BYTES);
+  const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await importKey(key), deflated);
   return concatBytes(iv, new Uint8Array(sealed));
 }
 

@@ -8,7 +8,10 @@ export type LinkWording = {
   readonly publicBy: Readonly<Record<"draw" | "count" | "other", (time: string) => string>>;
   readonly seenInTime: string;
   position(number: number, total: number): string;
-  readonly caveats: { otherDraws(count: number): CaveatWords } & Readonly<Record<"seenLate" | "unseen", CaveatWords>>;
+  readonly caveats: Readonly<Record<"seenLate" | "unseen", CaveatWords>> & {
+    otherDraws(count: number): CaveatWords;
+    otherColumns(names: string): CaveatWords;
+  };
   readonly states: Readonly<Record<"missing" | "foreign", string>>;
   /** Which rule a job doesn't follow. */
   readonly differs: {
@@ -45,6 +48,11 @@ export const linkWording: LinkWording = {
       words:
         "Many organizers hold several draws. If this link was public before its list was locked, the others don't matter. Compare that time with the date of the post or message that had the link.",
     }),
+    otherColumns: (names) => ({
+      label: "column not announced",
+      clause: `the data has the column ${names}, which the link didn't announce`,
+      words: "Such a column can give some rows more weight than others. Look at the data.",
+    }),
     seenLate: {
       label: "seen afterward",
       clause: "you only saw the link afterward",
@@ -67,7 +75,7 @@ export const linkWording: LinkWording = {
     otherProgram: (announced) => `The job's program isn't the announced one, which is ${announced}.`,
     settings: (names) => `These settings differ from the announced ones: ${names}.`,
     table: (topics) => `The table isn't read as announced. It differs in ${topics}.`,
-    drawName: "The list wasn't locked under the announced name.",
+    drawName: "The list wasn't locked under the announced name, with a beacon as the source of its seed.",
     other: "The job's engine or the format of its file differs from the announced rules.",
   },
   tableTopics: {

@@ -96,7 +96,7 @@ const sentences: readonly Sentence[] = [
   },
   {
     codes: /^LINK_NOT_FOUND$/,
-    text: "None of this market's servers that answered has this link. It may have expired, been removed, or belong to another market. Anyone with its file can put it back.",
+    text: "None of this market's servers that answered has all of this link. It may have expired, been removed, or belong to another market. Anyone with its file can put it back.",
   },
   {
     codes: /^LINK_NAME_USED$/,

@@ -4,14 +4,15 @@ import { isUnpaid, MAX_LABEL } from "@quorate/sdk/internal";
 import {
   getKeptUntil,
   isDataPublic,
+  keepLink,
   type LinkClient,
   type LinkSource,
-  linkWording,
   type OpenedLink,
   openLink,
   planResult,
   publishResult,
   type ResultPlan,
+  requireServed,
 } from "@quorate/sdk/internal/links";
 import { findRun, type JobClient } from "@quorate/sdk/jobs";
 import type { Context } from "../../framework/context.ts";
@@ -55,7 +56,7 @@ export async function runLink(context: Context, argument: string, source: LinkSo
   const note = readJobNote(notePath);
   const planned = { requester: context.address(), pkg, showsData: parseShow(opened, pkg, typed) ?? note?.showsData };
   let plan = await planResult(opened, planned);
-  if (plan.published !== undefined) return showPublished(context, plan.published, typed);
+  if (plan.published !== undefined) return await showPublished(context, links, opened, plan.published, typed);
 
   const publication: Publication = {
     command: describeCommand(argument, typed),
@@ -68,16 +69,16 @@ export async function runLink(context: Context, argument: string, source: LinkSo
     const client = await getJobClient(context, { signs: true, judges: true, continues: note.jobId });
     const jobId = await findPaidJob(context, client, note.jobId);
     const published = opened.results.filter((each) => each.state === "found").find((each) => each.jobId === jobId);
-    if (published !== undefined) return showPublished(context, published, typed);
+    if (published !== undefined) return await showPublished(context, links, opened, published, typed);
     if (jobId !== undefined) return await continueRun(context, client, jobId, typed, publication);
   }
 
   const onPlan = async (result: Uint8Array | undefined): Promise<void> => {
     plan = await planResult(await openLink(links, source, { signal }), { ...planned, output: result });
     if (plan.published !== undefined) throw new AlreadyPublished(plan.published);
+    await requireServed(links.relays, opened, { signal });
 
     for (const warning of plan.warnings) output.warn(warning);
-    if (opened.results.some(({ state }) => state === "missing")) output.warn(linkWording.states.missing);
     output.step(
       `Anyone with the link will see the result${plan.showsData ? " and the data" : ", but not the data"}. ` +
         "Recording it there takes one more transaction. If this stops, run the same command again.",
@@ -88,7 +89,7 @@ export async function runLink(context: Context, argument: string, source: LinkSo
     await runLoadedJob(context, job, options, { ...publication, onPlan });
   } catch (error) {
     if (!(error instanceof AlreadyPublished)) throw error;
-    showPublished(context, error.result, typed);
+    await showPublished(context, links, await openLink(links, source, { signal }), error.result, typed);
   }
 }
 
@@ -136,12 +137,23 @@ async function publish(
   return { keptUntil };
 }
 
-function showPublished({ output }: Context, { jobId, certificate }: Published, { out, overwrite }: RunFlags): void {
+/** The command that published it may have stopped before the servers granted their year. */
+async function showPublished(
+  { output, signal }: Context,
+  links: LinkClient,
+  opened: OpenedLink,
+  { jobId, certificate }: Published,
+  { out, overwrite }: RunFlags,
+): Promise<void> {
   const bytes = certificate.result;
   if (out !== undefined) saveResult(out, bytes, overwrite);
 
-  output.result({ jobId, bytes, cost: 0n, alreadyPublished: true, file: out }, [
+  await keepLink(links, opened, signal);
+  const keptUntil = await getKeptUntil(links.relays, opened, { signal });
+
+  output.result({ jobId, bytes, cost: 0n, alreadyPublished: true, keptUntil, file: out }, [
     `The link already has its result, from job ${shortId(jobId)}. You paid nothing. See it with quorate check.`,
+    describeKeptUntil(keptUntil),
   ]);
 }
 

@@ -71,8 +71,12 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
     const current = data && parts && (await makePlan(data, parts));
 
     const isAsShown = current?.published === undefined && current?.warnings.join() === plan?.warnings.join();
-    if (current !== undefined && isAsShown) return current;
-    throw new FatalError("FORM_INCOMPLETE", "The link has just got another result. You haven't paid. Check it first.");
+    if (data === undefined || current === undefined || !isAsShown)
+      throw new FatalError("FORM_INCOMPLETE", "The link has just received a result. You haven't paid. Check it first.");
+
+    const { requireServed } = await loadLinks();
+    await requireServed(relays, data);
+    return current;
   };
 
   return { opened, plan, error, obstacle: getObstacle(), retry: () => void opening.refetch(), confirm };
