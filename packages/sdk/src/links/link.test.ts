@@ -20,7 +20,7 @@ test("a link adds 72 characters to its app's address, and never ends with one th
     const text = formatLink("https://market.example", made);
 
     assert.match(text, /^https:\/\/market\.example\/#\/link\/[\w-]{63}[a-zA-Z\d]$/);
-    assert.deepEqual(parseLink(` ${text}\n`), made);
+    assert.deepEqual(parseLink(` ${text}).\n`), made);
   }
 });
 

@@ -44,7 +44,8 @@ export function isLink(text: string): boolean {
  * @throws FatalError `LINK_INVALID`
  */
 export function parseLink(text: string): Link {
-  const part = text.trim().split(ROUTE).at(-1) ?? "";
+  // A link that was copied from a sentence may end with its punctuation.
+  const part = (text.split(ROUTE).at(-1) ?? "").trim().replace(/[.,;:!?)\]>'"]{1,3}$/, "");
   if (!PART.test(part))
     throw new FatalError("LINK_INVALID", "This link is incomplete or damaged. Ask the sender for the whole link.");
 
