@@ -26,7 +26,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
       "../../receipt-check/src/{verdict,words}.ts",
       "../../runtimes/src/{output-warnings,python/wording}.ts",
       "../../sdk/src/certificates/wording.ts",
-      "../../sdk/src/links/wording.ts",
+      "../../sdk/src/links/{link,link-file,plan-result,read-link,wording}.ts",
       "../../sdk/src/origins/wording.ts",
       "../../sdk/src/rules/wording.ts",
       "../../sdk/src/tables/wording.ts",

@@ -11,6 +11,8 @@ const PROGRAMS = /\/programs\/src\/(index|catalog|setting-warnings|summaries|des
 /** The verdicts on a receipt and on a certificate are worded once, for every checker. */
 const VERDICT =
   /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/(certificates|origins|rules|tables)\/wording)\.ts$/;
+/** A link's page shows its program, its table's rules and its verdict, so all modules that lead to them. */
+const LINKS = /\/sdk\/src\/links\/[\w-]+\.ts$/;
 /** Warnings about Python scripts, and the modules that lead to them. */
 const WARNINGS =
   /\/runtimes\/src\/(index|(python-|output-)?warnings|python\/(explain-run|fallback|header|wording))\.ts$/;
@@ -31,7 +33,8 @@ const catalogs: Readonly<Record<string, ReadonlyMap<string, string>>> = Object.f
 );
 
 const isTranslated = (id: string): boolean =>
-  (id.startsWith(app) || PROGRAMS.test(id) || VERDICT.test(id) || WARNINGS.test(id)) && /\.tsx?$/.test(id);
+  (id.startsWith(app) || [PROGRAMS, VERDICT, LINKS, WARNINGS].some((pattern) => pattern.test(id))) &&
+  /\.tsx?$/.test(id);
 
 /** The ids of a module of the app, one for each language. */
 export function inEveryLanguage(file: string): readonly string[] {

@@ -45,6 +45,7 @@ const sourceTitle = "Source of the number";
 const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   draw: { seats: "Winners", seed: "Random number", from: sourceTitle },
   stv: {
+    candidates: "Candidates",
     seats: "People to elect",
     withdrawn: "Withdrawn candidates",
     ties: "Order for ties",
@@ -63,6 +64,7 @@ const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> 
 /** The same for settings that several programs have. */
 const sharedTitles: ReadonlyMap<string, string> = new Map([
   ["total-line", "Rows that look like totals"],
+  ["method", "Method"],
   ["places", "Decimal places"],
   ["decimal", "Decimal mark"],
   ["twice", "Accounts listed twice"],

@@ -196,7 +196,7 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await organizer.page.getByRole("link", { name: "Count again" }).click();
   await organizer.drop(makeExport(votes));
   await expect(organizer.button("The link already has this result")).toBeVisible();
-  await organizer.drop(makeExport({ ...votes, "1,2,3": 151 }));
+  await organizer.drop(makeExport({ ...votes, "1,2,3": 600 }));
   await expect(organizer.page.getByText("can reveal how someone voted")).toBeInViewport();
   await look(organizer.page, "link-count-recount-warning");
   await organizer.press(PAY);
@@ -207,7 +207,14 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await reader.page.reload();
   await expect(reader.verdict).toContainText(["result 1 of 2", "result 2 of 2"]);
   await expect(reader.page.locator("[aria-label=Verdict][data-tone=good]")).toHaveCount(2);
+  await expect(reader.page.getByText("The counts don't elect the same people.")).toBeInViewport();
   await look(reader.page, "link-count-recount");
+
+  const german = await openBrowser({ language: "de" });
+  await german.open(link);
+  await expect(german.page.getByText(/Das Konto 0x\w+ hat/)).toHaveCount(2);
+  await look(german.page, "link-count-german");
+  await german.leave();
 
   // Its file brings it back to a server that doesn't have it.
   const download = reader.page.waitForEvent("download");

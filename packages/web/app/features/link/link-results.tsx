@@ -22,6 +22,7 @@ type Props = { readonly opened: OpenedLink; readonly seenAt: number | undefined 
 export function LinkResults({ opened, seenAt }: Props): ReactNode {
   const { results, announcement } = opened;
   const isCount = announcement.program.name === "stv";
+  const hasOtherWinners = isCount && new Set(results.flatMap(readWinners)).size > 1;
 
   const getTitle = (index: number): string => {
     if (!isCount) return `Result ${index + 1}`;
@@ -31,8 +32,13 @@ export function LinkResults({ opened, seenAt }: Props): ReactNode {
   return (
     <>
       {results.length > 1 && (
-        <Note>
-          <p>The organizer published {results.length} results under this name. They're all here, oldest first.</p>
+        <Note tone={hasOtherWinners ? "warn" : "info"}>
+          <p>
+            {hasOtherWinners && <strong>The counts don't elect the same people. </strong>}
+            <span>
+              The organizer published {results.length} results under this name. They're all here, oldest first.
+            </span>
+          </p>
         </Note>
       )}
       <div className={styles.results}>
@@ -56,6 +62,17 @@ export function LinkResults({ opened, seenAt }: Props): ReactNode {
       </div>
     </>
   );
+}
+
+/** A count's winners as one text. Empty if the result isn't here, or isn't a count's. */
+function readWinners(result: LinkResult): readonly string[] {
+  if (result.state !== "found") return [];
+  try {
+    const { elected } = JSON.parse(new TextDecoder().decode(result.certificate.result));
+    return [JSON.stringify(elected.toSorted())];
+  } catch {
+    return [];
+  }
 }
 
 function FoundResult({

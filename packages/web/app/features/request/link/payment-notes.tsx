@@ -16,6 +16,8 @@ export function LinkWarnings({ linked: { plan } }: { readonly linked: LinkPlan }
 /** Says what paying makes public on a link. */
 export function describePublishing({ opened, plan }: LinkPlan): string {
   const program = opened?.announcement.program.name;
+  if (!plan?.showsData && program === "draw")
+    return "Your link will show the winners' entries in full, but not the list.";
   if (!plan?.showsData) return "Your link will show the result, but not the data.";
   if (program === "stv") return "Your link will show the result, and the ballots without voters' names.";
   return program === "draw"
