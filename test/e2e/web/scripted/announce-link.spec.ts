@@ -194,6 +194,8 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
 
   await organizer.open(link);
   await organizer.page.getByRole("link", { name: "Count again" }).click();
+  // The link's own page takes a table too.
+  await expect(organizer.button("Add your table")).toBeVisible();
   await organizer.drop(makeExport(votes));
   await expect(organizer.button("The link already has this result")).toBeVisible();
   await organizer.drop(makeExport({ ...votes, "1,2,3": 600 }));
