@@ -63,6 +63,10 @@ export type BallotReport = {
   readonly otherLines: readonly number[];
   /** The lines that are empty in the column of voters. */
   readonly anonymousLines: readonly number[];
+  /** The candidates on no ballot, and the commonest other text. Voters wrote it, so only the organizer may see it. */
+  readonly misspelling?:
+    | { readonly unranked: readonly string[]; readonly text: string; readonly count: number }
+    | undefined;
   readonly isWeighted: boolean;
   /** A line above the heading has a candidate or a rank, as a misplaced ballot would. */
   readonly hasBallotInTitle: boolean;

@@ -7,6 +7,8 @@ import { areBallotsSorted, canShowBallots } from "../tables/sort-ballots.ts";
 import type { PreparedFile } from "../tables/write-record.ts";
 import type { OptionSpelling } from "./types.ts";
 
+type Misspelling = NonNullable<NonNullable<PreparedFile["input"]["ballots"]>["misspelling"]>;
+
 /** Warns about a count without `candidates`: a tie can stop it, and its ballots are sent as they are. */
 export function listCountWarnings(program: Program, pkg: Package, { option }: OptionSpelling): readonly string[] {
   if (program.name !== "stv") return [];
@@ -43,6 +45,13 @@ function describeWeights(option: OptionSpelling["option"]): string {
   );
 }
 
+function describeMisspelling({ unranked, text, count }: Misspelling): string {
+  return (
+    `no ballot names ${unranked.map(quote).join(" or ")}, but ${count === 1 ? "1 names" : `${count} name`} ${quote(text)}, who isn't a candidate. ` +
+    "If a candidate is misspelled, their votes are lost, and the wrong person can win. Check the candidates before you pay."
+  );
+}
+
 /** Warns about the ballots of a count with `candidates` that may point to a mistake of the organizer's. */
 export function listBallotWarnings(file: string, { input }: PreparedFile): readonly string[] {
   const { ballots, mapping, filtered = [] } = input;
@@ -61,7 +70,13 @@ export function listBallotWarnings(file: string, { input }: PreparedFile): reado
   };
   const unforeseen = filtered.filter(isUnforeseen).flatMap(({ lines }) => lines);
 
+  const countsSecondVotes = mapping.unique === undefined && mapping.ignore.length > 0;
+
   return [
+    ...(ballots.misspelling === undefined ? [] : [`${file}: ${describeMisspelling(ballots.misspelling)}`]),
+    ...(countsSecondVotes
+      ? [`${file}: every row counts, even a voter's second one, since no column is "unique".`]
+      : []),
     ...describe(ballots.otherLines, "other text than a candidate or a rank. The job only gets a mark in its place."),
     ...describe(ballots.anonymousLines, `nothing under ${quote(mapping.unique ?? "")}. Each such ballot counts.`),
     ...describe(

@@ -14,6 +14,7 @@ import type { Cells } from "../read-table.ts";
 import { createReport } from "../report.ts";
 import { requireValues } from "../select-columns.ts";
 import { writeTable } from "../write-table.ts";
+import { findMisspelling } from "./misspelled.ts";
 import { createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
 import { readTimes } from "./read-times.ts";
 import { settleSecondVotes } from "./second-votes.ts";
@@ -91,6 +92,7 @@ export function prepareBallots(
       ballots: {
         otherLines: ballots.filter(({ choices }) => choices.includes(BALLOT_MARKS.other)).map(({ line }) => line),
         anonymousLines: listAnonymousLines(table, mapping.unique),
+        misspelling: findMisspelling(table, mapping, settings, ballots),
         isWeighted,
         hasBallotInTitle: hasBallotInTitle(original, mapping, candidates),
       },
