@@ -24,6 +24,7 @@ export async function announce(
   const { client, relays } = context;
   const json = encodeAnnouncement({ ...given, chainId: client.chainId, market: client.market });
   const announcement = parseAnnouncement(JSON.parse(JSON.stringify(json)));
+  await requireUsableMapping(given);
   await Promise.all([requireUnusedName(context, announcement), requireRegistry(client)]);
 
   const key = generateLinkKey();
@@ -62,6 +63,13 @@ export async function requireServed(relays: RelayClient, { block }: OpenedLink, 
     const codes = isQuorateError(error) ? String(error.details?.codes).split(",") : undefined;
     if (codes === undefined || codes.every((code) => code === "LINK_REMOVED")) throw error;
   });
+}
+
+async function requireUsableMapping(given: Omit<LinkAnnouncement, "chainId" | "market">): Promise<void> {
+  // It imports the table reader, which a page with a link's rules doesn't need.
+  const { findMappingProblem } = await import("./mapping-problem.ts");
+  const problem = await findMappingProblem(given);
+  if (problem !== undefined) throw new FatalError("USAGE_PROGRAM", `${problem} Nothing was announced.`);
 }
 
 async function requireUnusedName({ client }: LinkClient, announcement: LinkAnnouncement): Promise<void> {
