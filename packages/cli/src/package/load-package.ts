@@ -10,6 +10,7 @@ import type { TableMapping } from "@quorate/tables";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/request/origins.ts";
 import { findAnyProgram } from "./added-programs.ts";
+import { adviseForLink } from "./link-columns.ts";
 import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
@@ -119,7 +120,9 @@ async function loadFile(
     keepsInterpreter: true,
   };
 
-  const pkg = await loadProgram(source, loading);
+  const pkg = await loadProgram(source, loading).catch((error: unknown) => {
+    throw options.isAnnounced ? adviseForLink(error) : error;
+  });
   const fallback = await loadFallback(pkg, source.runtime, FLAG_SPELLING);
   return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits), fallback };
 }
