@@ -109,7 +109,7 @@ export function createContext(
 ): Context {
   const home = homeFolder(options.home, process.env);
   const config = readConfig(home);
-  const logger = output.json ? createLazyLogger() : createWarningLogger(output);
+  const logger = output.json ? createLazyLogger() : createWarningLogger(output, signal);
   const { accounts, passphrases } = unlocked;
   const signers = new Map<string, Promise<SigningClients>>();
   let clients: Promise<NetworkClients> | undefined;

@@ -29,3 +29,14 @@ test("names a relay that didn't take a message, and what to run", () => {
   });
   assert.match(messages.join(), /relay https:\/\/a\.example didn't take.*quorate network check/);
 });
+
+test("doesn't blame the RPC endpoint for evidence that Ctrl-C kept from being saved", () => {
+  const messages: string[] = [];
+  const stop = new AbortController();
+  const logger = createWarningLogger({ warn: (text) => messages.push(text) }, stop.signal);
+
+  logger.warn("evidence.not-saved", { message: "before" });
+  stop.abort();
+  logger.warn("evidence.not-saved", { message: "after" });
+  assert.deepEqual(messages, ["before"]);
+});

@@ -16,7 +16,7 @@ const sentences: Readonly<Record<string, string>> = {
 const silent: ReadonlySet<string> = new Set(["source.unavailable", "result.by-one-node"]);
 
 /** A logger that prints each warning as a sentence, and never twice in a row. */
-export function createWarningLogger(output: Pick<Output, "warn">): Logger {
+export function createWarningLogger(output: Pick<Output, "warn">, signal?: AbortSignal): Logger {
   let last = "";
   const tell = (event: string, fields: LogFields): void => {
     const { error, message, code, relay } = fields;
@@ -25,6 +25,9 @@ export function createWarningLogger(output: Pick<Output, "warn">): Logger {
     const sentence = sentences[event]?.replace("{relay}", () => String(relay));
     const text = sentence ?? own ?? [event, code].filter((word) => word !== undefined).join(" ");
     if (text === last || silent.has(event)) return;
+    // Ctrl-C also ends the calls that fetch a job's evidence, which isn't the RPC endpoint's fault.
+    if (event === "evidence.not-saved" && signal?.aborted) return;
+
     last = text;
     output.warn(String(redact(text)));
   };
