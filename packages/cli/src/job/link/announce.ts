@@ -87,14 +87,33 @@ async function createLink(
     safeWriteFile(getPrivateMappingPath(home, opened.link), `${JSON.stringify(table.mapping, null, 2)}\n`);
     output.warn("The link leaves out your private filters. To run its job on another machine, add your --mapping.");
   }
-  if (table.mapping === undefined && program.columns.length > 0)
-    output.warn(
-      `Without --mapping, your table needs exactly the columns in quorate program show ${program.name}@${program.version}. ` +
-        "Otherwise readers are warned that its columns were guessed.",
-    );
+  const warning = findMappingWarning(program, table);
+  if (warning !== undefined) output.warn(warning);
 
   saveFile(opened, options);
   await showLink(context, links, opened, options);
+}
+
+function findMappingWarning(program: Program, { mapping }: Pick<LinkAnnouncement, "mapping">): string | undefined {
+  if (mapping !== undefined) {
+    const weights = mapping.columns.ballots || mapping.columns.tickets;
+    if (!weights || mapping.decimal !== undefined) return undefined;
+    return (
+      `The mapping states no decimal mark. If ${JSON.stringify(weights)} has only numbers like 1,250 or 1.250, the ` +
+      "verdict will be amber. To avoid that, announce again with --decimal , or --decimal . and publish that link."
+    );
+  }
+
+  if (takesCandidates(program))
+    return (
+      "Without --mapping, only a BLT file, or a table with no other headings than 1, 2, 3 and so on, gets a green " +
+      "verdict. Nothing then settles second votes: every row counts. For a form's export, announce again with --mapping."
+    );
+  if (program.columns.length === 0) return undefined;
+  return (
+    `Without --mapping, your table needs exactly the columns in quorate program show ${program.name}@${program.version}. ` +
+    "Otherwise readers are warned that its columns were guessed."
+  );
 }
 
 async function renewLink(context: Context, source: LinkSource, options: AnnounceOptions): Promise<void> {
@@ -168,10 +187,20 @@ async function showLink(
     "",
     describeKeptUntil(keptUntil),
     ...(out === undefined ? [] : [`Its file is ${out}. It shows as much as the link does, and can put it back.`]),
-    ...(results.length > 0
+    ...(results.length > 0 || !isOrganizer(context, announcement)
       ? []
       : ["Publish the link before you collect entries or votes. Afterward, run:", `  ${next}`]),
   ]);
+}
+
+/** A member who puts a link back may have no account. */
+function isOrganizer(context: Context, { requester }: LinkAnnouncement): boolean {
+  try {
+    return context.address().toLowerCase() === requester.toLowerCase();
+  } catch (error) {
+    if (isQuorateError(error, "CONFIG_NO_ACCOUNT") || isQuorateError(error, "CONFIG_UNKNOWN_ACCOUNT")) return false;
+    throw error;
+  }
 }
 
 async function chooseApp(context: Context, { relays }: LinkClient): Promise<string> {
