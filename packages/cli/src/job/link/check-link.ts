@@ -1,5 +1,6 @@
 // `quorate check LINK`: shows a link's rules, and verifies each of its results.
 import { FatalError, RetryableError } from "@quorate/core";
+import { summarizeResult } from "@quorate/programs";
 import type { Certificate, CheckedCertificate } from "@quorate/sdk";
 import {
   checkLinkResult,
@@ -12,10 +13,12 @@ import {
 } from "@quorate/sdk/internal/links";
 import { type Context, reloadContext } from "../../framework/context.ts";
 import { parseAddress } from "../../input/units.ts";
+import { oneLine } from "../../output/output.ts";
 import {
   type CheckOptions,
   describeCheck,
   getCheckSettings,
+  quoteLines,
   requireAccepted,
   requireRpcUrls,
   rethrowAsUsage,
@@ -26,7 +29,13 @@ import { parseRequirements } from "../result/requirements.ts";
 import { describeKeptUntil, describeRules, toRulesJson } from "./describe-link.ts";
 import { getLinkClient } from "./link-client.ts";
 
-type Verified = { readonly state: "found"; readonly certificate: Certificate; readonly checked: CheckedCertificate };
+type Verified = {
+  readonly state: "found";
+  readonly certificate: Certificate;
+  readonly checked: CheckedCertificate;
+  /** Whether the reader's table yields its data. Absent unless it does for some result. */
+  readonly matchesTable?: boolean;
+};
 type Finding = Verified | { readonly state: "missing" | "foreign" };
 
 /** Succeeds if the link shows a result, and all that it shows are accepted. */
@@ -43,8 +52,7 @@ export async function checkLink(typed: Context, source: LinkSource, options: Che
   if (opened.results.length > 1 && (options.out ?? options.save ?? options.badge) !== undefined)
     throw usage("This link has several results. Leave out --out, --save and --badge, and read them with --json.");
 
-  const findings: Finding[] = [];
-  for (const result of opened.results) findings.push(await checkResult(context, opened, result, options));
+  const findings = await checkResults(context, opened, options);
   const verified = findings.filter((finding) => finding.state === "found");
 
   const keptUntil = await getKeptUntil(links.relays, opened, { signal });
@@ -54,8 +62,9 @@ export async function checkLink(typed: Context, source: LinkSource, options: Che
     ...findings.flatMap((finding, at) => [
       "",
       ...(findings.length > 1 ? [`Result ${at + 1} of ${findings.length}`] : []),
-      ...describeFinding(context, finding, options),
+      ...describeFinding(context, opened, finding, options),
     ]),
+    ...describeTableMatches(findings),
   ];
 
   try {
@@ -69,7 +78,11 @@ export async function checkLink(typed: Context, source: LinkSource, options: Che
   for (const { certificate, checked } of verified) await writeRequestedFiles(certificate, checked, options);
   const results = findings.map((finding) =>
     finding.state === "found"
-      ? { state: "found", ...toCheckJson(finding.certificate, finding.checked, options) }
+      ? {
+          state: "found",
+          ...toCheckJson(finding.certificate, finding.checked, options),
+          matchesTable: finding.matchesTable,
+        }
       : finding,
   );
   output.result({ verdict: "accepted", announcement: toRulesJson(opened.announcement), keptUntil, results }, lines);
@@ -85,6 +98,31 @@ function withTypedNetwork(context: Context, { market, rpc }: CheckOptions): Cont
     rpc: rpc ?? network.rpc,
   };
   return reloadContext(context, {}, { name, network: { ...network, ...typed } });
+}
+
+/** A recount has other data, so the reader's table only has to yield that of one result. */
+async function checkResults(context: Context, opened: OpenedLink, options: CheckOptions): Promise<readonly Finding[]> {
+  const findings: Finding[] = [];
+  for (const result of opened.results) findings.push(await checkResult(context, opened, result, options));
+
+  const { table, ...withoutTable } = options;
+  const verdicts = findings.map((finding) => (finding.state === "found" ? finding.checked.verdict : undefined));
+  if (table === undefined || !verdicts.includes("accepted")) return findings;
+
+  for (const [at, result] of opened.results.entries()) {
+    const finding =
+      verdicts[at] === "refused" ? await checkResult(context, opened, result, withoutTable) : findings[at];
+    if (finding?.state === "found") findings[at] = { ...finding, matchesTable: verdicts[at] === "accepted" };
+  }
+  return findings;
+}
+
+function describeTableMatches(findings: readonly Finding[]): readonly string[] {
+  const numbers = findings.flatMap((finding, at) => (finding.state === "found" && finding.matchesTable ? at + 1 : []));
+  if (numbers.length === 0 || findings.length === 1) return [];
+
+  const others = numbers.length < findings.length ? " It confirms no other, so their verdicts are without it." : "";
+  return ["", `Your table yields the data of result ${numbers.join(" and ")} of ${findings.length}.${others}`];
 }
 
 async function checkResult(
@@ -106,11 +144,20 @@ async function checkResult(
   return { state: "found", certificate: result.certificate, checked };
 }
 
-function describeFinding(context: Context, finding: Finding, options: CheckOptions): readonly string[] {
+function describeFinding(
+  context: Context,
+  { announcement }: OpenedLink,
+  finding: Finding,
+  options: CheckOptions,
+): readonly string[] {
   if (finding.state !== "found") return [linkWording.states[finding.state]];
 
   const { certificate, checked } = finding;
-  return checked.verdict === "accepted" ? describeCheck(context, certificate, checked, options) : [checked.sentence];
+  if (checked.verdict !== "accepted") return [checked.sentence];
+
+  const summary = summarizeResult(announcement.program.sha256, certificate.result);
+  const headline = summary === undefined ? [] : [quoteLines(oneLine(summary.headline)), ""];
+  return [...headline, ...describeCheck(context, certificate, checked, options)];
 }
 
 function requireResults({ results, lockedAt }: OpenedLink, verified: readonly Verified[], options: CheckOptions): void {

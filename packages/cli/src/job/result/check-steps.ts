@@ -183,6 +183,6 @@ function formatResult(result: Uint8Array, pkg: Package | undefined): string {
 }
 
 /** Prefixes each line of untrusted text, so that it can't pass for the CLI's own output. */
-function quoteLines(text: string): string {
+export function quoteLines(text: string): string {
   return `> ${text.replace(/\n$/, "").replaceAll("\n", "\n> ")}`;
 }
