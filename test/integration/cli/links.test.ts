@@ -78,6 +78,22 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.match((await fails([...run, "--set", "winners=2"], DIFFERS, user)).message, /settings differ.*winners/);
     assert.equal(await countJobs(), 0);
 
+    const skipping = [
+      "job",
+      "announce",
+      "stv",
+      "Other",
+      "--set",
+      "winners=1",
+      "candidates=Ada;Bo",
+      "--skip-lines",
+      "2",
+    ];
+    assert.match((await fails(skipping, { code: "USAGE_PROGRAM", exit: 2 }, user)).message, /Nothing was announced/);
+    assert.match((await quorate(["job", "announce", link], user)).stdout.toString(), /Publish the link/);
+    const renewed = await quorate(["job", "announce", link, "--account", "other"], user);
+    assert.match(renewed.stdout.toString(), /keep it until [\d-]+\.\n$/);
+
     const { outputText } = await ok(["job", "preview", link, "--data", ballots], reader);
     assert.equal(JSON.parse(String(outputText)).ballots, 5);
   });
@@ -88,7 +104,12 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     const [, jobId = ""] = await killed.says(/will see the result and the data[\s\S]*job (0x\w{64})[\s\S]*started\./);
     killed.child.kill("SIGKILL");
     await killed.ended();
-    await ok(["job", "resume", jobId], user);
+    const resumed = await quorate(["job", "resume", jobId], user);
+    assert.equal(resumed.code, 0, resumed.stderr);
+    assert.match(
+      resumed.stderr,
+      /skips the link's checks[\s\S]*You paid[\s\S]*isn't on the link until .* job run LINK/,
+    );
 
     assert.equal((await ok(run, user)).jobId, jobId);
     const { results, keptUntil } = (await ok(["check", link, "--again", "--table", ballots], reader)) as Checked;
@@ -107,8 +128,41 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.equal(code, 0, stderr);
     assert.match(stderr, /can reveal how someone voted[\s\S]*requested job[\s\S]*The link now shows the result/);
 
-    const { stdout } = await quorate(["check", link], reader);
-    assert.match(stdout.toString(), /Result 1 of 2\n[\s\S]*Result 2 of 2\n/);
+    assert.match(stderr, /the preview's result: .*Bo[\s\S]*requested job/);
+    assert.equal(stderr.match(/can reveal how someone voted/g)?.length, 1);
+
+    const checked = await quorate(["check", link, "--table", more], reader);
+    assert.equal(checked.code, 0, checked.stderr);
+    assert.match(
+      checked.stdout.toString(),
+      /Result 1 of 2\n> [\s\S]*Result 2 of 2\n> .*Bo[\s\S]*data of result 2 of 2/,
+    );
+    const neither = ["check", link, "--table", write("neither.csv", "1,2\nCy,\n")];
+    await fails(neither, { code: "CERTIFICATE_REFUSED", exit: 4 }, reader);
+  });
+
+  await step(t, "a run that is continued still gets the link's warnings", async () => {
+    const announce = ["job", "announce", "stv", "Council", "--set", "winners=1", "candidates=Ada;Bo;Cy"];
+    const { link } = (await ok(announce, user)) as Announced;
+    const run = (data: string): string[] => ["job", "run", link, "--data", data, ...TERMS];
+    const interrupt = async (data: string, at: RegExp): Promise<string> => {
+      const running = startCommand(run(data), user);
+      await running.says(at);
+      running.child.kill("SIGINT");
+      return (await running.ended()).stderr;
+    };
+
+    assert.match(await interrupt(ballots, /started\./), /Come back with: .*job run \S*#\/link\//);
+
+    const other = write("other.csv", "1,2\nCy,Ada\nCy,Bo\nBo,\n");
+    await interrupt(other, /requested job/);
+    const second = await quorate(run(other), user);
+    assert.equal(second.code, 0, second.stderr);
+    assert.match(second.stderr, /already paid for job[\s\S]*preview's result: .*Cy[\s\S]*started\./);
+
+    const first = await quorate(run(ballots), user);
+    assert.equal(first.code, 0, first.stderr);
+    assert.match(first.stderr, /continuing with job[\s\S]*can reveal how someone voted[\s\S]*publishing the result/);
   });
 
   await step(t, "a draw is locked under the link's name, without the rows of a private filter", async () => {

@@ -9,6 +9,7 @@ import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";
 import { formatTable } from "../../output/output.ts";
 import { getJobClient } from "../client.ts";
+import { chooseCommand } from "../link/unpublished-jobs.ts";
 import { hasSavedJob, readSavedJob } from "../store/saved-jobs.ts";
 import { describeMoney, describeStatus, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
 
@@ -59,7 +60,7 @@ async function requireOpen(context: Context, jobId: Hex): Promise<void> {
   if (job.canceledAt !== undefined)
     throw new FatalError("JOB_CANCELED", `Job ${jobId} was canceled, and you haven't paid for it. Request a new job.`);
 
-  const next = context.next(`job open ${jobId.slice(0, 10)}`);
+  const next = context.next(chooseCommand(context.home, jobId, `job open ${shortId(jobId)}`));
   throw new FatalError(
     "JOB_NOT_OPEN",
     job.isSent
@@ -88,7 +89,8 @@ export function describeOutcome(context: Context, view: JobView, token: Token, i
       return "Your own run contradicts this result, so it isn't used.";
     if (describeStatus(view) !== statusName)
       return `There's no result: ${describeStatus(view)}.${isOurs ? ` See why with ${next}` : ""}`;
-    return isOurs ? `Next: ${next}` : "You can get the result where you requested the job.";
+    const command = context.next(chooseCommand(context.home, jobId, `job result ${shortId(jobId)}`));
+    return isOurs ? `Next: ${command}` : "You can get the result where you requested the job.";
   };
 
   const rows = panel.map(({ provider, role, state, verdict, paid = 0n }) => ({
@@ -126,7 +128,7 @@ export function findContinuation(
     return { text: `A second panel ran it again: ${next}`, next };
   }
   if (!run.secondPanel || run.finishedAt !== undefined) return undefined;
-  const next = context.next(`job resume ${shortId(jobId)}`);
+  const next = context.next(chooseCommand(context.home, jobId, `job resume ${shortId(jobId)}`));
   return { text: `Its run may go to a second panel. Continue it with ${next}`, next };
 }
 

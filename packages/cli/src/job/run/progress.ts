@@ -16,6 +16,7 @@ import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";
 import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
+import { chooseCommand } from "../link/unpublished-jobs.ts";
 
 /** Whether details are left out. */
 export function isQuiet({ output, options }: Context): boolean {
@@ -191,9 +192,10 @@ export function showViews(context: Context, token?: Token): (view: JobView) => v
     const { output } = context;
     const { jobId, panel, openingIsGone = false } = view;
     if (openingIsGone && !wasGone) {
+      const next = context.next(chooseCommand(context.home, jobId, `job open ${shortId(jobId)}`));
       output.warn(
         "The chain undid the start of this job, and your payment with it. If the job doesn't come back by " +
-          `itself, run ${context.next(`job open ${shortId(jobId)}`)}. You only pay once.`,
+          `itself, run ${next}. You only pay once.`,
       );
     }
     wasGone = openingIsGone;

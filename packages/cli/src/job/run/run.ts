@@ -23,6 +23,7 @@ import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../../framewo
 import { parseInteger } from "../../input/units.ts";
 import { forgetRun } from "../../legacy/run-note.ts";
 import { getJobClient } from "../client.ts";
+import { chooseCommand, isUnpublished, RUN_LINK } from "../link/unpublished-jobs.ts";
 import { confirm, nobodyTrusted, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
 import { createOptionFormatter } from "../request/terms.ts";
 import type { PackageSource } from "../result/print-result.ts";
@@ -38,7 +39,8 @@ export async function resumeJob(context: Context, job: string, options: OpenOpti
   const jobId = findJobId(context.home, job);
   requireDestination(options);
   const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
-  await continueRun(context, client, jobId, options);
+
+  await withLinkWarning(context, client, jobId, () => continueRun(context, client, jobId, options));
 }
 
 /** `job open` */
@@ -51,11 +53,32 @@ export async function openJob(context: Context, job: string, options: OpenOption
   const token = await getJobToken(context, jobId);
   const isPublic = (await findRun(client.runStore, jobId))?.public === true;
   const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");
-  context.output.progress(describeOffersWait(context, parseWait(options)));
-  const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
-    throw withResumeHint(context, advise(context, error, "open"), "open", `job open ${jobId}`);
+  const suggest = (usual: string): string => chooseCommand(context.home, jobId, usual);
+
+  await withLinkWarning(context, client, jobId, async () => {
+    context.output.progress(describeOffersWait(context, parseWait(options)));
+    const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
+      throw withResumeHint(context, advise(context, error, "open"), "open", suggest(`job open ${jobId}`));
+    });
+    context.output.result(opened, [`Next: ${context.next(suggest(`job watch ${shortId(jobId)}`))}`]);
   });
-  context.output.result(opened, [`Next: ${context.next(`job watch ${shortId(jobId)}`)}`]);
+}
+
+/** Says before and after a command that it neither checks nor publishes a link's job. */
+async function withLinkWarning(
+  context: Context,
+  client: JobClient,
+  jobId: Hex,
+  body: () => Promise<void>,
+): Promise<void> {
+  const { home, output } = context;
+  const { attempts = [{ jobId }] } = (await findRun(client.runStore, jobId)) ?? {};
+  if (!attempts.some((attempt) => isUnpublished(home, attempt.jobId))) return await body();
+
+  const advice = `Its result isn't on the link until you repeat ${context.next(RUN_LINK)}. You won't pay twice.`;
+  output.warn(`This job is for a link, and this command skips the link's checks and warnings. ${advice}`);
+  await body();
+  output.warn(`This job is for a link. ${advice}`);
 }
 
 /** `job result` */
@@ -103,13 +126,16 @@ export function parseWaits({
   };
 }
 
+/** What continues a job: one of these commands with its ID, or a link's. */
+type Again = "open" | "resume" | Pick<Publication, "command">;
+
+function suggestAgain(context: Context, again: Again, jobId: Hex): string {
+  if (typeof again !== "string") return context.next(again.command);
+  return context.next(chooseCommand(context.home, jobId, `job ${again} ${shortId(jobId)}`));
+}
+
 /** @param again - The command to suggest if the user declines. */
-export function getRunOptions(
-  context: Context,
-  token: Token,
-  options: OpenOptions,
-  again: "open" | "resume",
-): RunOptions {
+export function getRunOptions(context: Context, token: Token, options: OpenOptions, again: Again): RunOptions {
   return {
     ...parseWaits(options),
     signal: context.signal,
@@ -119,7 +145,7 @@ export function getRunOptions(
     async confirm(proposal) {
       context.output.step(describeProposal(proposal, token, options.public === true));
       requireYes(context, options);
-      const next = context.next(`job ${again} ${shortId(proposal.jobId)}`);
+      const next = suggestAgain(context, again, proposal.jobId);
       const refusal = `Not opened. You haven't paid. The request stays published, so you can still open it: ${next}`;
       await confirm(context, "Open the job?", refusal, options);
       showSending(context, "paying into the contract, where the providers lock their bonds, too");
@@ -133,6 +159,8 @@ export type Publication = {
   /** The command that continues it. */
   readonly command: string;
   readonly onRequested: (jobId: Hex) => void;
+  /** Called before each payment, and may throw. */
+  readonly beforePayment?: () => Promise<void>;
   /** Called before the run counts as finished. Returns more fields for the JSON output. */
   readonly publish: (client: JobClient, jobId: Hex) => Promise<object>;
 };
@@ -175,7 +203,8 @@ export async function followRun(
   },
 ): Promise<void> {
   const { token, options, getPackage, publication } = run;
-  const call = getRunOptions(context, token, options, "resume");
+  const again = publication ?? "resume";
+  const call = getRunOptions(context, token, options, again);
   let jobId = run.resumed;
   let isResumed = jobId !== undefined;
   let part: Phase = "open";
@@ -189,6 +218,10 @@ export async function followRun(
     call.onEvent?.(event);
     if (event.type === "requested") context.output.progress(describeOffersWait(context, parseWait(options)));
   };
+  const confirmPayment: RunOptions["confirm"] = async (proposal) => {
+    await publication?.beforePayment?.();
+    return (await call.confirm?.(proposal)) === true;
+  };
   const onResult = async (result: RunOutput): Promise<void> => {
     const { cost, pruned, dishonest, run } = result;
     const members = { cost, pruned, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
@@ -199,13 +232,16 @@ export async function followRun(
   };
 
   try {
-    const result = await run.start({ ...call, onEvent, onResult });
+    const result = await run.start({ ...call, confirm: confirmPayment, onEvent, onResult });
     context.output.step(describeEnd(result, token));
     if (options.public === true) context.output.step(`anybody can check it: quorate check ${result.jobId} --again`);
     await reportDishonestProviders(context, result.run.attempts, options);
   } catch (error) {
     if (error instanceof OutputLost) return;
-    if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, "resume");
+    if (jobId === undefined) {
+      const next = publication && context.next(publication.command);
+      throw context.signal.aborted ? stoppedEarly(next) : advise(context, error, again);
+    }
 
     const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
     if (saved !== undefined && isFinalError(error)) {
@@ -218,9 +254,9 @@ export async function followRun(
     const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
     throw withResumeHint(
       context,
-      advise(context, error, "resume"),
+      advise(context, error, again),
       part,
-      publication?.command ?? `job resume ${jobId}${out}`,
+      publication?.command ?? chooseCommand(context.home, jobId, `job resume ${jobId}${out}`),
     );
   }
 }
@@ -311,7 +347,7 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 }
 
 /** Formats the amounts in an SDK error, and adds the command that resumes. */
-export function advise(context: Context, error: unknown, again: "open" | "resume"): unknown {
+export function advise(context: Context, error: unknown, again: Again): unknown {
   if (isQuorateError(error, "BUDGET_TOO_LOW") && !error.message.includes("--max-total"))
     return reword(error, `${error.message} See --max-total and --price.`);
   if (isQuorateError(error, "TRUST_MISSING")) return nobodyTrusted(context);
@@ -322,7 +358,7 @@ export function advise(context: Context, error: unknown, again: "open" | "resume
   const { jobId } = error.details;
   if (jobId === undefined) return error;
 
-  const next = context.next(`job ${again} ${shortId(jobId)}`);
+  const next = suggestAgain(context, again, jobId as Hex);
   return reword(error, `${error.message} ${error.code === "TOO_FEW_OFFERS" ? "Look again" : "Continue"} with ${next}`);
 }
 
@@ -332,8 +368,10 @@ function reword(error: QuorateError, message: string, details: Readonly<Record<s
   return new Class(code, message, { details: { ...error.details, ...details }, ...(docsPath && { docsPath }) });
 }
 
-export function stoppedEarly(): Interrupted {
-  return new Interrupted("Stopped before the request was published. You haven't paid. Request the job again.");
+/** @param next - The command that continues a link's job, whose list may be locked by now. */
+export function stoppedEarly(next?: string): Interrupted {
+  const advice = next === undefined ? "Request the job again." : `Come back with: ${next}`;
+  return new Interrupted(`Stopped before the request was published. You haven't paid. ${advice}`, next);
 }
 
 const RESUME_HINTS = {
