@@ -54,7 +54,11 @@ const PERSON = '--name "Ada Sample" --birth-date 1990-05-17 --document X123456';
 /** The layouts, by command. Every command with more than a screenful of options has one. */
 export const helpLayouts: Readonly<Record<string, HelpLayout>> = {
   "job preview": { example: "totals.py --data sales.csv", usual: "data arg set out", groups: jobGroups },
-  "job rules": { example: "stv --set winners=3", usual: "data arg set announce", groups: jobGroups },
+  "job rules": {
+    example: 'stv --set "candidates=Ada; Bo; Cy" --set winners=2',
+    usual: "data arg set announce",
+    groups: jobGroups,
+  },
   "job announce": { example: 'draw "May raffle" --set winners=3', usual: "set mapping out", groups: jobGroups },
   "job request": {
     example: "totals.py --data sales.csv --price 1",
