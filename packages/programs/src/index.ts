@@ -1,7 +1,7 @@
 export { findProgram, newestPrograms, programOfHash, programs } from "./catalog.ts";
 export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./draw-note.ts";
 export { BALLOT_MARKS, createChoiceReader, drawTieOrder, splitNames, takesCandidates } from "./election.ts";
-export { extraFiles, isBlt, nativeFormat, readBltNames, totalLineAsData } from "./inputs.ts";
+export { extraFiles, nativeFormat, readBltNames, totalLineAsData } from "./inputs.ts";
 export { compareNames, nameKey, normalizeName } from "./names.ts";
 export {
   argumentsOf,

@@ -12,11 +12,6 @@ export function nativeFormat({ formats }: ProgramDescription, fileName: string, 
   return formats?.includes("blt") && part.isBlt(fileName, new TextDecoder().decode(bytes)) ? "blt" : undefined;
 }
 
-/** Whether a text is ballots in BLT. */
-export function isBlt(text: string): boolean {
-  return part.isBlt("", text);
-}
-
 /**
  * Reads the candidates' names from the lines below a BLT file's ballots, as `stv` 1.1 does.
  *

@@ -1,4 +1,4 @@
-import { openBlt } from "./internal/formats/blt-source.ts";
+import { openBallotText } from "./internal/formats/ballot-source.ts";
 import { openCsv } from "./internal/formats/csv-source.ts";
 import { openSheet } from "./internal/formats/sheet-source.ts";
 import type { Bytes, Source } from "./internal/formats/source.ts";
@@ -39,7 +39,7 @@ export type OpenTable = {
 /**
  * Opens a table of any size, and detects its format.
  *
- * @param bytes Called more than once. Only a workbook is held in memory.
+ * @param bytes Called more than once. Only a workbook or ballots are held in memory.
  * @throws TableProblem, also at the end of the rows if a line is in doubt. {@link inspectTable} lets you ask instead.
  */
 export async function openTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
@@ -125,7 +125,12 @@ function refill<T>(list: T[], items: readonly T[]): void {
 
 async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
   const start = await readStart(bytes);
-  const text = String.fromCharCode(...start).replace(/\0/g, "");
+  const isByVoters = options.expected?.isByVoters === true;
+  if (isByVoters && options.header === 0)
+    throw new TableProblem("ballots need a heading; add a first line that names the columns, such as 1,2,3");
+
+  const sample = String.fromCharCode(...start).replace(/\0/g, "");
+  const text = isByVoters ? sample.replace(/(?<=\S.*)[\r\n][\s\S]*/, "") : sample;
   if (text.startsWith("PK\x03\x04")) return openSheet(await readWholeFile(bytes), options);
   if (text.startsWith("\xd0\xcf\x11\xe0"))
     throw new TableProblem(
@@ -139,8 +144,7 @@ async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
       "it's a web page or XML, whatever its name says; open it in a spreadsheet and save it as .xlsx",
     );
 
-  const blt = options.expected?.isByVoters ? await openBlt(bytes, options.encoding) : undefined;
-  return blt ?? openCsv(bytes, options);
+  return isByVoters ? openBallotText(await readWholeFile(bytes), options) : openCsv(bytes, options);
 }
 
 async function readStart(bytes: Bytes): Promise<Uint8Array> {

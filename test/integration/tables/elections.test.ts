@@ -73,6 +73,8 @@ const oddText = fc.oneof(
       "zqx".repeat(10_000),
     ],
   ),
+  fc.constantFrom("très bien", "ïðèâåò äðóçüÿ", "Ã¼", "a\0".repeat(99), "<html>", "<table>", "%PDF", "3 1", "|--|"),
+  fc.constantFrom("Q1", "Q2", '{"ImportId":1}', "Candidate 1", "a|b|c", "a;b", "a,b"),
   fc.string({ unit: "grapheme", maxLength: 6 }),
 );
 const mostly = (usual: fc.Arbitrary<string>): fc.Arbitrary<string> =>
@@ -89,10 +91,20 @@ const member = mostly(fc.constantFrom("Yes", "yes", "Yes", "No"));
 
 type Column = readonly [heading: string, cells: fc.Arbitrary<string>];
 const RANKS = ["1", "2", "3"];
-const LAYOUTS: readonly (readonly [readonly Column[], Pick<TableMapping, "columns" | "ranking">])[] = [
+type Layout = readonly [readonly Column[], Pick<TableMapping, "columns" | "ranking">];
+const LAYOUTS: readonly Layout[] = [
   [[["1", choice]], { columns: { 1: "1" } }],
   [RANKS.map((n) => [n, choice]), { columns: Object.fromEntries(RANKS.map((n) => [n, n])) }],
   [RANKS.map((n) => [`Choice ${n}`, choice]), { columns: Object.fromEntries(RANKS.map((n) => [n, `Choice ${n}`])) }],
+  ...["Q", "#"].map(
+    (start): Layout => [
+      [
+        [`${start}1`, choice],
+        [`${start}2`, choice],
+      ],
+      { columns: { 1: `${start}1`, 2: `${start}2` } },
+    ],
+  ),
   [GRID.map((name) => [name, rank]), { columns: {}, ranking: { layout: "ranks", columns: GRID } }],
   [GRID.map((name) => [name, rank]), { columns: {}, ranking: { layout: "reversed", columns: GRID } }],
   [[["Ranking", list]], { columns: {}, ranking: { layout: "list", columns: ["Ranking"] } }],
@@ -111,13 +123,30 @@ const EXTRAS: readonly (readonly [readonly Column[], Partial<TableMapping>])[] =
   ],
 ];
 
+/** Like a spreadsheet, it writes ? for a character that the encoding lacks. */
+function toSingleBytes(encoding: string): (text: string) => Uint8Array {
+  const alphabet = new TextDecoder(encoding).decode(Uint8Array.from({ length: 256 }, (_, byte) => byte));
+  return (text) => Uint8Array.from(text, (letter) => alphabet.indexOf(alphabet.includes(letter) ? letter : "?"));
+}
+
+type Encoding = keyof typeof ENCODERS;
+const ENCODERS = {
+  utf8,
+  markedUtf8: (text: string) => utf8(`\ufeff${text}`),
+  utf16: (text: string) => Buffer.from(text, "utf16le"),
+  markedUtf16: (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
+  windows: toSingleBytes("windows-1252"),
+  mac: toSingleBytes("macintosh"),
+};
+
 const election = fc.tuple(fc.constantFrom(...LAYOUTS), fc.constantFrom(...EXTRAS)).chain(([ballot, extra]) => {
   const columns = [...extra[0], ...ballot[0]];
   return fc.record({
     heading: fc.constant(columns.map(([name]) => name)),
     mapping: fc.constant<TableMapping>({ version: 1, ignore: [], ...ballot[1], ...extra[1] }),
     rows: fc.array(fc.tuple(...columns.map(([, cells]) => cells)), { maxLength: 12 }),
-    format: fc.constantFrom(",", ";", "\t", "xlsx"),
+    format: fc.constantFrom(",", ";", "\t", "|", "xlsx"),
+    encoding: fc.constantFrom(...(Object.keys(ENCODERS) as Encoding[])),
     settings: fc.record({
       candidates: fc.constant(SETTINGS.candidates),
       winners: fc.constantFrom("1", "2", "3"),
@@ -129,23 +158,26 @@ const election = fc.tuple(fc.constantFrom(...LAYOUTS), fc.constantFrom(...EXTRAS
 });
 
 /** Like a spreadsheet, it only quotes the cells that need it with this delimiter. */
-function save(rows: Rows, format: string): Uint8Array {
-  if (format === "xlsx") return xlsx({ rows });
+function save(rows: Rows, format: string, encoding: Encoding): Uint8Array {
+  // XML can't hold a NUL, so workbooks escape it.
+  if (format === "xlsx")
+    return xlsx({ rows: rows.map((cells) => cells.map((cell) => cell.replaceAll("\0", "_x0000_"))) });
 
   const quote = (cell: string): string =>
     cell.includes(format) || /["\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
-  return utf8(rows.map((cells) => `${cells.map(quote).join(format)}\r\n`).join(""));
+  return ENCODERS[encoding](rows.map((cells) => `${cells.map(quote).join(format)}\r\n`).join(""));
 }
 
 test(`an announced count ends green, adds up, and ignores the order of its rows (seed ${SEED})`, async () => {
-  const property = fc.asyncProperty(election, fc.gen(), async ({ heading, rows, format, ...rules }, generate) => {
-    const file = save([heading, ...rows], format);
+  const property = fc.asyncProperty(election, fc.gen(), async (drawn, generate) => {
+    const { heading, rows, format, encoding, ...rules } = drawn;
+    const file = save([heading, ...rows], format, encoding);
     const pkg = await load(rules, file);
     assert.doesNotMatch(getSent(pkg) + readDataNote(pkg), /zqx/i);
     assert.ok(canShowBallots(pkg));
 
     const shuffled = generate(fc.shuffledSubarray, rows, { minLength: rows.length });
-    const other = await load(rules, save([heading, ...shuffled], format));
+    const other = await load(rules, save([heading, ...shuffled], format, encoding));
     assert.deepEqual([other.manifest, getSent(other)], [pkg.manifest, getSent(pkg)]);
 
     for (const table of [undefined, file]) {

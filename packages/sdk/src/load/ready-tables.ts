@@ -140,7 +140,9 @@ async function readForProgram(
   let { mapping } = asking.answers;
 
   const saved = asking.answers.encoding === undefined ? mapping?.encoding : undefined;
-  const { applies = true, likelier } = saved === undefined || released ? {} : await checkSavedEncoding(bytes, saved);
+  // That check weighs a file's words, and voters write those of a count.
+  const isChecked = saved !== undefined && !released && !takesCandidates(program);
+  const { applies = true, likelier } = isChecked ? await checkSavedEncoding(bytes, saved) : {};
   const expected = {
     ...expectTable(program, settings),
     canAsk: asking.ask !== undefined,

@@ -16,10 +16,10 @@ import {
 const stv = findProgram("stv@1.2") ?? assert.fail();
 const settings = { candidates: "Ada; Bo; Weiß", seats: "1" };
 
-const read = (text: string, options: PrepareOptions = {}) =>
-  readCells(utf8(text), { ...options, expected: expectTable(stv) });
+const read = (text: string | Uint8Array, options: PrepareOptions = {}) =>
+  readCells(typeof text === "string" ? utf8(text) : text, { ...options, expected: expectTable(stv) });
 
-async function prepare(text: string, mapping?: Partial<TableMapping>, options: PrepareOptions = {}) {
+async function prepare(text: string | Uint8Array, mapping?: Partial<TableMapping>, options: PrepareOptions = {}) {
   const whole = mapping && ({ version: 1, columns: {}, ignore: [], ...mapping } as const);
   const { input } = prepareTable(await read(text, options), stv, { settings, mapping: whole, ...options });
   assert.ok(input !== undefined);
@@ -89,7 +89,11 @@ test("a voter's latest ballot counts only if it's certainly the latest", async (
     ["Ada", "10/12/26 10:00:00", "10/12/26 9:59:59"],
     ["Ada", "1000", "999"],
     ["Bo", "04.03.2026 09:00", "03.04.2026 09:00"],
-    ["Bo", "4/3/2026 9:00", "3/4/2026 9:00", "13/4/2026 9:00"],
+    ["Bo", "3/31/2026 9:00", "4/1/2026 9:00", "13/4/2026 9:00"],
+    ["", "4/3/2026 9:00", "3/4/2026 9:00", "13/4/2026 9:00"],
+    ["", "2026/11/01 1:50:00 AM EDT", "2026/11/01 1:10:00 AM EST"],
+    ["Bo", "2026/10/30 1:50:00 AM EDT", "2026/11/01 1:10:00 AM EST"],
+    ["Ada", "2026/11/01 1:50:00 AM EST", "2026/11/01 1:10:00 AM EST"],
     ["", "4/3/2026 9:00", "3/4/2026 9:00"],
     ["", "2026-10-12 10:00", "2026-10-12 10:00:00"],
     ["", "2026-10-12 10:00", "later"],
@@ -124,14 +128,59 @@ test("converts BLT without its IDs, order and comments", async () => {
 test("a voter can't make a table pass for BLT", async () => {
   const { lines } = await prepare('#\t1\n3\t1\t\n4\t"Ada\n0\n"\n5\tBo\n', { columns: { 1: "1" }, ignore: ["#"] });
   assert.deepEqual(lines, ["1", "(other text)", "(other text)", "Bo"]);
+
+  for (const [first, second] of [
+    ["#1", "#2"],
+    ["2", "1"],
+  ] as const) {
+    const text = `${first},${second}\n3,1\nCandidate 1,\n0,\nAda,\n`;
+    assert.equal((await prepare(text, { columns: { 1: first, 2: second } })).lines.at(-1), "Ada,");
+  }
+});
+
+test("only the heading decides the delimiter and the kind of file", async () => {
+  assert.deepEqual((await prepare("1\n<html>\nAda\n")).lines, ["1", "(other text)", "Ada"]);
+
+  const mapping = { columns: { 1: "Best, first" }, ignore: ["Why"] };
+  for (const comment of ["a", "\0".repeat(99), "x".repeat(1_100_000)])
+    assert.deepEqual((await prepare(`Best, first;Why\nAda;a,${comment}\nBo;b,c\n`, mapping)).lines, ["1", "Ada", "Bo"]);
+});
+
+test("finds the announced names in older encodings, whatever else voters write", async () => {
+  const count = async (name: string, written: string, comment: string) => {
+    const bytes = Buffer.from(`${written}?,Why\n${written},\nBo,${comment}\n`, "latin1");
+    const mapping = { columns: { 1: `${name}?` }, ignore: ["Why"] };
+    return (await prepare(bytes, mapping, { settings: { candidates: `Bo; ${name}` } })).lines.slice(1).sort();
+  };
+
+  for (const [name, written] of [
+    ["Müller", "M\xfcller"],
+    ["Müller", "M\x9fller"],
+    ["Müller", "M\x81ller"],
+    ["Müller", "M\xc3\xbcller"],
+    ["Łukasz", "\xa3ukasz"],
+    ["Иван", "\xc8\xe2\xe0\xed"],
+    ["山田", "\x8e\x52\x93\x63"],
+  ] as const)
+    for (const comment of ["", "tr\xe8s bien", "\xef\xf0\xe8\xe2\xe5\xf2 \xe4\xf0\xf3\xe7\xfc\xff"])
+      assert.deepEqual(await count(name, written, comment), ["Bo", name]);
+
+  await assert.rejects(count("Łukasz", "?ukasz", "tr\xe8s bien"), /can't spell "Łukasz"; export it again/);
 });
 
 test("finds the heading below a title, and in Qualtrics' three lines", async () => {
   assert.deepEqual((await prepare("Board,,\n\n1,2,3\nBo,,\n")).lines, ["1", "Bo"]);
 
   const qualtrics = 'Q1_1,Q1_2\nTop 2 - Ada,Top 2 - Bo\n{"ImportId":"QID1_1"},{"ImportId":"QID1_2"}\n2,1\n';
-  const { lines, ballots } = await prepare(qualtrics);
-  assert.deepEqual([lines, ballots?.hasBallotInTitle], [["1,2", "Bo,Ada"], false]);
+  const starts = ["ResponseId", "Response ID", '{"ImportId":"_recordId"}', "R_1"];
+  const withIds = qualtrics.replace(/.+/g, (line) => `${starts.shift()},${line}`);
+  for (const { lines, ballots } of [await prepare(withIds), await prepare(qualtrics, undefined, { header: 3 })])
+    assert.deepEqual([lines, ballots?.hasBallotInTitle], [["1,2", "Bo,Ada"], false]);
+});
+
+test("voters can't make their ballots pass for Qualtrics' heading", async () => {
+  const text = 'Q1,Q2\nQ2,Q1\n{"ImportId":1},{"ImportId":1}\nAda,Bo\n';
+  assert.equal((await prepare(text, { columns: { 1: "Q1", 2: "Q2" } })).lines.at(-1), "Ada,Bo");
 });
 
 test("refuses the organizer's mistakes", async () => {
@@ -143,12 +192,14 @@ test("refuses the organizer's mistakes", async () => {
     [/line 3 needs a weight/, "1,ballots\nAda,2\nBo,\n"],
     [/line 2 needs a weight/, "1,ballots\nAda,-2\n"],
     [/line 3 has 3 cells/, "1,2\nAda,Bo\nAda,Bo,Weiß\n"],
+    [/need a heading/, "Ada\nBo\n", undefined, { header: 0 }],
     [/don't name lines/, "1\nAda\n", undefined, { skipLines: [2] }],
     [/says that 2 are elected/, `3 2\n1 1 0\n${names}`],
     [/"Bo" withdrew/, `3 1\n-2\n1 1 0\n${names}`],
     [/numbers from 1 to 3/, `3 1\n1 4 0\n${names}`],
     [/has to end with 0/, `3 1\n1 2\n${names}`],
     [/weight 1 after its ballot's ID/, `3 1\n(a) 2 1 0\n${names}`],
+    [/remove any comment/, `# Board\n3 1\n${names}`, undefined, { name: "a.blt" }],
     [/after the 0/, `3 1\n0\n1 2 0\n${names}`],
   ] as const)
     await assert.rejects(prepare(...(given as Parameters<typeof prepare>)), { code: "TABLE_UNREADABLE", message });

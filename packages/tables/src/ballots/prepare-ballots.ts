@@ -16,7 +16,7 @@ import { requireValues } from "../select-columns.ts";
 import { writeTable } from "../write-table.ts";
 import { findMisspelling } from "./misspelled.ts";
 import { createBallotReader, findCandidate, withoutEmptyEnd } from "./read-choices.ts";
-import { readTimes } from "./read-times.ts";
+import { restoreNames } from "./restore-names.ts";
 import { settleSecondVotes } from "./second-votes.ts";
 
 /**
@@ -25,13 +25,14 @@ import { settleSecondVotes } from "./second-votes.ts";
  * @throws TableProblem if the table isn't what the mapping and the settings were made for.
  */
 export function prepareBallots(
-  original: Cells,
+  cells: Cells,
   program: TableProgram,
   given: TableMapping,
   options: PrepareOptions,
 ): PreparedTable {
   const { settings = {} } = options;
   const candidates = splitNames(settings.candidates);
+  const original = restoreNames(cells, given, candidates);
   const mapping = respell(given, original.columns);
   requireDistinctFilters(given, original.columns);
   requireSameColumns(mapping, original.columns);
@@ -136,8 +137,8 @@ function findSecondVotes(
   }
 
   const texts = ballots.map(({ weight, choices }) => [weight, ...choices].join(";"));
-  const readings = time === undefined ? [] : readTimes(listCells(table, time), options.dates ?? dates);
-  return settleSecondVotes(listCells(table, unique), texts, readings);
+  const times = time === undefined ? undefined : listCells(table, time);
+  return settleSecondVotes(listCells(table, unique), texts, times, options.dates ?? dates);
 }
 
 function writeBallots(ballots: readonly Ballot[], isWeighted: boolean): Uint8Array {

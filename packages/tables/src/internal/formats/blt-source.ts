@@ -7,29 +7,27 @@
 //   "Ada"          one line for each candidate, then the title
 //
 // In the variant of mggg/scot-elex, commas separate the numbers and there are no zeros.
-import { BALLOT_MARKS, isBlt, nameKey, readBltNames } from "@quorate/programs";
-import type { Bytes, Source } from "./source.ts";
+import { BALLOT_MARKS, nameKey, readBltNames } from "@quorate/programs";
+import type { Source } from "./source.ts";
 import { type RawRow, TableProblem } from "./split-csv.ts";
-import { openText } from "./text.ts";
 
 type Line = { readonly line: number; readonly text: string };
 type NumberLine = { readonly line: number; readonly numbers: readonly string[] };
 
 const MAX_RANKS = 100;
+/** The numbers of candidates and seats. */
+const FIRST_LINE = /^\s*(?:\/\*[\s\S]*?\*\/\s*)*\d+(?:[ \t]+|,)\d+[ \t,]*(?:$|[\r\n#]|\/\*)/;
+/** The heading of a table with two ranks. */
+const TWO_RANKS = /^\s*(?:1[ \t,]+2\b|2[,\t]1[\r\n])/;
 
 /**
- * Undefined for a file in another format.
+ * Undefined unless its first line is that of a BLT file. One that starts with # isn't: it may be a table's heading,
+ * and then voters wrote the next.
  *
  * @throws TableProblem
  */
-export async function openBlt(bytes: Bytes, encoding: string | undefined): Promise<Source | undefined> {
-  const source = await openText(bytes, encoding);
-  let text = "";
-  for await (const piece of source.pieces()) text += piece;
-
-  // Some forms head their first column with #. That line isn't a comment, or the voters' rows would decide the format.
-  const hasHeading = /^#[,;\t|]/.test(text);
-  if (hasHeading || !isBlt(text)) return undefined;
+export function readBlt(text: string): Pick<Source, "head" | "blt" | "rows"> | undefined {
+  if (!FIRST_LINE.test(text) || TWO_RANKS.test(text)) return undefined;
 
   const lines = splitLines(text);
   const zero = lines.findIndex((line) => /^0[\s,]*(?:#|$)/.test(line.text));
@@ -53,9 +51,6 @@ export async function openBlt(bytes: Bytes, encoding: string | undefined): Promi
   const rows = [heading, ...ballots.map(({ line, cells }) => ({ line, cells: cells.slice(0, width + 1) }))];
 
   return {
-    known: { format: "csv", encoding: source.encoding },
-    evidence: { encoding: source.evidence },
-    doubts: source.doubts,
     head: [heading],
     blt: { seats, withdrawn, names },
     async *rows() {

@@ -1,5 +1,5 @@
 import type { Doubt, ReadOptions } from "../../types.ts";
-import { findBallotDelimiter, findDelimiters } from "../rows/layout.ts";
+import { findDelimiters } from "../rows/layout.ts";
 import { isSapList, stripSapBorders } from "./sap-list.ts";
 import type { Bytes, Source } from "./source.ts";
 import { CsvSplitter, MAX_ROW_LENGTH, type RawRow } from "./split-csv.ts";
@@ -18,10 +18,8 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
   const source = await openText(bytes, options.encoding);
   const { encoding, evidence } = source;
   const { text, isWhole } = await readHead(source);
-  const isByVoters = options.expected?.isByVoters === true;
-  const isList = !isByVoters && (options.delimiter ?? "|") === "|" && isSapList(text);
-  const stated = isList ? "|" : options.delimiter;
-  const known = stated ?? (isByVoters ? findBallotDelimiter(text, isWhole, options.header) : undefined);
+  const isList = (options.delimiter ?? "|") === "|" && isSapList(text);
+  const known = isList ? "|" : options.delimiter;
   const delimiters = known === undefined ? findDelimiters(text, isWhole, options.expected) : [known];
   const delimiter = delimiters[0] as string;
   const isLenient = options.expected?.isLenient;
@@ -58,7 +56,7 @@ async function readHead(source: OpenText): Promise<{ readonly text: string; read
 }
 
 /** Excel treats `sep=;` in the first line as a directive. */
-function isNoDirective({ line, cells }: RawRow): boolean {
+export function isNoDirective({ line, cells }: RawRow): boolean {
   return line > 1 || !/^sep=/i.test(cells[0] ?? "");
 }
 

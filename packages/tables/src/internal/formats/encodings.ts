@@ -143,7 +143,8 @@ function findByteOrder({ all, zeroEven, zeroOdd }: Record<"all" | "zeroEven" | "
   return zeroEven > all / 8 && zeroOdd < zeroEven / 8 ? "utf-16be" : undefined;
 }
 
-function detectBom(bytes: Uint8Array): string | undefined {
+/** Returns the encoding that a byte order mark stands for. */
+export function detectBom(bytes: Uint8Array): string | undefined {
   const [a, b, c] = bytes;
   if (a === 0xef && b === 0xbb && c === 0xbf) return "utf-8";
   if (a === 0xff && b === 0xfe) return "utf-16le";

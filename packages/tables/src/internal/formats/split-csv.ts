@@ -38,14 +38,17 @@ export class TableProblem extends Error {}
 export class CsvSplitter {
   readonly #delimiter: string;
   readonly #allowsBareQuotes: boolean;
+  readonly #maxLength: number;
   #text = "";
   #line = 1;
 
   /**
    * @param delimiter One character.
    * @param allowsBareQuotes Whether a quote inside an unquoted cell is an ordinary character.
+   * @param maxLength The most characters in a row.
    */
-  constructor(delimiter: string, allowsBareQuotes = false) {
+  constructor(delimiter: string, allowsBareQuotes = false, maxLength = MAX_ROW_LENGTH) {
+    this.#maxLength = maxLength;
     this.#allowsBareQuotes = allowsBareQuotes;
     this.#delimiter = delimiter;
   }
@@ -65,7 +68,7 @@ export class CsvSplitter {
       at = end;
     }
     this.#text = this.#text.slice(at);
-    if (this.#text.length > MAX_ROW_LENGTH) throw this.#tooLong();
+    if (this.#text.length > this.#maxLength) throw this.#tooLong();
     return rows;
   }
 
@@ -143,14 +146,14 @@ export class CsvSplitter {
   }
 
   #add(rows: RawRow[], cells: readonly string[], length: number, lines: number): void {
-    if (length > MAX_ROW_LENGTH) throw this.#tooLong();
+    if (length > this.#maxLength) throw this.#tooLong();
     rows.push({ line: this.#line, cells });
     this.#line += lines;
   }
 
   #tooLong(): TableProblem {
     return new TableProblem(
-      `the row that begins in line ${this.#line} has more than ${MAX_ROW_LENGTH} characters; check that its quotes are closed`,
+      `the row that begins in line ${this.#line} has more than ${this.#maxLength} characters; check that its quotes are closed`,
     );
   }
 }

@@ -8,25 +8,28 @@ import { findLayout, getColumnNames, type Layout, lineAfter } from "./heading.ts
 import { countFilledCells } from "./layout.ts";
 import { hiddenDoubt } from "./line-doubts.ts";
 
+/** Columns that Qualtrics fills in, and no voter. */
+const QUALTRICS_COLUMN = /^(?:StartDate|RecordedDate|ResponseId)$/;
+
 /** The heading is the first line that is about as wide as the table. No ballot can be wider. */
-export function findBallotLayout({ head, known, blt }: Source, { header }: ReadOptions): Layout {
+export function findBallotLayout({ head, known, blt }: Source, options: ReadOptions): Layout {
   const rows = head.filter(({ cells }) => countFilledCells(cells) > 0);
-  if (header === 0 && blt === undefined) return { ...findLayout(head, { header }), leading: new Map() };
-  if (rows.length === 0 || (header !== undefined && blt === undefined)) return findLayout(head, { header });
+  const header = blt === undefined ? options.header : undefined;
+
+  // Qualtrics writes a line of IDs, the questions, and a line of JSON. Voters could imitate the last two, so either
+  // the options have to name that line, or it has to span a column that they can't write in.
+  const [ids, questions, metadata] = rows;
+  const mayBeQualtrics =
+    header === undefined ? ids?.cells.some((cell) => QUALTRICS_COLUMN.test(cell)) : header === metadata?.line;
+  if (mayBeQualtrics && ids?.cells.every((_, at) => metadata?.cells[at]?.startsWith('{"ImportId":')))
+    return { ...findLayout(head, { header: metadata?.line }), names: getColumnNames(questions?.cells ?? []) };
+  if (header !== undefined) return findLayout(head, { header });
 
   const widths = rows.map(({ cells }) => getColumnNames(cells).length);
   const most = Math.max(...widths);
   const isOneColumn = known.format === "csv" && rows[0]?.cells.length === 1;
   const at = isOneColumn ? 0 : widths.findIndex((width) => width >= most * 0.6);
-
-  // Qualtrics writes a line of IDs, the questions, and a line of JSON.
-  const [ids, questions, metadata] = rows;
-  const isQualtrics =
-    /^(?:StartDate|ResponseId|Q(?:ID)?\d)/.test(ids?.cells[0] ?? "") &&
-    metadata?.cells.every((cell) => cell.startsWith('{"ImportId":')) === true;
-  if (!isQualtrics) return findLayout(head, { header: rows[at]?.line });
-
-  return { ...findLayout(head, { header: metadata?.line }), names: getColumnNames(questions?.cells ?? []) };
+  return findLayout(head, { header: rows[at]?.line });
 }
 
 /**

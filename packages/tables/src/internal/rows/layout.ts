@@ -51,31 +51,6 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
   return isNamed ? [other.delimiter] : [other.delimiter, ","];
 }
 
-/**
- * Detects the delimiter of ballots, among those that divide the heading. Voters can fill their cells with any other.
- *
- * @param header The heading's line, if it isn't the first.
- */
-export function findBallotDelimiter(text: string, isWhole: boolean, header: number | undefined): string {
-  const [, declared] = /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text) ?? [];
-  if (declared !== undefined) return declared;
-
-  const fromHeading = text.replace(new RegExp(`^(?:.*(?:\\r\\n|\\r|\\n)){${Math.max(0, (header ?? 0) - 1)}}`), "");
-  const scores = DELIMITERS.map((delimiter) => {
-    const rows = split(fromHeading, delimiter, isWhole, { columns: [], isLenient: true });
-    const width = rows[0]?.length ?? 0;
-    const share = rows.filter(({ length }) => length === width).length / rows.length;
-    // A mark with a space after it is more likely part of a question.
-    const spaced = rows[0]?.filter((cell) => cell.startsWith(" ")).length ?? 0;
-    return { delimiter, width, share, isProse: Number(spaced >= (width - 1) / 2) };
-  });
-
-  const [best] = scores
-    .filter(({ width }) => width > 1)
-    .sort((a, b) => b.share - a.share || a.isProse - b.isProse || b.width - a.width);
-  return best?.delimiter ?? scores.find(({ width }) => width === 1)?.delimiter ?? ",";
-}
-
 /** Whether the commas may belong to the cells of a single column, as in `0,05` or `Smith, Ada`. */
 function mayBeOneColumn(rows: readonly (readonly string[])[]): boolean {
   const divided = rows.filter((cells) => cells.length > 1);
