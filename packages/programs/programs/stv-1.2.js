@@ -19,6 +19,9 @@
 // - The ballot ends at a rank that several candidates share.
 // - It also ends where it skips more than one rank in a row.
 // A ballot without a candidate before its end is invalid. Without a valid ballot, nobody is elected.
+//
+// The result counts the ballots of each kind. It adds up their weights only with weighted-ballots=public, since the weight of the only
+// blank ballot would identify its voter.
 
 const VOTE = 1_000_000_000n;
 
@@ -43,22 +46,23 @@ export default function singleTransferableVote() {
   const ties = rules.ties.map((id) => everybody[id]);
 
   const standing = new Map(all.map((candidate) => [candidate.name, candidate]));
-  const ballots = readBallots(rules.candidates).map(({ weight, choices }) => ({
-    weight,
-    ...applyRules(choices, standing, rules),
-  }));
+  const { piles, isWeighted } = readBallots(rules.candidates);
+  const ballots = piles.map(({ choices, ...size }) => ({ ...size, ...applyRules(choices, standing, rules) }));
   const valid = ballots.filter(({ weight, ranked }) => weight > 0n && ranked.length > 0);
   const rounds = valid.length === 0 ? [] : (isScottish ? countScottish : countMeek)(all, valid, seats, ties);
 
-  const sum = (list) => Number(decimal(sumWeights(list), 9));
+  const isPublic = choice("weighted-ballots", ["hidden", "public"]) === "public";
+  const sum = (list) =>
+    isPublic ? Number(decimal(sumWeights(list), 9)) : list.reduce((count, { lines }) => count + lines, 0);
   const kinds = ["blank", "invalid", "otherText", "equalRanks", "skippedRanks", "repeatedCandidate"];
   return readable({
     method: isScottish
       ? "Single transferable vote, Scottish Local Government Elections Order 2007, 5 decimal places"
       : "Single transferable vote, Reference Meek Rule, 9 decimal places",
+    ...(isWeighted && { weights: isPublic ? "summed" : "hidden" }),
     // Each ballot is valid, blank or invalid. The other kinds overlap with these.
     ballots: sum(ballots),
-    validBallots: sum(valid),
+    validBallots: sum(ballots.filter(({ ranked }) => ranked.length > 0)),
     kinds: Object.fromEntries(kinds.map((kind) => [kind, sum(ballots.filter((ballot) => ballot[kind]))])),
     seats,
     elected: all.filter(({ state }) => state === "elected").map(({ name }) => name),
@@ -86,12 +90,14 @@ function readBallots(candidates) {
     const choices = columns.ranks.map((place) => readChoice(cells[place] ?? ""));
 
     const key = choices.join(";");
-    if (piles.has(key)) piles.get(key).weight += weight;
-    else piles.set(key, { weight, choices });
+    const pile = piles.get(key) ?? { weight: 0n, lines: 0, choices };
+    pile.weight += weight;
+    pile.lines += 1;
+    piles.set(key, pile);
   });
 
   if (columns === undefined) fail(`${file} needs a line with the names of its columns.`);
-  return [...piles.values()];
+  return { piles: [...piles.values()], isWeighted: columns.weight >= 0 };
 }
 
 function findColumns(cells, at) {

@@ -188,7 +188,7 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
 
 /** From 1.2 on, a count has the kinds of its ballots, and may elect nobody. */
 function describeElection(result: Fields, format: Format): ResultSummary {
-  const { elected, ballots, validBallots, kinds, rounds } = result;
+  const { elected, weights, ballots, validBallots, kinds, rounds } = result;
   const { number, names, count } = format;
   const all = list(elected);
 
@@ -196,7 +196,10 @@ function describeElection(result: Fields, format: Format): ResultSummary {
     if (kinds !== undefined && all.length === 0) return "Nobody is elected, because no ballot is valid.";
 
     const who = all.length > MAX_NAMES ? count(all.length, "candidate") : names(all);
-    return /\./.test(text(ballots))
+    if (weights === "hidden")
+      return `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")} with weights.`;
+
+    return weights === "summed" || /\./.test(text(ballots))
       ? `${who} ${all.length === 1 ? "is" : "are"} elected, from ballots with a total weight of ${number(ballots)}.`
       : `${who} ${all.length === 1 ? "is" : "are"} elected, from ${count(ballots, "ballot")}.`;
   };

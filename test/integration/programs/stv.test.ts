@@ -1,6 +1,8 @@
 // BLT files and the Scottish rule. The counts are small enough to follow by hand.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { findProgram, summarizeResult } from "@quorate/programs";
 import { getResult, run } from "./run.ts";
 
 type Count = {
@@ -137,6 +139,7 @@ test("1.2 reads a ballot as RCTab usually does, unless a setting says otherwise"
 test("1.2 counts each kind of ballot", async () => {
   const { ballots, validBallots, kinds } = await announced(
     "1,2,ballots\nA,B,1\n(blank),,2\nAbstain,,4\nA,overvote,8\n,B,16\nC,c,32\n",
+    "weighted-ballots=public",
   );
   assert.deepEqual([ballots, validBallots], [63, 57]);
   assert.deepEqual(kinds, {
@@ -147,6 +150,18 @@ test("1.2 counts each kind of ballot", async () => {
     skippedRanks: 16,
     repeatedCandidate: 32,
   });
+});
+
+test("1.2 counts ballots, and not their weights, unless those are public", async () => {
+  const table = "1,ballots\nA,176.3\nB,12.5\nB,40\n(blank),33.7\nMickey,7.5\n";
+  const hidden = await announced(table);
+  assert.deepEqual([hidden.ballots, hidden.validBallots], [5, 3]);
+  assert.doesNotMatch(JSON.stringify(hidden), /33\.7|7\.5|270/);
+
+  const { sha256 } = findProgram("stv@1.2") ?? assert.fail();
+  const summarize = (result: unknown): string => summarizeResult(sha256, utf8(JSON.stringify(result)))?.headline ?? "";
+  assert.match(summarize(hidden), /from 5 ballots with weights\. 3 valid, 1 blank and 1 invalid/);
+  assert.match(summarize(await announced(table, "weighted-ballots=public")), /total weight of 270\./);
 });
 
 test("1.2 settles a tie by the order for ties, and then by that of the candidates", async () => {
@@ -163,7 +178,7 @@ test("1.2 settles a tie by the order for ties, and then by that of the candidate
 
 test("1.2 adds decimal weights exactly, to 9 places", async () => {
   const table = "1,2,ballots\nA,,0.1\nA,,0.2\nB,,176.3\nC,A,176.0000000019\n";
-  const { ballots, elected, rounds } = await announced(table);
+  const { ballots, elected, rounds } = await announced(table, "weighted-ballots=public");
   assert.deepEqual([ballots, elected, rounds.at(-1)?.votes.A], [352.600000001, ["B"], undefined]);
   assert.deepEqual([rounds[0]?.votes.A, rounds[0]?.votes.C], ["0.300000000", "176.000000001"]);
   assert.equal((await announced(table, "method=scottish")).rounds[0]?.votes.B, "176.30000");

@@ -119,6 +119,10 @@ export default function ReadyProgram({
                 Without a sample, your ballots must be a BLT file, or a table with only the columns 1, 2, 3 and so on.
                 If you use a form, add its export first, even an empty one.
               </p>
+              <p>
+                If your BLT file groups equal ballots in one line, they count as weighted. Then set “Ballots with
+                weights” to “Make them public”, or readers can't check them.
+              </p>
             </Note>
           )}
           {isComplete && <CreateLink stored={stored} ready={ready} shown={shown} />}
