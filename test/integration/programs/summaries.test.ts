@@ -58,11 +58,11 @@ test("lists each candidate's votes in each round, by either method", async () =>
   }
 });
 
-test("says that nobody is elected, and names a total weight that isn't whole", async () => {
+test("says that nobody is elected, and that ballots have weights", async () => {
   const getHeadline = async (table: string) =>
     (await summarize("stv@1.2", table, "seats=1", "candidates=Ada; Bela"))?.headline;
   assert.equal(await getHeadline("1\n"), "Nobody is elected, because no ballot is valid.");
-  assert.equal(await getHeadline("1,ballots\nAda,1.5\n"), "Ada is elected, from ballots with a total weight of 1.5.");
+  assert.equal(await getHeadline("1,ballots\nAda,1.5\n"), "Ada is elected, from 1 ballot with weights.");
 });
 
 test("names every bidder of a tie, and money that isn't paid out", async () => {

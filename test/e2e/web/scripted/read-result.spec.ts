@@ -78,8 +78,10 @@ test("a count opens on its winners and a chart with rounded votes, and its table
   const openCertificate = await certify(visit, market, realDraw({ args }, files));
 
   const page = await openCertificate("Result and program");
-  await expect(page.getByText("Ada Lovelace and Bela are elected, from 503 ballots.")).toBeInViewport({ ratio: 1 });
-  await expect(page.getByText("500 valid, 3 blank and 0 invalid.")).toBeInViewport({ ratio: 1 });
+  await expect(page.getByText("Ada Lovelace and Bela are elected, from 6 ballots with weights.")).toBeInViewport({
+    ratio: 1,
+  });
+  await expect(page.getByText("5 valid, 1 blank and 0 invalid.")).toBeInViewport({ ratio: 1 });
   const chart = page.getByRole("figure", { name: "Votes by round" });
   await expect(chart.getByRole("listitem")).toHaveText([
     "Ada Lovelace166.67",
