@@ -51,12 +51,8 @@ export async function checkLinkResult(
   if (checked.verdict !== "accepted" || settlement === undefined || program?.kind !== "ready") return checked;
 
   const columns = pkg && showsData(result.certificate) ? listDifferingColumns(announcement, { ...pkg, program }) : [];
-  if (columns.length > 0 && announcement.mapping !== undefined) {
-    const steps = [{ id: "here", state: "refused", words: "" }] as const;
-    const { certificate, jobId, shows } = checked;
-    const refused = { verdict: "refused", sentence: "", caveats: [], explanation: [], facts: [], steps } as const;
-    return explainRefusal(announcement, { ...refused, certificate, jobId, package: pkg, shows }, wording);
-  }
+  if (columns.length > 0 && announcement.mapping !== undefined)
+    return refuse(checked, words.differs.table(words.tableTopics.columns), wording);
 
   const deadline = draw?.committedAt ?? settlement.settledAt ?? result.recordedAt;
   const isSeenInTime = isSurelyAfter(deadline, seenAt) || isSurelyAfter(deadline, notBefore);
@@ -94,7 +90,7 @@ function explainRefusal(
   checked: CheckedCertificate,
   wording: Required<CertificateWording>,
 ): CheckedCertificate {
-  const { certificate, package: pkg, steps } = checked;
+  const { certificate, package: pkg } = checked;
   if (certificate === undefined) return checked;
 
   const job = { requester: certificate.request.requester, pkg, isWhole: showsData(certificate) };
@@ -102,13 +98,19 @@ function explainRefusal(
   const hasOtherName = isDraw(announcement.program) && pkg !== undefined && !hasAnnouncedName(announcement, pkg);
   if (typeof compared !== "string" && !hasOtherName) return checked;
 
-  const reason = typeof compared === "string" ? compared : words.differs.drawName;
-  const explained = steps.map((step) => (step.state === "refused" ? { ...step, words: reason } : step));
-  return {
-    ...checked,
-    sentence: wording[checked.isIncomparable ? "incomparable" : "refused"](reason),
-    steps: explained,
-  };
+  return refuse(checked, typeof compared === "string" ? compared : words.differs.drawName, wording);
+}
+
+/** Like any refusal, it repeats none of the certificate's claims. */
+function refuse(
+  { certificate, jobId, package: pkg, shows, isIncomparable }: CheckedCertificate,
+  reason: string,
+  wording: Required<CertificateWording>,
+): CheckedCertificate {
+  const sentence = isIncomparable ? wording.incomparable(reason) : wording.refused(reason);
+  const steps = [{ id: "here", state: "refused", words: reason }] as const;
+  const found = { certificate, jobId, package: pkg, shows, ...(isIncomparable && { isIncomparable }) };
+  return { ...found, verdict: "refused", sentence, caveats: [], explanation: [], facts: [], steps };
 }
 
 function* listDrawCaveats(
