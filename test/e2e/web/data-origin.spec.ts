@@ -62,7 +62,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await page.getByRole("button", { name: "Check again" }).click();
   await expect(origin).toContainText(/The data is what the chain held at block \d+\./);
   await expect(origin).toContainText(new RegExp(`contract ${token.address} .* from block ${token.block} `, "i"));
-  await expect(page.getByText("Verified", { exact: true })).toBeVisible();
+  await expect(page.getByText("Verified, except who ran it")).toBeVisible();
   await expect(origin).toContainText("total supply and a sample of balances match");
   await savePicture(page, "origin-checked");
   await page.getByLabel("Your address").fill(holders[1]);
