@@ -47,7 +47,7 @@ export class CsvSplitter {
    * @param allowsBareQuotes Whether a quote inside an unquoted cell is an ordinary character.
    * @param maxLength The most characters in a row.
    */
-  constructor(delimiter: string, allowsBareQuotes = false, maxLength = MAX_ROW_LENGTH) {
+  constructor(delimiter: string, allowsBareQuotes = false, maxLength: number = MAX_ROW_LENGTH) {
     this.#maxLength = maxLength;
     this.#allowsBareQuotes = allowsBareQuotes;
     this.#delimiter = delimiter;
