@@ -4,10 +4,10 @@ import { FatalError } from "@quorate/core";
 import { Argument, Command, CommanderError, Help } from "commander";
 import { backupCommands } from "./commands/backup.ts";
 import { redirectOutput } from "./framework/action.ts";
-import { completionScript, SHELLS, type Shell } from "./framework/completion.ts";
 import { ExitCode, getExitCode, withErrorCode } from "./framework/exit-codes.ts";
 import { layOutHelp } from "./framework/help.ts";
 import { layOutCommands } from "./framework/help-commands.ts";
+import { SHELLS, type Shell } from "./framework/shells.ts";
 import type { Output } from "./output/output.ts";
 import { type Part, PartMissing, requirePart } from "./parts.ts";
 
@@ -164,7 +164,11 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     .command("completion")
     .description("print a shell completion script")
     .addArgument(new Argument("<shell>", "your shell").choices(SHELLS))
-    .action(async (shell: Shell) => print(completionScript(await createProgram(print), shell)));
+    .action(async (shell: Shell) => {
+      // It lists the ready programs, which the help doesn't need.
+      const { completionScript } = await import("./framework/completion.ts");
+      print(completionScript(await createProgram(print), shell));
+    });
 
   configureSubcommands(program, "quorate");
   layOutHelp(program);

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { examples } from "../package/project.ts";
 import { createProgram } from "../program.ts";
-import { completionScript, SHELLS } from "./completion.ts";
+import { completionScript } from "./completion.ts";
+import { SHELLS } from "./shells.ts";
 
 const program = await createProgram(() => {});
 

@@ -1,11 +1,9 @@
 import { newestPrograms } from "@quorate/programs";
 import type { Command } from "commander";
+import type { Shell } from "./shells.ts";
 
 /** A completion candidate. */
 type Candidate = readonly [word: string, about: string];
-
-export const SHELLS = ["bash", "zsh", "fish"] as const;
-export type Shell = (typeof SHELLS)[number];
 
 /** The candidates after each command, keyed by its path: `""`, `" job"`, `" job run"`. */
 function listCandidates(
