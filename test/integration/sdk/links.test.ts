@@ -84,6 +84,8 @@ test("a result is published even if the wallet's reply is lost", async (t) => {
     if (call.method === "eth_sendTransaction") throw new Error("The connection was closed.");
     return reply;
   };
+  // The transactions are still pending when their replies are lost.
+  await chain.test.setIntervalMining({ interval: 1 });
   const transport = custom({ request }, { retryCount: 0 });
   const wallet = createWalletClient({ account: market.requester, chain: chain.public.chain, transport });
 

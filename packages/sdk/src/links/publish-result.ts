@@ -1,4 +1,12 @@
-import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES, type Package, pause, RetryableError } from "@quorate/core";
+import {
+  cidOfRawHash,
+  FatalError,
+  isQuorateError,
+  MAX_BLOCK_BYTES,
+  type Package,
+  pause,
+  RetryableError,
+} from "@quorate/core";
 import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
 import { type Hex, isAddressEqual, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
@@ -116,6 +124,7 @@ async function record(
     (error: unknown) => ({ error }),
   );
   signal?.throwIfAborted();
+  if (isQuorateError(failure?.error, "TRANSACTION_UNKNOWN")) await untilMined(client, { signal });
 
   // The registry is the source of truth, whatever the wallet reported.
   const after = await reopen(context, opened, [block], signal);

@@ -1,9 +1,11 @@
 import { isLocalChain } from "@quorate/chain";
+import { isQuorateError } from "@quorate/core";
 import { type Address, concatHex, type Hex, type PublicClient, zeroHash } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { read } from "../reading/read.ts";
 import { sendCall } from "./send-call.ts";
 import type { WriteOptions } from "./types.ts";
+import { untilMined } from "./until-mined.ts";
 
 /** The standard deterministic deployment proxy, https://github.com/Arachnid/deterministic-deployment-proxy. */
 export const CREATE2_PROXY: Address = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
@@ -28,6 +30,8 @@ export async function deploySingleton(
     return "deployed";
   } catch (error) {
     // Somebody else was faster, or only the reply was lost.
+    if (isQuorateError(error, "TRANSACTION_UNKNOWN") && options.signal?.aborted !== true)
+      await untilMined(client, options);
     if (options.signal?.aborted !== true && (await hasCode(client, address))) return "found";
     throw error;
   }
