@@ -1,4 +1,5 @@
 // For `connect`, the command line, data providers, the local market and the web app. Any release may change these.
+export { findApp } from "./discover.ts";
 export { getCheck } from "./end-check.ts";
 export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";

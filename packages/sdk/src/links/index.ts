@@ -1,5 +1,4 @@
 // Announcement links, for the command line and the web app. Any release may change these.
-export { findApp } from "../checks/discover.ts";
 export { announce, requireServed, uploadLink } from "./announce.ts";
 export { listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
 export { isDraw, type LinkAnnouncement } from "./announcement.ts";

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { FatalError, isQuorateError, shellWord } from "@quorate/core";
 import { drawTieOrder, findProgram, type Program, settingsOf, takesCandidates } from "@quorate/programs";
 import { parseTableMapping } from "@quorate/sdk/internal";
+import { findApp } from "@quorate/sdk/internal/checks";
 import {
   announce,
   encodeLinkFile,
-  findApp,
   formatLink,
   getKeptUntil,
   type LinkAnnouncement,
