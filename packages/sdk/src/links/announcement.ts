@@ -1,6 +1,6 @@
 // What a link announces: who runs which ready program, under which name and rules.
 import { FatalError, isQuorateError, type MarketDomain } from "@quorate/core";
-import { type Program, programOfHash, settingsProblem } from "@quorate/programs";
+import { type Program, programOfHash, settingsProblem, takesCandidates } from "@quorate/programs";
 import type { TableMapping } from "@quorate/tables";
 import { type Address, getAddress } from "viem";
 import * as z from "zod";
@@ -88,7 +88,7 @@ function findProblem(program: Program, settings: Readonly<Record<string, string>
   if (later.some(({ name }) => Object.hasOwn(settings, name)))
     return "An announced draw gets its seed from a beacon, so leave out the seed and its source.";
 
-  const canStop = program.name === "stv" && !program.options.some(({ name }) => name === "candidates");
+  const canStop = program.name === "stv" && !takesCandidates(program);
   if (canStop) return "An announced count needs its candidates, or a tie or a spoiled ballot could stop it.";
   if (Object.values(settings).some((value) => value.includes("\n"))) return "A setting can't have a line break.";
 
