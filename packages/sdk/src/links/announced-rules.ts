@@ -48,8 +48,8 @@ export function getRequiredRules(announcement: LinkAnnouncement, isWhole: boolea
 export function compareRules(
   announcement: LinkAnnouncement,
   { requester, pkg, isWhole }: ComparedJob,
-  { differs, tableTopics }: LinkWording = linkWording,
 ): RuleFindings | string {
+  const { differs, tableTopics } = linkWording;
   const { chainId, market, program: announced } = announcement;
   if (!isAddressEqual(requester, announcement.requester))
     return differs.account(getAddress(requester), announcement.requester);

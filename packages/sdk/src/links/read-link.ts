@@ -35,7 +35,7 @@ export type OpenedLink = {
   readonly announcement: LinkAnnouncement;
   /** The announcement as servers hold it. */
   readonly block: Uint8Array;
-  /** In the order of the chain, so the same for every reader. They aren't verified yet: see `checkLink`. */
+  /** In the order of the chain, so the same for every reader. They aren't verified yet: see `checkLinkResult`. */
   readonly results: readonly LinkResult[];
   /** When the organizer locked a draw's list under this name, in Unix seconds. */
   readonly lockedAt?: number | undefined;
