@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import { loadProgramAs } from "../load/load-source.ts";
 import type { Prompts } from "../load/record-answers.ts";
 import type { LoadedProgram, LoadOptions, ProgramSource, ReleasedLoader } from "../load/types.ts";
-import { searchSpacedNames } from "./spaced-names.ts";
+import { searchSpacedNames } from "./loader/search-names.ts";
 
 const LOADERS: readonly ReleasedLoader[] = [
   { version: "0.3.0", hasBackports: false, keepSpaces: () => new Map() },

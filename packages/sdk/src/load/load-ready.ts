@@ -9,11 +9,10 @@ import {
   settingsProblem,
 } from "@quorate/programs";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
+import { packageFiles, renameFiles } from "../legacy/loader/index.ts";
 import { requireHolders } from "../origins/require-holders.ts";
 import { requireAmounts } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
-import { renameFiles } from "./file-names.ts";
-import { packageFiles } from "./package-files.ts";
 import { withPreparedTables } from "./ready-tables.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";

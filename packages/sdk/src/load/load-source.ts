@@ -1,8 +1,8 @@
 import { statSync } from "node:fs";
 import { FatalError, type Package } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
+import { loadCustom } from "../legacy/loader/index.ts";
 import { addOrigins, requireUnchanged } from "./add-origins.ts";
-import { loadCustom } from "./load-custom.ts";
 import { requireInMemory } from "./require-in-memory.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";

@@ -5,7 +5,6 @@ import type { Answers, AnyDoubt, Cells, MappingReview, TableMapping, TableReport
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
-import type { SpacedNames } from "./file-names.ts";
 
 /** A program and its inputs. Paths are relative to the working directory. */
 export type ProgramSource = {
@@ -109,7 +108,7 @@ export type LoadOptions = {
 export type ReleasedLoader = {
   readonly version: NonNullable<Cells["release"]>;
   readonly hasBackports: boolean;
-  readonly keepSpaces: (pkg: Package, names: SpacedNames) => SpacedNames;
+  readonly keepSpaces: (pkg: Package, names: ReadonlyMap<string, string>) => ReadonlyMap<string, string>;
 };
 
 /** What the steps of a load share. */

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { decodePackage, encodePackage, isSpacedFileName } from "@quorate/core";
 import { programs } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox";
-import { packageScript } from "../jobs/package-script.ts";
-import { loadProgram } from "./load-program.ts";
-import type { LoadedProgram, LoadOptions } from "./types.ts";
+import { packageScript } from "../../jobs/package-script.ts";
+import { loadProgram } from "../../load/load-program.ts";
+import type { LoadedProgram, LoadOptions } from "../../load/types.ts";
 
 const DATA = { "Sales 2025.csv": "100", "Sales 2026.csv": "250" };
 const SPACES = Object.keys(DATA);

@@ -2,11 +2,11 @@
 // both spellings, so previews show which one a program needs. This file also runs in browsers.
 import { equalBytes, FailureCause, type Package, readTaskResults, stripComments } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { guessSpacedNames, searchSpacedNames } from "../legacy/spaced-names.ts";
-import type { MapTask } from "../tasks/package-tasks.ts";
-import { buildTrialPackage, sampleTasks } from "../tasks/trial.ts";
+import type { MapTask } from "../../tasks/package-tasks.ts";
+import { buildTrialPackage, sampleTasks } from "../../tasks/trial.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
 import type { Run } from "./remember-runs.ts";
+import { guessSpacedNames, searchSpacedNames } from "./search-names.ts";
 
 /** The files that keep their spaces. */
 export type NameChoice = { readonly kept: SpacedNames; readonly isGuess: boolean };

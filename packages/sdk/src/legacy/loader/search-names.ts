@@ -1,5 +1,5 @@
 import { findSpacedNamesInUse, ownFiles, type Package, stripComments, utf8 } from "@quorate/core";
-import type { MapTask } from "../tasks/package-tasks.ts";
+import type { MapTask } from "../../tasks/package-tasks.ts";
 
 type Names = ReadonlyMap<string, string>;
 type Language = Parameters<typeof stripComments>[1];

@@ -2,10 +2,10 @@
 // The job's preview reuses these runs. This file also runs in browsers.
 import { isQuorateError, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import type { LoadedFallback } from "../jobs/fallback.ts";
-import type { FittedRun } from "../jobs/fit-limits.ts";
-import type { MapTask } from "../tasks/package-tasks.ts";
-import { buildTrialPackage } from "../tasks/trial.ts";
+import type { LoadedFallback } from "../../jobs/fallback.ts";
+import type { FittedRun } from "../../jobs/fit-limits.ts";
+import type { MapTask } from "../../tasks/package-tasks.ts";
+import { buildTrialPackage } from "../../tasks/trial.ts";
 import { chooseFileNames, listSample, type NameChoice, reviseFileNames } from "./choose-file-names.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
 import { type Run, rememberRuns } from "./remember-runs.ts";

@@ -1,11 +1,12 @@
 import type { Package } from "@quorate/core";
-import { carryFallback, isPython, type LoadedFallback } from "../jobs/fallback.ts";
+import { carryFallback, isPython, type LoadedFallback } from "../../jobs/fallback.ts";
+import { loadFallback } from "../../load/package-files.ts";
+import { previewOwn } from "../../load/preview.ts";
+import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types.ts";
+import { WORKBOOK } from "../../load/warnings.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
-import { loadFallback, packageFiles } from "./package-files.ts";
-import { previewOwn } from "./preview.ts";
+import { packageFiles } from "./package-files.ts";
 import { type ScriptTrial, tryScript } from "./try-script.ts";
-import type { LoadContext, LoadedProgram, ProgramSource } from "./types.ts";
-import { WORKBOOK } from "./warnings.ts";
 
 type LoadedCustom = LoadedProgram & {
   /** The package before any trial on another Python, if that changed it. 0.5.0 stored its runs under this one. */
@@ -61,7 +62,7 @@ async function convertTables(
 ): Promise<LoadedProgram> {
   if (Object.values(table).every((value) => value === undefined)) return pkg;
 
-  const { withConvertedCopies } = await import("./own-tables.ts");
+  const { withConvertedCopies } = await import("../../load/own-tables.ts");
   return await withConvertedCopies(pkg, table, context);
 }
 

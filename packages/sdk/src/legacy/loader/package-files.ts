@@ -1,0 +1,98 @@
+import {
+  engineOf,
+  FatalError,
+  isSpacedFileName,
+  type Manifest,
+  type Package,
+  parseManifest,
+  shellWord,
+} from "@quorate/core";
+import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
+import { resolveLimits } from "../../jobs/limits.ts";
+import { cacheFolder } from "../../load/cache-folder.ts";
+import { importRuntimes, type Runtimes } from "../../load/import-runtimes.ts";
+import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types.ts";
+import type { SpacedNames } from "./file-names.ts";
+import { type ProgramFiles, readFiles } from "./name-files.ts";
+
+type PackedFiles = Pick<ProgramFiles, "givenNames"> & {
+  readonly pkg: Package;
+  /** The data files that could keep their given names. */
+  readonly spacedNames: SpacedNames;
+};
+
+/** Values of `runtime` that need no interpreter. */
+const ENGINES: ReadonlyMap<string, Manifest["engine"]["name"]> = new Map([
+  ["wasi", "wasi-p1"],
+  ["js", "quickjs"],
+]);
+
+/**
+ * Makes a package of a program file and its data, with the interpreter that it needs.
+ *
+ * @throws FatalError `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `MANIFEST_MALFORMED`
+ */
+export async function packageFiles(source: ProgramSource, context: LoadContext): Promise<PackedFiles> {
+  const { program, stdin, files, givenNames } = readFiles(source, context.spelling);
+  const engine = source.runtime === undefined ? engineOf(source.program) : ENGINES.get(source.runtime);
+  const found = engine === undefined ? await loadInterpreter(source, program, files, context) : undefined;
+
+  // Reject what no provider would accept before anything runs.
+  const manifest = parseManifest({
+    version: 1,
+    engine: newestEngine(engine ?? "wasi-p1"),
+    program,
+    args: [...(source.args ?? [])],
+    env: { ...source.env },
+    ...(stdin === undefined ? {} : { stdin }),
+    limits: resolveLimits(source.limits, found?.interpreter),
+  } satisfies Manifest);
+  const pkg = withRequiredEngine({ manifest, files });
+
+  const spaced = [...givenNames].filter(
+    ([name, given]) => isSpacedFileName(given) && name !== program && name !== stdin,
+  );
+  return { pkg: found?.interpretedBy(found.interpreter, pkg) ?? pkg, givenNames, spacedNames: new Map(spaced) };
+}
+
+async function loadInterpreter(
+  { program, runtime }: ProgramSource,
+  programName: string,
+  files: LoadedProgram["files"],
+  { spelling, released }: LoadContext,
+): Promise<Pick<Runtimes, "interpretedBy"> & { readonly interpreter: Awaited<ReturnType<Runtimes["loadRuntime"]>> }> {
+  const first = /\.[cm]?ts$/.test(program)
+    ? `Bundle it first: quorate package build ${shellWord(program)}`
+    : program.endsWith(".ipynb") && `Make it a script first: jupyter nbconvert --to python ${shellWord(program)}`;
+  if (first && runtime === undefined) throw new FatalError("USAGE_RUNTIME", `${program} can't run as it is. ${first}`);
+
+  const runtimes = await importRuntimes();
+  if (runtimes === undefined) {
+    throw new FatalError(
+      "RUNTIMES_NOT_INSTALLED",
+      `${program} isn't JavaScript or WebAssembly, and no interpreters are installed. ` +
+        "Install the release's full tarball instead of the slim one.",
+    );
+  }
+
+  const { chooseRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
+  const wanted = runtime ?? runtimeOf(program)?.name ?? "";
+  // Releases had one version of Python, whatever a script's header said.
+  const isReleasedPython = released !== undefined && /^python\D*$/.test(wanted);
+  const found = chooseRuntime(programName, files, isReleasedPython ? "python-3.11" : wanted);
+  if (found !== undefined) {
+    const name = released?.hasBackports === false ? (found.extends ?? found.name) : found.name;
+    return { interpretedBy, interpreter: await loadRuntime(name, cacheFolder()) };
+  }
+
+  const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "python-3.11", "python-3.13", "js or wasi"].join(", ")}`;
+  throw new FatalError(
+    "USAGE_RUNTIME",
+    runtime === undefined
+      ? `${program} can't run here. ` +
+          `Programs are ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")}, ` +
+          "JavaScript (.js, .mjs) or WebAssembly for WASI (.wasm): compile or rewrite it, " +
+          `or say what it is with ${choices}.`
+      : `There is no runtime ${runtime}. Name one of these: ${choices}.`,
+  );
+}
