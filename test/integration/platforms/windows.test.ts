@@ -129,7 +129,7 @@ test("interpreters are cached in LOCALAPPDATA", (t) => {
   assert.equal(cacheFolder(), join(folder, "quorate", "interpreters"));
 });
 
-test("bundling starts npm's script with Node, without a shell", (t) => {
+test("bundling starts npm's script with Node, without a shell", async (t) => {
   const folder = mockWindows(t);
   const script = join(folder, "node_modules", "npm", "bin", "npm-cli.js");
   safeWriteFile(script, "");
@@ -139,7 +139,7 @@ test("bundling starts npm's script with Node, without a shell", (t) => {
     started.push(file, args[0], args[1], shell);
     return { status: 1 };
   });
-  assert.throws(() => bundleProgram(join(folder, "a.ts"), join(folder, "a.js")), { code: "BUILD_FAILED" });
+  await assert.rejects(() => bundleProgram(join(folder, "a.ts"), join(folder, "a.js")), { code: "BUILD_FAILED" });
   assert.deepEqual(started, [process.execPath, script, "exec", false]);
 });
 

@@ -76,7 +76,7 @@ test("a project starts from an example, and a changed result fails until it's sa
   assert.equal(readFileSync(join(own, "expected.csv"), "utf8"), "state,seats\nUtah,93\nOhio,342\n");
 });
 
-test("bundles TypeScript with its imports, rejects network use, and keeps the last good build", async () => {
+test("bundles TypeScript with its imports, and keeps the last good build", async () => {
   const own = write("built", {
     "quorate.json": { program: "sum.js", source: "sum.ts", data: ["forty"] },
     "sum.ts":
@@ -96,13 +96,8 @@ test("bundles TypeScript with its imports, rejects network use, and keeps the la
     assert.doesNotMatch(fresh.printed, /is newer/);
     utimesSync(join(own, "add.ts"), new Date(), new Date(Date.now() + 60_000));
     assert.match((await call("run", own)).printed, /add\.ts is newer than sum\.js.* quorate package build /);
-    writeFileSync(
-      join(own, "add.ts"),
-      'import { get } from "http";\nexport const add = () => get("http://localhost/sum");\n',
-    );
-    const refused = await call("build", own);
-    assert.equal(refused.code, 2);
-    assert.match(refused.printed, /PROGRAM_UNUSABLE: .*\n {2}http, which .*add\.ts imports\. There is no network\./);
+    writeFileSync(join(own, "add.ts"), 'export { add } from "./missing.ts";\n');
+    assert.match((await call("build", own)).printed, /BUILD_FAILED: .* npm install .* --project/);
     assert.match(readFileSync(join(own, "sum.js"), "utf8"), /a \+ b/);
   } finally {
     delete process.env.npm_config_offline;

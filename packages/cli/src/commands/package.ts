@@ -61,8 +61,8 @@ export function packageCommand(command: Command): void {
         const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
         if (project === undefined && !isFile) throw noProject(path);
         const target =
-          project === undefined ? (out ?? path.replace(/(\.\w+)?$/, ".bundle.js")) : buildProject(path, project);
-        if (project === undefined) bundleProgram(path, target);
+          project === undefined ? (out ?? path.replace(/(\.\w+)?$/, ".bundle.js")) : await buildProject(path, project);
+        if (project === undefined) await bundleProgram(path, target);
         const { size } = statSync(target);
         output.result({ file: target, bytes: size }, [`${target}, ${size} bytes`]);
       }),

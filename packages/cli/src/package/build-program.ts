@@ -6,19 +6,12 @@ import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { hasModule } from "@quorate/sandbox";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
-import { adaptEntry, IS_MAIN, resolveIsMain } from "./adapt-entry.ts";
+import { adaptEntry, resolveIsMain } from "./adapt-entry.ts";
+import { BUNDLE_OPTIONS, bundleExactly, ESBUILD_VERSION } from "./bundle-exactly.ts";
 import { PROJECT_FILE, type Project, resolveInside } from "./project.ts";
-
-const ESBUILD = "esbuild@0.28.2";
 
 /** esbuild reports its own helpers as an external import, though it bundles them. */
 const ESBUILD_RUNTIME = "<runtime>";
-
-/** What a program should use in place of Node's built-in modules. */
-const ALTERNATIVES: readonly (readonly [names: RegExp, why: string])[] = [
-  [/^(http|https|http2|net|dgram|dns|tls)\b/, "There is no network. Bring the data along as files."],
-  [/^(child_process|cluster|worker_threads)\b/, "There are no other processes and no threads."],
-];
 
 type Metafile = {
   readonly inputs: Readonly<
@@ -30,59 +23,74 @@ type Metafile = {
 /**
  * Bundles a JavaScript or TypeScript program and its imports into one file.
  *
- * @throws FatalError `BUILD_FAILED`, or `PROGRAM_UNUSABLE` if it needs something that providers don't have.
+ * @throws FatalError `BUILD_FAILED`
  */
-export function bundleProgram(source: string, target: string): void {
-  safeWriteFile(target, createBundle(source), SHARED);
+export async function bundleProgram(source: string, target: string): Promise<void> {
+  safeWriteFile(target, await createBundle(source), SHARED);
 }
 
 /**
  * Returns the text of that bundle.
  *
- * @throws FatalError `BUILD_FAILED`, `PROGRAM_UNUSABLE`
+ * @throws FatalError `BUILD_FAILED`
  */
-export function createBundle(source: string): string {
+export async function createBundle(source: string): Promise<string> {
+  const { text, entry, isComplete } = bundleAsReleased(source);
+  return adaptEntry(resolveIsMain(isComplete ? text : await completeBundle(source), entry));
+}
+
+/** Published rules hashes cover these bytes, so they stand unless they import something that the sandbox lacks. */
+function bundleAsReleased(source: string): { text: string; entry: string; isComplete: boolean } {
   const folder = mkdtempSync(join(tmpdir(), "quorate-build-"));
   try {
     const report = join(folder, "report.json");
-    const modules = builtinModules.map((name) => `--external:${name}`);
     const made = join(folder, "program.js");
-    const options = ["--bundle", "--format=esm", "--platform=browser", "--target=es2023", "--log-level=warning"];
-    // For browsers, esbuild would fix this variable at "development".
-    options.push("--define:process.env.NODE_ENV=process.env.NODE_ENV");
-    options.push(`--define:import.meta.main=${IS_MAIN}`);
-    const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
-    // npm uses the project's esbuild, or downloads it once.
-    const args = [
-      "exec",
-      "--yes",
-      "--no-update-notifier",
-      `--package=${ESBUILD}`,
-      "--",
+    const { define, ...options } = BUNDLE_OPTIONS;
+    runWithEsbuild(source, [
       "esbuild",
-      ...files,
-      ...options,
-      ...modules,
-    ];
-    const advice = `If packages are missing, run npm install in ${dirname(resolve(source))}`;
-    const [npm, ...script] = findNpm();
-    run(npm, [...script, ...args], dirname(resolve(source)), `${source} can't be bundled. ${advice}`);
+      resolve(source),
+      `--outfile=${made}`,
+      `--metafile=${report}`,
+      "--bundle",
+      "--log-level=warning",
+      ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
+      ...Object.entries(define).map(([name, value]) => `--define:${name}=${value}`),
+      ...["node:*", ...builtinModules].map((name) => `--external:${name}`),
+    ]);
+
     const { inputs, outputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
-    const missing = Object.entries(inputs).flatMap(([file, { imports }]) =>
-      imports
-        .filter(({ path, external }) => external === true && path !== ESBUILD_RUNTIME && !hasModule(path))
-        .map(({ path }) => explain(file, path)),
-    );
+    const isComplete = Object.values(inputs)
+      .flatMap(({ imports }) => imports)
+      .every(({ path, external }) => external !== true || path === ESBUILD_RUNTIME || hasModule(path));
     const entry = Object.values(outputs).find(({ entryPoint }) => entryPoint !== undefined)?.entryPoint ?? "";
-    if (missing.length === 0) return adaptEntry(resolveIsMain(readFileSync(made, "utf8"), entry));
-    throw new FatalError(
-      "PROGRAM_UNUSABLE",
-      `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it ` +
-        "out, or use another package.",
-    );
+    return { text: readFileSync(made, "utf8"), entry, isComplete };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+async function completeBundle(source: string): Promise<string> {
+  const searchPath = runWithEsbuild(source, ["node", "--print", "process.env.PATH"], "pipe").trim();
+  try {
+    return await bundleExactly(resolve(source), searchPath);
+  } catch (cause) {
+    const why = cause instanceof Error && !("errors" in cause) ? cause.message : "What it said is above";
+    throw new FatalError("BUILD_FAILED", `${describeFailure(source)}. ${why}. Nothing was changed.`, { cause });
+  }
+}
+
+/** npm uses the project's esbuild, or downloads it once. */
+function runWithEsbuild(source: string, command: readonly string[], stdout?: "pipe"): string {
+  const [npm, ...script] = findNpm();
+  const args = ["exec", "--yes", "--no-update-notifier", `--package=esbuild@${ESBUILD_VERSION}`, "--", ...command];
+  return run(npm, [...script, ...args], dirname(resolve(source)), describeFailure(source), stdout);
+}
+
+function describeFailure(source: string): string {
+  return (
+    `${source} can't be bundled. If packages are missing, run npm install in ${dirname(resolve(source))}. ` +
+    "If CommonJS can't run in strict mode, start its job with --project"
+  );
 }
 
 /**
@@ -99,20 +107,14 @@ function findNpm(): readonly [string, ...string[]] {
   return script === undefined ? ["npm"] : [process.execPath, script];
 }
 
-function explain(file: string, path: string): string {
-  const name = path.replace(/^node:/, "");
-  const why = ALTERNATIVES.find(([names]) => names.test(name))?.[1] ?? "It belongs to Node.";
-  return `  ${path}, which ${file} imports. ${why}`;
-}
-
 /**
  * Builds a project's program, and returns its path.
  *
- * @throws FatalError `BUILD_FAILED`, `PROGRAM_UNUSABLE`, `USAGE_PROJECT`
+ * @throws FatalError `BUILD_FAILED`, `USAGE_PROJECT`
  */
-export function buildProject(folder: string, { source, build, program }: Project): string {
+export async function buildProject(folder: string, { source, build, program }: Project): Promise<string> {
   const target = resolveInside(folder, program, true);
-  if (source !== undefined) bundleProgram(resolveInside(folder, source), target);
+  if (source !== undefined) await bundleProgram(resolveInside(folder, source), target);
   else if (build !== undefined) run(build, [], folder, `"${build}" failed`);
   if (existsSync(target)) return target;
   throw new FatalError(
@@ -121,12 +123,13 @@ export function buildProject(folder: string, { source, build, program }: Project
   );
 }
 
-/** Runs a tool with its output on stderr. Without arguments, runs a shell command. */
-function run(command: string, args: readonly string[], cwd: string, failure: string): void {
+/** Runs a tool with its output on stderr, or returns that with `pipe`. Without arguments, runs a shell command. */
+function run(command: string, args: readonly string[], cwd: string, failure: string, output?: "pipe"): string {
   // Under npx, npm 11.19 copies this from .npmrc to the environment, where `npm install` refuses it.
   const env = { ...process.env, npm_config_allow_scripts: undefined };
-  const { status, error } = spawnSync(command, args, { cwd, env, shell: args.length === 0, stdio: ["ignore", 2, 2] });
-  if (status === 0) return;
+  const shell = args.length === 0;
+  const { status, error, stdout } = spawnSync(command, args, { cwd, env, shell, stdio: ["ignore", output ?? 2, 2] });
+  if (status === 0) return stdout?.toString() ?? "";
   const why = error === undefined ? "What it said is above" : error.message;
   throw new FatalError("BUILD_FAILED", `${failure}. ${why}. Nothing was changed.`);
 }

@@ -67,7 +67,7 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
  * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
  * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
  * @param hooks - Without prompts, an ambiguous table is an error, and a guessed mapping a warning.
- * @throws FatalError `USAGE_PROGRAM`, `BUILD_FAILED`, `PROGRAM_UNUSABLE`, and those of `loadProgram`
+ * @throws FatalError `USAGE_PROGRAM`, `BUILD_FAILED`, and those of `loadProgram`
  */
 export async function loadPackage(
   program: string,
@@ -88,7 +88,7 @@ export async function loadPackage(
 
   const { createBundle } = await import("./build-program.ts");
   const name = basename(program).replace(/\.\w+$/, ".js");
-  const files = { ...options.files, [name]: createBundle(program) };
+  const files = { ...options.files, [name]: await createBundle(program) };
   return await loadFile(name, { ...options, files }, home, mayRehearse, hooks);
 }
 
