@@ -22,7 +22,7 @@ export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { hashSource } from "./load/hash-source.ts";
 export { loadFallback } from "./load/package-files.ts";
-export { nameInPackage, readInput } from "./load/read-files.ts";
+export { expandData, nameInPackage, parseNamedFile, readInput } from "./load/read-files.ts";
 export { findRunWarnings, withFileLines } from "./load/run-warnings.ts";
 export { describeAmbiguity } from "./load/table-ambiguities.ts";
 export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";

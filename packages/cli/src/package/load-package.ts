@@ -84,7 +84,7 @@ export async function loadPackage(
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
-  if (!needsBundling(program, options.runtime)) return await loadFile(program, options, home, mayRehearse, hooks);
+  if (!needsBundling(program, options)) return await loadFile(program, options, home, mayRehearse, hooks);
 
   const { createBundle } = await import("./build-program.ts");
   const name = basename(program).replace(/\.\w+$/, ".js");
