@@ -17,6 +17,7 @@ export { download } from "./internal/download.ts";
 export { CHANGED_READING } from "./jobs/find/find-batch.ts";
 export { getKeptPackage, matchRuns } from "./jobs/find/match-runs.ts";
 export { getIdentities } from "./jobs/to-draft.ts";
+export { adviseProject, findMissingFile, mayBeSecret } from "./legacy/loader/index.ts";
 export { openConnection } from "./legacy/open-connection.ts";
 export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";

@@ -43,6 +43,9 @@ export type ProgramOptions = PackageOptions &
 
 export type LoadHooks = Pick<LoadOptions, "ask" | "confirmMapping" | "preview" | "tasks">;
 
+/** Where a program came from, if its path doesn't say. */
+type LocalOrigin = { readonly local?: { readonly entry?: string; readonly folder?: string } };
+
 /**
  * Rejects a fixed seed in a series. From the second period on, it would be known before the list is committed.
  *
@@ -80,7 +83,10 @@ export async function loadPackage(
   if (project !== undefined) {
     const found = getProjectOptions(program, project, options);
     // A project's own build decides what its program is.
-    const pkg = await loadFile(found.program, found.options, home, mayRehearse, hooks);
+    const pkg = await loadFile(found.program, found.options, home, mayRehearse, {
+      ...hooks,
+      local: { folder: program },
+    });
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
@@ -89,7 +95,7 @@ export async function loadPackage(
   const { createBundle } = await import("./build-program.ts");
   const name = basename(program).replace(/\.\w+$/, ".js");
   const files = { ...options.files, [name]: await createBundle(program) };
-  return await loadFile(name, { ...options, files }, home, mayRehearse, hooks);
+  return await loadFile(name, { ...options, files }, home, mayRehearse, { ...hooks, local: { entry: program } });
 }
 
 async function loadFile(
@@ -97,7 +103,7 @@ async function loadFile(
   options: ProgramOptions,
   home: string,
   mayRehearse: boolean,
-  hooks: LoadHooks = {},
+  hooks: LoadHooks & LocalOrigin = {},
 ): Promise<LoadedPackage> {
   const { set, column, where, mapping, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);

@@ -2,6 +2,7 @@ import { parse } from "node:path";
 import { type Package, programHashOf } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import type { RunResult } from "@quorate/sandbox";
+import { adviseProject } from "../legacy/loader/index.ts";
 import { importRuntimes } from "./import-runtimes.ts";
 import type { FileReport } from "./types.ts";
 
@@ -30,7 +31,7 @@ export async function withFileLines(result: RunResult, tables: readonly FileRepo
   };
 }
 
-/** A sentence that names the interpreter's versions, if they may be why a local run failed. */
+/** Says why a local run may have failed: it needs its project, or another version of its interpreter. */
 export async function explainRunError(pkg: Package, diagnostics: string): Promise<string | undefined> {
-  return (await importRuntimes())?.explainScriptError(pkg, diagnostics);
+  return adviseProject(pkg, diagnostics) ?? (await importRuntimes())?.explainScriptError(pkg, diagnostics);
 }

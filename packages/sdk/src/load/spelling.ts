@@ -1,7 +1,7 @@
 import { withAnswer } from "@quorate/tables";
 import type { OptionSpelling } from "./types.ts";
 
-const TOP_LEVEL = ["data", "args", "runtime", "settings"];
+const TOP_LEVEL = ["data", "args", "runtime", "settings", "project"];
 
 /** Spells options as the members of a `ProgramSource`. */
 export const SOURCE_SPELLING: OptionSpelling = {

@@ -117,4 +117,6 @@ export type LoadContext = LoadOptions & {
   /** Leaves a move to another Python to the job's preview, so that a run's identity doesn't depend on it. */
   readonly keepsInterpreter?: boolean | undefined;
   readonly released?: ReleasedLoader | undefined;
+  /** For warnings about paths: the entry of a program that a front end bundled, or the program folder that it's from. */
+  readonly local?: { readonly entry?: string; readonly folder?: string } | undefined;
 };

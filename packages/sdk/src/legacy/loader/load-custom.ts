@@ -1,10 +1,14 @@
+import { resolve } from "node:path";
 import type { Package } from "@quorate/core";
 import { carryFallback, isPython, type LoadedFallback } from "../../jobs/fallback.ts";
 import { loadFallback } from "../../load/package-files.ts";
 import { previewOwn } from "../../load/preview.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types.ts";
 import { WORKBOOK } from "../../load/warnings.ts";
+import { rememberLayout } from "./advise-project.ts";
 import { renameFiles, type SpacedNames } from "./file-names.ts";
+import type { LocalLayout } from "./local-sources.ts";
+import { findLostPaths } from "./lost-paths.ts";
 import { packageFiles } from "./package-files.ts";
 import { type ScriptTrial, tryScript } from "./try-script.ts";
 
@@ -16,15 +20,19 @@ type LoadedCustom = LoadedProgram & {
 /** Makes the package of a script or a WebAssembly module, with its data under the names that it opens. */
 export async function loadCustom(source: ProgramSource, context: LoadContext): Promise<LoadedCustom> {
   const { released, keepsInterpreter, spelling } = context;
-  const { pkg, givenNames, spacedNames } = await packageFiles(source, context);
+  const { pkg, own, paths, givenNames, spacedNames } = await packageFiles(source, context);
   const converted = await convertTables(pkg, source, context);
+
+  const layout = getLayout(own, paths, context);
+  rememberLayout(own, layout);
+  const lostPaths = released === undefined ? findLostPaths(own, layout, spelling) : [];
 
   const applyNames = (kept: SpacedNames, isGuess: boolean): LoadedProgram => {
     const notes = [...givenNames].flatMap(([name, given]) => {
       if (isGuess && spacedNames.has(name)) return describeGuess(given, name, kept.has(name), context);
       return kept.has(name) ? [] : `The program finds "${given}" under the name ${name}.`;
     });
-    return withNotes(renameConverted(converted, kept), notes);
+    return withNotes(renameConverted(converted, kept), [...lostPaths, ...notes]);
   };
   if (released !== undefined) return applyNames(released.keepSpaces(pkg, spacedNames), false);
 
@@ -49,6 +57,13 @@ export async function loadCustom(source: ProgramSource, context: LoadContext): P
   const noted = withNotes(named, fallback.isHeaderUnmet && !keepsInterpreter ? [fallback.advice] : []);
   const isRenamed = [...files.keys()].some((name) => !named.files.has(name));
   return isRenamed ? { ...noted, superseded } : noted;
+}
+
+function getLayout({ manifest }: Package, paths: LocalLayout["paths"], { local = {} }: LoadContext): LocalLayout {
+  const { program } = manifest;
+  const { entry, folder = "." } = local;
+  const withEntry = entry === undefined ? paths : new Map([...paths, [program, resolve(entry)]]);
+  return { root: resolve(folder), program, paths: withEntry, isBundle: entry !== undefined };
 }
 
 function withNotes(pkg: LoadedProgram, notes: readonly string[]): LoadedProgram {

@@ -1,4 +1,4 @@
-import { basename, normalize } from "node:path";
+import { basename, normalize, resolve } from "node:path";
 import { FatalError, isSafeFileName, MAX_FILES, safeFileNames, shellWord } from "@quorate/core";
 import { toPackageName } from "@quorate/core/node";
 import { encodeFiles } from "../../internal/encode-files.ts";
@@ -13,6 +13,8 @@ export type ProgramFiles = {
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The names that had to change, by their names in `files`. */
   readonly givenNames: ReadonlyMap<string, string>;
+  /** The absolute paths of those that were read from disk. */
+  readonly paths: ReadonlyMap<string, string>;
 };
 
 /**
@@ -23,14 +25,17 @@ export type ProgramFiles = {
  */
 export function readFiles(source: ProgramSource, spelling: OptionSpelling): ProgramFiles {
   const { program, stdin } = source;
-  const paths = [source.data ?? []].flat();
   const inMemory = encodeFiles(source.files ?? {});
   const files = new Map<string, Uint8Array>();
   const givenNames = new Map<string, string>();
+  const paths = new Map<string, string>();
   // Standard input is also a file of the package, so naming it again adds nothing.
   const isStdin = (path: string): boolean =>
     stdin !== undefined && !inMemory.has(stdin) && normalize(path) === normalize(stdin);
-  const data = paths.flatMap(expandData).filter((path) => !isStdin(path));
+  const data = [source.data ?? []]
+    .flat()
+    .flatMap(expandData)
+    .filter((path) => !isStdin(path));
   const count = data.length + [...inMemory.keys()].filter((name) => name !== program).length;
   if (count >= MAX_FILES)
     throw new FatalError(
@@ -70,11 +75,12 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
         `Two files are called ${name}, and in a package names are unique. Give one another name: other-${name}=${path}`,
       );
     files.set(name, content);
+    if (known === undefined) paths.set(name, resolve(path));
     return name;
   };
   const programName = add(program, inMemory.get(program));
   const stdinName = stdin === undefined ? undefined : add(stdin, inMemory.get(stdin));
   for (const path of data) add(path);
   for (const [name, content] of inMemory) if (name !== program && name !== stdin) add(name, content);
-  return { program: programName, stdin: stdinName, files, givenNames };
+  return { program: programName, stdin: stdinName, files, givenNames, paths };
 }

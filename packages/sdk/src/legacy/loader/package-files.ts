@@ -15,8 +15,10 @@ import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types
 import type { SpacedNames } from "./file-names.ts";
 import { type ProgramFiles, readFiles } from "./name-files.ts";
 
-type PackedFiles = Pick<ProgramFiles, "givenNames"> & {
+type PackedFiles = Pick<ProgramFiles, "givenNames" | "paths"> & {
   readonly pkg: Package;
+  /** The package before it got an interpreter. */
+  readonly own: Package;
   /** The data files that could keep their given names. */
   readonly spacedNames: SpacedNames;
 };
@@ -33,7 +35,7 @@ const ENGINES: ReadonlyMap<string, Manifest["engine"]["name"]> = new Map([
  * @throws FatalError `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `MANIFEST_MALFORMED`
  */
 export async function packageFiles(source: ProgramSource, context: LoadContext): Promise<PackedFiles> {
-  const { program, stdin, files, givenNames } = readFiles(source, context.spelling);
+  const { program, stdin, files, givenNames, paths } = readFiles(source, context.spelling);
   const engine = source.runtime === undefined ? engineOf(source.program) : ENGINES.get(source.runtime);
   const found = engine === undefined ? await loadInterpreter(source, program, files, context) : undefined;
 
@@ -52,7 +54,8 @@ export async function packageFiles(source: ProgramSource, context: LoadContext):
   const spaced = [...givenNames].filter(
     ([name, given]) => isSpacedFileName(given) && name !== program && name !== stdin,
   );
-  return { pkg: found?.interpretedBy(found.interpreter, pkg) ?? pkg, givenNames, spacedNames: new Map(spaced) };
+  const interpreted = found?.interpretedBy(found.interpreter, pkg) ?? pkg;
+  return { pkg: interpreted, own: pkg, paths, givenNames, spacedNames: new Map(spaced) };
 }
 
 async function loadInterpreter(
