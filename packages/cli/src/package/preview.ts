@@ -1,19 +1,13 @@
-import { existsSync } from "node:fs";
-import { normalize } from "node:path";
 import {
   FailureCause,
   FatalError,
   fuelFor,
   isQuorateError,
-  isSafeFileName,
-  isSpacedFileName,
   type Package,
   ReportCode,
   type RunLimits,
-  shellWord,
 } from "@quorate/core";
-import { isFolder, toPackageName } from "@quorate/core/node";
-import { describeVersions, explainScriptError } from "@quorate/runtimes";
+import { describeVersions } from "@quorate/runtimes";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import {
@@ -27,7 +21,7 @@ import {
   requireOutput,
   reuseRuns,
 } from "@quorate/sdk/internal";
-import { findRunWarnings, nameInPackage, withFileLines } from "@quorate/sdk/internal/node";
+import { findRunWarnings, withFileLines } from "@quorate/sdk/internal/node";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import type { LoadedProgram } from "@quorate/sdk/node";
 import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
@@ -35,6 +29,7 @@ import { hitLimit, measureLimits } from "@quorate/sdk/steps";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
 import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";
+import { explainVersions, withAdvice } from "./failure-advice.ts";
 import { adviseOnLimits, adviseOnTopStep, describeFuel, describeRaise } from "./limit-advice.ts";
 
 export { preview, previewIsolated };
@@ -251,78 +246,6 @@ export async function findNeededLimits(
 ): Promise<string> {
   output.progress("it hit a limit, so running it with higher ones to see how much it needs (Ctrl-C stops this)");
   return adviseOnLimits(pkg.manifest.limits, await measureLimits(pkg, { run: (raised) => run(raised, signal) }));
-}
-
-/** Formats a failed program's stderr, preceded by any advice. Returns an empty string if stderr is empty. */
-export function withAdvice(pkg: Package, diagnostics: string): string {
-  // The interpreter's own advice on modules doesn't know which one is missing.
-  const shown = diagnostics.replace(/\nThe standard library is here.*/g, "");
-  return diagnostics === ""
-    ? ""
-    : `${explainMissingFile(diagnostics)}${explainMissingModule(diagnostics)}${explainStackOverflow(diagnostics)}${explainVersions(pkg, diagnostics)} It said:\n${shown}`;
-}
-
-function explainVersions(pkg: Package, diagnostics: string): string {
-  const sentence = explainScriptError(pkg, diagnostics);
-  return sentence === undefined ? "" : ` ${sentence}`;
-}
-
-function explainStackOverflow(diagnostics: string): string {
-  if (diagnostics.includes("InternalError: stack overflow"))
-    return " Below 256 MiB of --memory, JavaScript has less stack.";
-  // Ruby fails this way at a few hundred levels.
-  return diagnostics.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
-}
-
-/** Detects a file that the program couldn't find, and that exists locally but was left out of the command. */
-function explainMissingFile(diagnostics: string): string {
-  const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(diagnostics) ?? [];
-  if (name === undefined || !existsSync(name)) return "";
-  const inside = toPackageName(normalize(name));
-  const there = nameInPackage(inside);
-  if (isSpacedFileName(inside))
-    return ` The program doesn't get "${name}". Send it with --data ${shellWord(inside.includes("/") ? `${inside}=${name}` : name)}.`;
-  if (there !== inside && isSafeFileName(there))
-    return (
-      ` A program can't get a file called "${name}". ` +
-      `Let it open ${there}, and name it with --data ${shellWord(`${there}=${name}`)}.`
-    );
-  // Passing just the file would drop its folder from the path.
-  const data = inside.includes("/") && isSafeFileName(inside) ? `${inside}=${inside}` : name;
-  return ` ${name} is on your computer, but the program doesn't get it. Add --data ${shellWord(data)}.`;
-}
-
-/** Alternatives to well-known Python modules whose wheels wouldn't work. */
-const ALTERNATIVES: readonly (readonly [names: string, advice: string])[] = [
-  ["requests httpx aiohttp urllib3 boto3 _ssl", "There's no network. Download the data first, and add it with --data."],
-  ["matplotlib seaborn", "Write the numbers to a CSV file. For a bar chart: quorate job preview chart --data FILE."],
-  ["PIL cv2", "Write the numbers to a file, and draw the picture on your own computer."],
-  [
-    "scipy sklearn statsmodels torch tensorflow numba polars pyarrow",
-    "It has compiled parts. Use numpy, pandas or statistics.",
-  ],
-  ["_multiprocessing _posixsubprocess", "A program is one process. To spread the work, use quorate job map."],
-];
-
-/** Detects a Python module that providers don't have, and says how to include it. */
-function explainMissingModule(diagnostics: string): string {
-  const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(diagnostics) ?? [];
-  if (name === undefined) return "";
-
-  const own = existsSync(`${name}.py`) ? `${name}.py` : name;
-  const isOnDisk = own !== name || isFolder(name);
-  if (isOnDisk) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
-  if (name === "openpyxl")
-    return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
-  const instead = ALTERNATIVES.find(([names]) => names.split(" ").includes(name))?.[1];
-  if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
-  // The interpreter already gave advice.
-  if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(diagnostics)) return "";
-  return (
-    ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip ` +
-    "download -d wheels NAME` with the name you install it by, then add --data wheels/*.whl. " +
-    "Modules with parts in C don't run here, and those that need a network find none."
-  );
 }
 
 /**

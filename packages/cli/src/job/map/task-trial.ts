@@ -4,14 +4,8 @@ import type { MapTask } from "@quorate/sdk";
 import { buildTrialPackage, EMPTY_RESULT, type TaskTrial } from "@quorate/sdk/internal";
 import { findFailureReasons, type Tasks } from "@quorate/sdk/tasks";
 import type { Context } from "../../framework/context.ts";
-import {
-  findNeededLimits,
-  preview,
-  reportLimits,
-  reportVersions,
-  requireGood,
-  withAdvice,
-} from "../../package/preview.ts";
+import { withAdvice } from "../../package/failure-advice.ts";
+import { findNeededLimits, preview, reportLimits, reportVersions, requireGood } from "../../package/preview.ts";
 
 /** What to do about a task that reached a limit. */
 const LIMITS: Readonly<Record<string, string>> = {
