@@ -104,7 +104,7 @@ test("doesn't warn where the program finds the same files", async (t) => {
     ["scripts/a.py", 'print("usage:", sys.argv[0])', "y.csv"],
     ["scripts/a.rb", "main if __FILE__ == $0", "y.csv"],
     ["scripts/a.js", "if (process.argv[1] === fileURLToPath(import.meta.url)) main();", "y.csv"],
-    ["a.py", 'Path(__file__).parent.glob("in/2026/*")', "in"],
+    ["a.py", 'Path(__file__).parent.glob("in/2026/*")', "in data/x.csv"],
     ["a.py", 'open("data/x.csv")', "data/x.csv"],
     ["a.py", 'glob("*.csv"); row["data"]; {"data": 1}', "data/x.csv"],
     ["a.py", 'open("x.csv"); print("2026")', "in/2026/x.csv"],
