@@ -1,4 +1,4 @@
-import type { FailureCause, ReportCode } from "@quorate/core";
+import type { FailureCause, ReportCode, RunLimits } from "@quorate/core";
 
 /**
  * A run's resource usage. All but the times and `peakProcessBytes` is counted by the engine, and is deterministic.
@@ -18,6 +18,18 @@ export type Usage = {
   readonly peakProcessBytes?: number;
 };
 
+/** Limits to enforce where they're higher than the package's. */
+export type Room = Partial<Omit<RunLimits, "wallTimeMs">>;
+
+/**
+ * What a run with {@link Room} needed, or the enforced limit where that wasn't enough. If it's all within the package's
+ * own limits, the result is the one that providers get.
+ */
+export type Needs = Required<Room> & {
+  /** Whether a package that states these limits may run differently, for example with other random numbers. */
+  readonly dependsOnLimits: boolean;
+};
+
 /**
  * How a run ended. `ok` and `failed` are computed answers, which are the same on every host with that engine. A
  * `report` is host-specific, and must never count against another host's answer.
@@ -27,6 +39,8 @@ export type RunResult =
       readonly kind: "ok";
       /** Everything the program wrote to standard output. */
       readonly output: Uint8Array;
+      /** Only for a run with `room`. */
+      readonly needs?: Needs;
       readonly usage: Usage;
       /** The end of standard error, for the requester's own diagnosis; not part of the result. */
       readonly diagnostics: string;
@@ -40,6 +54,8 @@ export type RunResult =
   | {
       readonly kind: "failed";
       readonly cause: FailureCause;
+      /** Only for a run with `room`. */
+      readonly needs?: Needs;
       /** The program's exit code, or 0 if it didn't exit. */
       readonly exitCode: number;
       /** The package's files that the program opened, if any. Never part of a vote. */
@@ -61,4 +77,6 @@ export type RunResult =
 export type RunOptions = {
   /** Aborts before the run begins and between its stages; a running program is stopped by ending its process. */
   readonly signal?: AbortSignal;
+  /** For previews: lets the program go past its limits, and adds `needs` to the result. Never vote with it. */
+  readonly room?: Room | undefined;
 };

@@ -1,5 +1,6 @@
 import { FailureCause, type Package, ReportCode } from "@quorate/core";
 import { type EngineInput, type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
+import { withRoom } from "./internal/room.ts";
 import { runEngine } from "./internal/run-engine.ts";
 import type { RunOptions, RunResult, Usage } from "./result.ts";
 
@@ -9,12 +10,12 @@ import type { RunOptions, RunResult, Usage } from "./result.ts";
  *
  * @param pkg From `decodePackage`.
  */
-export function runPackage({ manifest, files }: Package, options: RunOptions = {}): Promise<RunResult> {
-  return runInProcess({ manifest, files }, options);
+export function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
+  return runInProcess(withRoom(pkg, options.room), options);
 }
 
 /** {@link runPackage} with the engine's own options. */
-export async function runInProcess(input: EngineInput, options: RunOptions = {}): Promise<RunResult> {
+export async function runInProcess(input: EngineInput, options: Pick<RunOptions, "signal"> = {}): Promise<RunResult> {
   const startedAt = performance.now();
   options.signal?.throwIfAborted();
   let result: EngineResult;

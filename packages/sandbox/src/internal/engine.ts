@@ -1,4 +1,5 @@
 import type { FailureCause, Manifest, ReportCode } from "@quorate/core";
+import type { Needs } from "../result.ts";
 
 /**
  * An engine's input. Engines only import types from `@quorate/core`, so that the process that runs untrusted code loads
@@ -6,6 +7,8 @@ import type { FailureCause, Manifest, ReportCode } from "@quorate/core";
  */
 export type EngineInput = {
   readonly manifest: Manifest;
+  /** The package's own limits, if a preview has raised those in `manifest`. */
+  readonly statedLimits?: Manifest["limits"] | undefined;
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The instrumented program from an earlier run on this host. If set, the program's file is empty. */
   readonly metered?: MeteredProgram | undefined;
@@ -49,6 +52,7 @@ export type EngineResult =
   | {
       readonly kind: "ok";
       readonly output: Uint8Array;
+      readonly needs?: Needs;
       readonly usage: EngineUsage;
       readonly diagnostics: string;
       readonly openedFiles?: readonly string[];
@@ -58,6 +62,7 @@ export type EngineResult =
   | {
       readonly kind: "failed";
       readonly cause: keyof typeof FailureCause;
+      readonly needs?: Needs;
       readonly exitCode: number;
       readonly openedFiles?: readonly string[];
       readonly usage: EngineUsage;

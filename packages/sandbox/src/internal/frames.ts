@@ -1,5 +1,6 @@
 import type { Manifest } from "@quorate/core";
-import type { EngineInput, EngineResult } from "./engine.ts";
+import type { EngineResult } from "./engine.ts";
+import type { PackageWithRoom } from "./room.ts";
 import type { ModuleWithImage } from "./wasm/memory-image.ts";
 
 /**
@@ -62,17 +63,18 @@ type ProgramNotes = {
 
 /** Encodes the child's input. */
 export function encodeInput(
-  { manifest, files }: Pick<EngineInput, "manifest" | "files">,
+  { manifest, files, statedLimits }: PackageWithRoom,
   { metered, keeps = false }: ProgramNotes = {},
 ): Uint8Array[] {
   const entries = [...files];
-  return frame({ manifest, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps }, [
-    ...entries.map(([, bytes]) => bytes),
-  ]);
+  return frame(
+    { manifest, statedLimits, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps },
+    [...entries.map(([, bytes]) => bytes)],
+  );
 }
 
 /** Decodes the output of {@link encodeInput}. The parent is trusted. */
-export function decodeInput(bytes: Uint8Array): Pick<EngineInput, "manifest" | "files"> & ProgramNotes {
+export function decodeInput(bytes: Uint8Array): PackageWithRoom & ProgramNotes {
   const { header, body } = split(bytes);
   type Header = { manifest: Manifest; files: [string, number][] } & ProgramNotes;
   const { files, ...rest } = header as Header;
@@ -155,18 +157,20 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
     if (found === undefined) throw new Error("a code is unknown");
     return found;
   };
-  const used = (fields.usage ?? {}) as Record<string, unknown>;
-  const usage = {
-    fuel: count(used.fuel),
-    memoryBytes: count(used.memoryBytes),
-    outputBytes: count(used.outputBytes),
-  };
+  const amounts = ({ fuel, memoryBytes, outputBytes }: Record<string, unknown>) => ({
+    fuel: count(fuel),
+    memoryBytes: count(memoryBytes),
+    outputBytes: count(outputBytes),
+  });
+  const needed = fields.needs as Record<string, unknown> | undefined;
+  const needs = needed ? { needs: { ...amounts(needed), dependsOnLimits: needed.dependsOnLimits !== false } } : {};
+  const usage = amounts((fields.usage ?? {}) as Record<string, unknown>);
   const opened = Array.isArray(fields.openedFiles) ? { openedFiles: fields.openedFiles.map(text) } : {};
   switch (fields.kind) {
     case "ok": {
       if (body.length > outputLimit || body.length !== usage.outputBytes) throw new Error("the output is too long");
       const output = new Uint8Array(body);
-      const result = { kind: "ok", output, usage, diagnostics: text(fields.diagnostics) } as const;
+      const result = { kind: "ok", output, ...needs, usage, diagnostics: text(fields.diagnostics) } as const;
       return {
         ...result,
         ...opened,
@@ -179,7 +183,7 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
       const exitCode = count(fields.exitCode);
       if (exitCode > 0xffff_ffff || (cause === "NonZeroExit") !== exitCode > 0)
         throw new Error("the exit code is wrong");
-      return { kind: "failed", cause, exitCode, usage, diagnostics: text(fields.diagnostics), ...opened };
+      return { kind: "failed", cause, exitCode, ...needs, usage, diagnostics: text(fields.diagnostics), ...opened };
     }
     case "report": {
       const code = member(fields.code, REPORT_CODES);

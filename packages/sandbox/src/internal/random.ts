@@ -10,6 +10,8 @@ const NONCE = new Uint8Array(12);
  * Anyone who can read the package can predict them, so programs must not use them as keys.
  */
 export class DeterministicRandom {
+  /** Whether the seed has had any effect. */
+  wasUsed = false;
   readonly #key: Uint8Array;
   readonly #block = new Uint8Array(BLOCK_BYTES);
   #offset = BLOCK_BYTES;
@@ -31,6 +33,7 @@ export class DeterministicRandom {
   }
 
   #next(): void {
+    this.wasUsed = true;
     this.#block.fill(0);
     chacha20(this.#key, NONCE, this.#block, this.#block, this.#counter);
     this.#counter += BLOCK_BYTES / 64;
@@ -56,7 +59,8 @@ export async function randomSeed(input: EngineInput, programHash?: Uint8Array): 
       name === manifest.program ? (programHash ?? hashProgram(input)) : sha256(files.get(name) as Uint8Array);
     hashes.push([name, [...(await hash)]]);
   }
-  const { engine, program, args, env, stdin, limits } = manifest;
+  const { engine, program, args, env, stdin } = manifest;
+  const limits = input.statedLimits ?? manifest.limits;
   const facts = [
     "quorate/random/v1",
     [engine.name, getSeedVersion(engine)],

@@ -1,4 +1,5 @@
 import type { Manifest } from "@quorate/core";
+import type { Needs, Room } from "../result.ts";
 import { ARCHIVE_END_BYTES, createArchive, type Entry, entryBytes } from "./archive.ts";
 import { DIAGNOSTICS_BYTES, type EngineInput, type EngineResult, type EngineUsage, NO_USAGE } from "./engine.ts";
 
@@ -13,6 +14,8 @@ type Run = (input: EngineInput) => Promise<EngineResult>;
 export async function runTasks(input: EngineInput, run: Run): Promise<EngineResult> {
   const { tasks = [], ...rest } = input.manifest;
   const limits = getTaskLimits(rest, tasks.length);
+  const statedLimits = input.statedLimits && getTaskLimits({ limits: input.statedLimits }, tasks.length);
+  const needs: Needs[] = [];
   const entries: Entry[] = [];
   const logs: string[] = [];
   let usage: EngineUsage = NO_USAGE;
@@ -20,7 +23,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
   let wasLogOmitted = false;
   for (const [index, { args, stdin = rest.stdin }] of tasks.entries()) {
     const own = { ...rest, args: [...rest.args, ...args], ...(stdin === undefined ? {} : { stdin }), limits };
-    const result = await run({ ...input, manifest: own });
+    const result = await run({ ...input, manifest: own, statedLimits });
     usage = {
       fuel: usage.fuel + result.usage.fuel,
       memoryBytes: Math.max(usage.memoryBytes, result.usage.memoryBytes),
@@ -29,6 +32,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
     if (result.kind === "report") return { ...result, usage };
     // The program is invalid for the other tasks too.
     if (result.kind === "failed" && result.cause === "ProgramInvalid") return { ...result, usage };
+    if (result.needs !== undefined) needs.push(result.needs);
     if (result.kind === "ok") entries.push({ name: `${index + 1}`, content: result.output });
     else {
       const { cause, exitCode } = result;
@@ -43,10 +47,22 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
   return {
     kind: "ok",
     output,
+    ...(statedLimits && { needs: combineNeeds(needs, tasks.length) }),
     usage: { ...usage, outputBytes: output.length },
     diagnostics: logs.join("\n").slice(0, DIAGNOSTICS_BYTES),
     ...(wasRefusedMemory && { wasRefusedMemory }),
     ...(wasLogOmitted && { wasLogOmitted }),
+  };
+}
+
+/** The lowest limits whose shares are enough for every task: the inverse of {@link getTaskLimits}. */
+function combineNeeds(needs: readonly Needs[], count: number): Needs {
+  const most = (name: keyof Room): number => Math.max(0, ...needs.map((each) => each[name]));
+  return {
+    fuel: most("fuel") * count,
+    memoryBytes: most("memoryBytes"),
+    outputBytes: (most("outputBytes") + entryBytes("", 1)) * count + ARCHIVE_END_BYTES,
+    dependsOnLimits: needs.some((each) => each.dependsOnLimits),
   };
 }
 

@@ -18,7 +18,8 @@ import {
   PREFIX_BYTES,
   READY,
 } from "../internal/frames.ts";
-import type { RunResult } from "../result.ts";
+import { type PackageWithRoom, withRoom } from "../internal/room.ts";
+import type { Room, RunResult } from "../result.ts";
 import { publishResult } from "../run-package.ts";
 import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
@@ -38,6 +39,8 @@ export type IsolatedRunOptions = {
   readonly signal?: AbortSignal;
   /** This host's limits. A package that exceeds them gets a report without running. */
   readonly limits?: Partial<HostLimits>;
+  /** For previews, as in `runPackage`. It counts toward this host's limits. */
+  readonly room?: Room | undefined;
   /** Cache folder for shared programs, such as interpreters. Only this user may have write access. */
   readonly keep?: string | undefined;
   /**
@@ -93,7 +96,8 @@ export async function runInChild(
 ): Promise<RunResult> {
   const { isolation, signal, clock = systemClock } = options;
   signal?.throwIfAborted();
-  const decoded = pkg instanceof Uint8Array ? decodePackage(pkg) : pkg;
+  const stated = pkg instanceof Uint8Array ? decodePackage(pkg) : pkg;
+  const decoded = withRoom(stated, options.room);
   const startedAt = clock.now();
   const report = (code: ReportCode, detail: string): RunResult => ({
     kind: "report",
@@ -145,10 +149,10 @@ export async function runInChild(
   const ending = await run.wait(signal);
   // It may have died while waiting. A fresh process shows whether the host works.
   if (started !== undefined && !run.hasPackage)
-    return runInChild(decoded, { ...options, started: undefined }, entryFor, mayKeep);
+    return runInChild(stated, { ...options, started: undefined }, entryFor, mayKeep);
   // Preparing a program for the cache takes more memory than running it, which must not decide the vote.
   if (run.awaitsMetered && ending.kind === "died")
-    return runInChild(decoded, { ...options, started: undefined }, entryFor, false);
+    return runInChild(stated, { ...options, started: undefined }, entryFor, false);
   const elapsedMs = clock.now() - startedAt;
   switch (ending.kind) {
     case "result": {
@@ -166,7 +170,7 @@ export async function runInChild(
     }
     case "metered":
       await shared?.keep(ending.frame);
-      return runInChild(decoded, { ...options, started: undefined }, entryFor, false);
+      return runInChild(stated, { ...options, started: undefined }, entryFor, false);
     case "wallTime":
       return report(ReportCode.WallTime, `The run took longer than its ${limits.wallTimeMs} ms.`);
     case "refused":
@@ -205,7 +209,7 @@ type Ending =
 /** One child process, from start to exit. */
 class ChildRun {
   readonly #child: Child;
-  readonly #pkg: Package;
+  readonly #pkg: PackageWithRoom;
   readonly #takes: Restrictions;
   readonly #onStart: (() => void) | undefined;
   readonly #chunks: Uint8Array[] = [];
@@ -225,7 +229,7 @@ class ChildRun {
 
   constructor(
     child: Child,
-    pkg: Package,
+    pkg: PackageWithRoom,
     {
       takes,
       metered,
@@ -340,7 +344,7 @@ class ChildRun {
     this.#awaitsMetered = this.#mayKeep && metered === undefined;
     const given = metered === undefined ? files : new Map([...files, [manifest.program, new Uint8Array(0)]]);
     const notes = { metered, keeps: this.#awaitsMetered };
-    for (const part of encodeInput({ manifest, files: given }, notes)) this.#child.stdin.write(part);
+    for (const part of encodeInput({ ...this.#pkg, files: given }, notes)) this.#child.stdin.write(part);
     this.#child.stdin.end();
   }
 

@@ -1,9 +1,10 @@
 import { open } from "node:fs/promises";
 import type { Package } from "@quorate/core";
 import { encodeMetered } from "../internal/frames.ts";
+import { type PackageWithRoom, withRoom } from "../internal/room.ts";
 import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
-import type { RunResult } from "../result.ts";
-import { runInProcess, runPackage } from "../run-package.ts";
+import type { RunOptions, RunResult } from "../result.ts";
+import { runInProcess } from "../run-package.ts";
 import { readCached } from "./cached-program.ts";
 import { checkFile, findShared, type SharedProgram } from "./program-cache.ts";
 
@@ -12,15 +13,20 @@ import { checkFile, findShared, type SharedProgram } from "./program-cache.ts";
  *
  * @param keep The cache folder. Only this user may have write access.
  */
-export async function runPackageCached(pkg: Package, keep: string | undefined): Promise<RunResult> {
+export async function runPackageCached(
+  given: Package,
+  keep: string | undefined,
+  { room }: Pick<RunOptions, "room"> = {},
+): Promise<RunResult> {
+  const pkg = withRoom(given, room);
   const shared = keep === undefined ? undefined : findShared(keep, pkg);
-  if (shared === undefined) return await runPackage(pkg);
+  if (shared === undefined) return await runInProcess(pkg);
 
   return (await runFromCache(pkg, shared)) ?? (await runAndCache(pkg, shared));
 }
 
 /** Returns undefined unless an intact cache file has the program. */
-async function runFromCache({ manifest, files }: Package, shared: SharedProgram): Promise<RunResult | undefined> {
+async function runFromCache(pkg: PackageWithRoom, shared: SharedProgram): Promise<RunResult | undefined> {
   const file = await open(shared.path).catch(() => undefined);
   if (file === undefined) return undefined;
 
@@ -28,19 +34,19 @@ async function runFromCache({ manifest, files }: Package, shared: SharedProgram)
     const sha256 = await shared.check({ check: () => checkFile(file) });
     if (sha256 === undefined) return undefined;
 
-    return await runInProcess({ manifest, files, metered: { ...readCached(file.fd), sha256 } });
+    return await runInProcess({ ...pkg, metered: { ...readCached(file.fd), sha256 } });
   } finally {
     await file.close();
   }
 }
 
-async function runAndCache({ manifest, files }: Package, shared: SharedProgram): Promise<RunResult> {
+async function runAndCache(pkg: PackageWithRoom, shared: SharedProgram): Promise<RunResult> {
   let writing: Promise<void> | undefined;
   const onMetered = (program: Uint8Array): void => {
     writing ??= shared.keep(Buffer.concat(encodeMetered(extractMemoryImage(program))));
   };
 
-  const result = await runInProcess({ manifest, files, onMetered });
+  const result = await runInProcess({ ...pkg, onMetered });
   await writing;
   return result;
 }

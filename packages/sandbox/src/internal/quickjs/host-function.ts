@@ -105,6 +105,11 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     return this.#written.written();
   }
 
+  /** The most bytes that the written files had at once, including temporary ones. */
+  get peakFileBytes(): number {
+    return this.#written.peakBytes;
+  }
+
   call(context: number, _count: number, values: number): number {
     if (this.hasEnded) return 0;
     this.#interpreter.charge(FuelCost.call);

@@ -1,3 +1,4 @@
+import type { Manifest } from "@quorate/core";
 import { Lifetime, type QuickJSContext, type QuickJSHandle, type QuickJSRuntime } from "quickjs-emscripten-core";
 import {
   DIAGNOSTICS_BYTES,
@@ -12,6 +13,7 @@ import { hasCompatLayer, hasStreams, isBare, isEarlier, isLikeNode } from "../en
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
+import { withNeeds } from "../room.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
 import { type CompiledProgram, warmUp } from "../warm-up.ts";
 import { ConsoleLog } from "./console-log.ts";
@@ -57,7 +59,7 @@ export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   });
   const source = readSource(files.get(manifest.program) as Uint8Array);
   if (source === undefined) return refuse("ProgramInvalid", "the program is empty, no UTF-8 text, or holds NUL");
-  if (manifest.limits.memoryBytes < QUICKJS_INITIAL_PAGES * PAGE_BYTES) {
+  if (getStatedManifest(input).limits.memoryBytes < QUICKJS_INITIAL_PAGES * PAGE_BYTES) {
     return refuse("MemoryExceeded", `the interpreter needs ${QUICKJS_INITIAL_PAGES * PAGE_BYTES} bytes of memory`);
   }
 
@@ -78,16 +80,47 @@ async function execute(input: EngineInput, source: Uint8Array, seed: Uint8Array,
   let hashProvider: HashProvider;
   try {
     hashProvider = await loadHashProvider();
-    interpreter = await startInterpreter(splitMemoryLimit(manifest).memoryBytes, isEarlier(manifest.engine));
+    const statedBytes = splitMemoryLimit(getStatedManifest(input)).memoryBytes;
+    interpreter = await startInterpreter(
+      splitMemoryLimit(manifest).memoryBytes,
+      isEarlier(manifest.engine),
+      statedBytes,
+    );
   } catch (error) {
     return hostFailure(error, NO_USAGE);
   }
 
   const withFuel = { ...input, manifest: { ...manifest, limits: { ...manifest.limits, fuel } } };
-  return new Run(withFuel, interpreter, seed, hashProvider).execute(new TextDecoder().decode(source));
+  const run = new Run(withFuel, interpreter, seed, hashProvider);
+  const result = run.execute(new TextDecoder().decode(source));
+
+  return withNeeds(input, result, {
+    memoryBytes: getNeededMemory(input, interpreter),
+    outputBytes: run.peakFileBytes(),
+    // How the heap grows depends on its maximum.
+    dependsOnLimits: !isLikeNode(manifest.engine) || interpreter.requestedInRoom() !== undefined,
+  });
+}
+
+function getStatedManifest({ manifest, statedLimits = manifest.limits }: EngineInput): Manifest {
+  return { ...manifest, limits: statedLimits };
+}
+
+/** The stated limit if that was enough. Otherwise a lower bound, since the heap grows in coarser steps at a provider. */
+function getNeededMemory(input: EngineInput, interpreter: Interpreter): number {
+  const enforced = input.manifest.limits.memoryBytes;
+  if (interpreter.growthRefused()) return enforced;
+
+  const stated = getStatedManifest(input);
+  const requested = interpreter.requestedInRoom();
+  if (requested === undefined) return stated.limits.memoryBytes;
+
+  const missing = requested - splitMemoryLimit(stated).memoryBytes;
+  return stated.limits.memoryBytes + Math.max(1, missing);
 }
 
 class Run {
+  peakFileBytes: () => number = () => 0;
   readonly #input: EngineInput;
   readonly #interpreter: Interpreter;
   readonly #random: DeterministicRandom;
@@ -179,9 +212,10 @@ class Run {
       hashes: this.#hashes,
     });
     this.#written = () => host.written();
+    this.peakFileBytes = () => host.peakFileBytes;
     this.#interpreter.serve(host);
 
-    const { stackBytes } = splitMemoryLimit(this.#input.manifest);
+    const { stackBytes } = splitMemoryLimit(getStatedManifest(this.#input));
     const prelude = preludeOf(engine, host.facts.files);
     const { context, build } = loadPrelude(this.#interpreter, prelude, stackBytes, this.#input.snapshot);
     const { runtime } = context;

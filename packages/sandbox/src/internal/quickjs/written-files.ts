@@ -5,6 +5,8 @@ import { OutputExceeded } from "../stops.ts";
 
 /** Files that a program writes. */
 export class WrittenFiles {
+  /** The most that has counted toward the limit at once. */
+  peakBytes = 0;
   readonly #limit: number;
   readonly #given: ReadonlyMap<string, Uint8Array>;
   readonly #numbers = new Map<string, number>();
@@ -72,6 +74,7 @@ export class WrittenFiles {
 
   #grow(bytes: number): void {
     this.#size += bytes;
+    this.peakBytes = Math.max(this.peakBytes, this.#size);
     if (this.#size > this.#limit) throw new OutputExceeded();
   }
 

@@ -77,6 +77,11 @@ export class WasiHost {
     }
   }
 
+  /** Whether the program has read random bytes. */
+  get hasUsedRandom(): boolean {
+    return this.#random.wasUsed;
+  }
+
   /** Attaches the instance. No call works before that. */
   connect(port: HostPort): void {
     this.#guest.connect(port);

@@ -12,6 +12,7 @@ import {
 import { hasNumpyKernel, isBare, isEarlier } from "../engines.ts";
 import { hashProgram, randomSeed } from "../random.ts";
 import { buildResult } from "../result.ts";
+import { withNeeds } from "../room.ts";
 import { FuelExhausted, HostFailed, OutputExceeded, ProgramExit } from "../stops.ts";
 import { type CompiledProgram, warmUp } from "../warm-up.ts";
 import { ModuleRejected } from "../wasm/bytes.ts";
@@ -179,6 +180,8 @@ async function execute(
   fuel.value = BigInt(givenFuel);
   /** Pages used by files. */
   let held = 0;
+  /** The most memory in use before files were last resized or removed. */
+  let peakBytes = 0;
   host.connect({
     memory: () => memory.buffer,
     charge: (amount) => {
@@ -192,6 +195,7 @@ async function execute(
         state.value |= StateBit.GrowthRefused;
         return false;
       }
+      peakBytes = Math.max(peakBytes, memory.buffer.byteLength + held * PAGE_BYTES);
       held = pages;
       state.value = (state.value & STATE_BITS) | (pages << HELD_PAGES_SHIFT);
       return true;
@@ -202,13 +206,13 @@ async function execute(
     memoryBytes: memory.buffer.byteLength + held * PAGE_BYTES,
     outputBytes: host.output.length,
   });
-  const ended = (cause: Extract<EngineResult, { kind: "failed" }>["cause"], exitCode = 0): EngineResult => ({
-    kind: "failed",
-    cause,
-    exitCode,
-    usage: usage(),
-    diagnostics: host.diagnostics.text(),
-  });
+  const measured = (result: EngineResult): EngineResult => {
+    const wasRefused = (state.value & StateBit.GrowthRefused) !== 0;
+    const memoryBytes = wasRefused ? limits.memoryBytes : Math.max(peakBytes, result.usage.memoryBytes);
+    return withNeeds(input, result, { memoryBytes, outputBytes: 0, dependsOnLimits: host.hasUsedRandom });
+  };
+  const ended = (cause: Extract<EngineResult, { kind: "failed" }>["cause"], exitCode = 0): EngineResult =>
+    measured({ kind: "failed", cause, exitCode, usage: usage(), diagnostics: host.diagnostics.text() });
   let exitCode = 0;
   let trapped = false;
   try {
@@ -245,13 +249,13 @@ async function execute(
     return ended("OutputExceeded");
   }
   if (grewBeyond) host.diagnostics.write(new TextEncoder().encode(MEMORY_REFUSED));
-  return {
+  return measured({
     kind: "ok",
     output,
     usage: { ...usage(), outputBytes: output.length },
     diagnostics: host.diagnostics.text(),
     ...(grewBeyond && { wasRefusedMemory: true }),
-  };
+  });
 }
 
 /** The stack at a trap, innermost first, if the compiler kept function names, as `clang -g` does. */
