@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Engine, FailureCause, fuelFor, type Package, ReportCode, type RunLimits } from "@quorate/core";
-import { newestEngine, type RunResult } from "@quorate/sandbox";
+import { newestEngine, type RunOptions, type RunResult, runPackage } from "@quorate/sandbox";
+import type { Room } from "../programs/preview-package.ts";
 import { fitLimits } from "./fit-limits.ts";
 import { getAutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";
+import { sizeBatch } from "./prepare/size-batch.ts";
 import { sizeJob } from "./prepare/size-job.ts";
 
 const MIB = 2 ** 20;
@@ -41,6 +43,123 @@ async function fit(engine: Engine, program: Program, given: LimitOptions = {}) {
   const { pkg, result } = await fitLimits(buildPackage(engine, limits), getAutoLimits(given, limits), { run });
   return { limits: pkg.manifest.limits, kind: result.kind, runs };
 }
+
+/**
+ * Like {@link fit}, with a runner that knows `room`.
+ *
+ * @param needs - A function if they depend on the seed.
+ * @param program - Default: it fails with less than it needs.
+ */
+async function fitWithRoom(
+  needs: Room | ((seed: RunLimits) => Room),
+  { given = {}, program }: { readonly given?: LimitOptions; readonly program?: Program } = {},
+) {
+  const limits = resolveLimits(given);
+  const runs: RunLimits[] = [];
+  const run = async ({ manifest }: Package, room?: Room): Promise<RunResult> => {
+    runs.push(manifest.limits);
+    const dependsOnLimits = typeof needs === "function";
+    const needed = dependsOnLimits ? needs(manifest.limits) : needs;
+    const enforced = { ...manifest.limits, ...room };
+    const result = (program ?? needing(needed))(enforced);
+    if (room === undefined || result.kind === "report") return result;
+
+    const used = (name: keyof Room): number => Math.min(needed[name] ?? 1, enforced[name]);
+    const amounts = { fuel: used("fuel"), memoryBytes: used("memoryBytes"), outputBytes: used("outputBytes") };
+    return { ...result, needs: { ...amounts, dependsOnLimits } };
+  };
+
+  const { pkg, result } = await fitLimits(buildPackage(WASI, limits), getAutoLimits(given, limits), { run });
+  return { limits: pkg.manifest.limits, kind: result.kind, runs };
+}
+
+const HEAVY = { fuel: 400e9, memoryBytes: 600 * MIB, outputBytes: 21 * MIB };
+
+test("with room, one run finds the limits that the steps lead to", async () => {
+  for (const needs of [DEFAULTS, HEAVY, { outputBytes: 16 * MIB }, { outputBytes: 16 * MIB + 1 }]) {
+    const { wallTimeMs: _, ...amounts } = { ...DEFAULTS, ...needs };
+    const { limits, kind, runs } = await fitWithRoom(amounts);
+    assert.deepEqual([limits, kind, runs.length], [(await fit(WASI, needing(amounts))).limits, "ok", 1]);
+  }
+});
+
+test("a program with random numbers runs a second time only if its limits rise, and then with those", async () => {
+  assert.equal((await fitWithRoom(() => ({}))).runs.length, 1);
+
+  const { limits, runs } = await fitWithRoom((seed) => ({ ...HEAVY, fuel: HEAVY.fuel + seed.outputBytes }));
+  assert.deepEqual([limits, runs.slice(1)], [(await fit(WASI, needing(HEAVY))).limits, [limits]]);
+});
+
+test("no step is skipped if the needs vary with the seed", async () => {
+  const sizes = new Map([
+    [4 * MIB, 30 * MIB],
+    [16 * MIB, 10 * MIB],
+    [64 * MIB, 20 * MIB],
+  ]);
+  const { limits } = await fitWithRoom((seed) => ({ outputBytes: sizes.get(seed.outputBytes) ?? 0 }));
+  assert.equal(limits.outputBytes, 16 * MIB);
+});
+
+test("a runaway program reaches the top step only once", async () => {
+  const endless = await fitWithRoom(() => ({ fuel: Infinity }));
+  assert.deepEqual([endless.kind, endless.limits.fuel, endless.runs.length], ["failed", 1_000e9, 1]);
+
+  const slow = await fitWithRoom({}, { program: needing({ wallTimeMs: Infinity }) });
+  assert.deepEqual([slow.kind, slow.runs.length], ["report", 1]);
+
+  const greedy = await fitWithRoom(() => ({ memoryBytes: Infinity }));
+  assert.deepEqual(
+    [greedy.kind, greedy.limits.memoryBytes, greedy.runs.map(({ memoryBytes }) => memoryBytes / MIB)],
+    ["failed", 2_048 * MIB, [256, 256, 512, 1_024]],
+  );
+});
+
+test("a program that only gives a result by catching a refused allocation keeps the lowest step", async () => {
+  const coping = { ...needing({})(DEFAULTS), wasRefusedMemory: true } as const;
+  const crashing = { ...needing({ outputBytes: Infinity })(DEFAULTS), cause: FailureCause.Trap } as const;
+
+  for (const withMore of [coping, crashing]) {
+    const program: Program = ({ memoryBytes }) => (memoryBytes < 1_024 * MIB ? coping : withMore);
+    const { limits, kind } = await fitWithRoom({ memoryBytes: 2_048 * MIB }, { program });
+    assert.deepEqual([limits, kind], [DEFAULTS, "ok"]);
+  }
+});
+
+test("a result with another seed is never kept, even if the program copes only at the top step", async () => {
+  const coping = { ...needing({})(DEFAULTS), wasRefusedMemory: true } as const;
+  const program: Program = (limits) =>
+    limits.memoryBytes < 2_048 * MIB ? needing({ memoryBytes: Infinity })(limits) : coping;
+
+  const { limits, runs } = await fitWithRoom(() => ({ memoryBytes: Infinity }), { program });
+  assert.deepEqual([limits.memoryBytes, runs.at(-1)?.memoryBytes], [2_048 * MIB, 2_048 * MIB]);
+});
+
+test("a machine that can't give the room runs the program without it", async () => {
+  const fine = needing({})(DEFAULTS);
+  const program: Program = ({ memoryBytes }) =>
+    memoryBytes > 1_024 * MIB ? { kind: "report", code: ReportCode.HostFailure, detail: "", usage: fine.usage } : fine;
+
+  const { limits, kind } = await fitWithRoom({}, { program });
+  assert.deepEqual([limits, kind], [DEFAULTS, "ok"]);
+});
+
+test("a job and a batch's trial each find the lowest output step in one run of the engine", async () => {
+  const { manifest } = buildPackage(JAVASCRIPT, DEFAULTS);
+  const source = `process.stdout.write(new Uint8Array(${6 * MIB}));`;
+  const pkg = { manifest: { ...manifest, program: "main.js" }, files: new Map([["main.js", Buffer.from(source)]]) };
+  let runs = 0;
+  const run = (given: Package, options?: RunOptions): Promise<RunResult> => {
+    runs += 1;
+    return runPackage(given, options);
+  };
+
+  const job = await sizeJob({ run }, pkg, { autoLimits: DEFAULTS }, {});
+  const tasks = [{ args: ["a"] }, { args: ["b"] }, { args: ["c"] }];
+  const batch = await sizeBatch({ run }, pkg, { tasks, localRun: true, autoLimits: DEFAULTS });
+
+  const expected = { ...DEFAULTS, outputBytes: 16 * MIB };
+  assert.deepEqual([job.pkg.manifest.limits, batch.pkg.manifest.limits, runs], [expected, expected, 2]);
+});
 
 test("a program that fits the defaults runs once, and keeps them", async () => {
   for (const engine of [JAVASCRIPT, WASI]) {
@@ -129,4 +248,15 @@ test("a job isn't paid for with guessed limits when this machine gives up above 
     code: "PREVIEW_FAILED",
     message: /set its limits and pass localRun: false/,
   });
+});
+
+test("a job isn't paid for with the default memory when it ran out of time with more", async () => {
+  const run = async ({ manifest: { limits } }: Package, options?: RunOptions): Promise<RunResult> => {
+    const { memoryBytes } = { ...limits, ...options?.room };
+    const wallTimeMs = memoryBytes < 600 * MIB ? 1 : Infinity;
+    return needing({ memoryBytes: 600 * MIB, wallTimeMs })({ ...limits, memoryBytes });
+  };
+
+  const autoLimits = getAutoLimits({ wallTimeMs: DEFAULTS.wallTimeMs }, DEFAULTS);
+  await assert.rejects(sizeJob({ run }, buildPackage(WASI, DEFAULTS), { autoLimits }, {}), { code: "PREVIEW_FAILED" });
 });

@@ -1,8 +1,10 @@
 // A program can observe its limits: they seed its random numbers, and an allocation can fail. So a result only counts
-// for the limits that it ran with, and a run only gets extra room in those that the program can't see.
-import { FailureCause, fuelFor, MAX_OUTPUT_BYTES, type Package, type RunLimits } from "@quorate/core";
+// for limits with which the program runs the same way. The first run has room up to the top steps, and says what it
+// needed. If that doesn't settle it, the limits rise one step at a time.
+import { FailureCause, fuelFor, MAX_OUTPUT_BYTES, type Package, ReportCode, type RunLimits } from "@quorate/core";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
+import type { Room } from "../programs/preview-package.ts";
 import type { AutoLimits } from "./limits.ts";
 
 const MIB = 2 ** 20;
@@ -22,6 +24,19 @@ const LIMIT_BY_CAUSE: Readonly<Partial<Record<FailureCause, keyof RunLimits>>> =
   [FailureCause.OutputExceeded]: "outputBytes",
 };
 
+/** How much more a program's needs may vary with its seed than two runs have shown. */
+const SPREAD_FACTOR = 10;
+
+type Needs = NonNullable<Extract<RunResult, { kind: "ok" }>["needs"]>;
+
+/** The limits that a run with room pointed to, and how the program ends with them. */
+type Shortcut = FittedRun & {
+  /** False if the result is from the run with room, although the program may see the difference. */
+  readonly isExact: boolean;
+  /** Whether the lower steps needn't be tried. */
+  readonly skipsSteps: boolean;
+};
+
 /** A package with its final limits, and how it ends with them. */
 export type FittedRun = {
   readonly pkg: Package;
@@ -32,7 +47,8 @@ export type FittedRun = {
 
 /** Options of {@link fitLimits}. */
 export type FitLimitsOptions = {
-  readonly run: (pkg: Package) => Promise<RunResult>;
+  /** If it ignores `room`, each step takes a run. */
+  readonly run: (pkg: Package, room?: Room) => Promise<RunResult>;
   /** Called before the program runs again with higher limits. */
   readonly onRaise?: ((limits: RunLimits) => void) | undefined;
   /** Default: {@link findExceededLimit}. */
@@ -40,16 +56,26 @@ export type FitLimitsOptions = {
 };
 
 /** Runs a package, and raises its automatic limits to the lowest steps that are enough. */
-export async function fitLimits(
-  pkg: Package,
-  auto: AutoLimits,
-  { run, onRaise, findExceeded = findExceededLimit }: FitLimitsOptions,
-): Promise<FittedRun> {
+export async function fitLimits(pkg: Package, auto: AutoLimits, options: FitLimitsOptions): Promise<FittedRun> {
+  const { run, onRaise, findExceeded = findExceededLimit } = options;
   let current = pkg;
+  let room = getRoom(pkg, auto);
+  let known: Shortcut | undefined;
   let firstResult: FittedRun | undefined;
 
   for (;;) {
-    const result = await run(addRoom(current, auto));
+    // An inexact result may end the search, but mustn't be the one that is kept.
+    const isUsable = known?.isExact || known?.result.kind !== "ok" || firstResult !== undefined;
+    const isAtKnown = known !== undefined && isSameRun(known.pkg, current, auto);
+    let result = (isUsable && isAtKnown && known?.result) || (await run(liftHidden(current, auto), room));
+
+    if (room !== undefined && mayHaveUsedRoom(current, auto, result)) {
+      room = undefined;
+      known = await findShortcut(current, auto, result, { run, onRaise, findExceeded });
+      if (!known?.skipsSteps) continue;
+      ({ pkg: current, result } = known);
+    }
+
     const fitted = { pkg: coverUsage(current, auto, result), result };
     const exceeded = findExceeded(result);
     if (result.kind === "ok" && exceeded === undefined) return fitted;
@@ -64,6 +90,53 @@ export async function fitLimits(
     current = withLimits(pkg, raise(limits, exceeded, limits[exceeded] + 1));
     onRaise?.(current.manifest.limits);
   }
+}
+
+/** Follows up a run that went past its limits. Returns undefined if it didn't say what it needs. */
+async function findShortcut(
+  pkg: Package,
+  auto: AutoLimits,
+  first: RunResult,
+  { run, onRaise, findExceeded = findExceededLimit }: FitLimitsOptions,
+): Promise<Shortcut | undefined> {
+  if (first.kind === "report" || first.needs === undefined) return undefined;
+
+  const { needs } = first;
+  const sized = coverNeeds(pkg, auto, needs);
+  const hasHitLimit = findExceeded(first) !== undefined;
+  const hasMoreMemory = sized.manifest.limits.memoryBytes > pkg.manifest.limits.memoryBytes;
+  // With lower limits, it may catch a refused allocation or lose only some tasks, and so still give a result.
+  const mayCopeBelow = first.kind === "ok" ? hasHitLimit : hasMoreMemory;
+
+  // A runaway program isn't run to the top step twice.
+  const isExact = !needs.dependsOnLimits;
+  if (isExact || hasHitLimit) return { pkg: sized, result: first, isExact, skipsSteps: !mayCopeBelow };
+
+  onRaise?.(coverUsage(sized, auto, first).manifest.limits);
+  const second = await run(liftHidden(sized, auto), {});
+  const isSteady = second.kind === "report" || hasSteadyNeeds(pkg, auto, needs, second.needs ?? needs);
+  return { pkg: sized, result: second, isExact: true, skipsSteps: isSteady && !mayCopeBelow };
+}
+
+/** Whether the needs with two seeds are so alike that the seeds of the steps in between won't lead elsewhere. */
+function hasSteadyNeeds(pkg: Package, auto: AutoLimits, first: Needs, second: Needs): boolean {
+  if (!second.dependsOnLimits) return true;
+
+  const { limits } = pkg.manifest;
+  return listVisible(pkg, auto).every((name) => {
+    const margin = SPREAD_FACTOR * Math.abs(first[name] - second[name]);
+    return raise(limits, name, first[name] - margin)[name] === raise(limits, name, first[name] + margin)[name];
+  });
+}
+
+/** Whether a run with room may have ended differently without it. */
+function mayHaveUsedRoom(pkg: Package, auto: AutoLimits, result: RunResult): boolean {
+  // A report doesn't say what was used. But an endless loop isn't waited for twice.
+  if (result.kind === "report") return result.code !== ReportCode.WallTime;
+
+  // A runner that doesn't know the option leaves them out.
+  const { needs } = result;
+  return needs !== undefined && !isSameLimits(coverNeeds(pkg, auto, needs).manifest.limits, pkg.manifest.limits);
 }
 
 /** The limit that ended a run, or that its program ran into and survived. Time isn't one, because it varies. */
@@ -87,8 +160,33 @@ export function isSameLimits(one: RunLimits, other: RunLimits): boolean {
   return (Object.keys(STEPS) as (keyof RunLimits)[]).every((name) => one[name] === other[name]);
 }
 
+/** Whether a program can't tell two sets of limits apart. */
+function isSameRun(one: Package, other: Package, auto: AutoLimits): boolean {
+  return isSameLimits(liftHidden(one, auto).manifest.limits, liftHidden(other, auto).manifest.limits);
+}
+
+/** The automatic limits that a program can see, and that can end its run. */
+function listVisible({ manifest: { engine, tasks } }: Package, auto: AutoLimits): readonly (keyof Room)[] {
+  const isFuelVisible = dependsOnFuelLimit(engine) && tasks === undefined;
+  const names = ["memoryBytes", "outputBytes", ...(isFuelVisible ? (["fuel"] as const) : [])] as const;
+  return names.filter((name) => name in auto);
+}
+
+/** The top steps of those limits, if there are any. */
+function getRoom(pkg: Package, auto: AutoLimits): Room | undefined {
+  const names = listVisible(pkg, auto);
+  return names.length === 0 ? undefined : Object.fromEntries(names.map((name) => [name, getTopStep(name)]));
+}
+
+/** Raises those limits as far as a run with room needed. */
+function coverNeeds(pkg: Package, auto: AutoLimits, needs: Needs): Package {
+  let { limits } = pkg.manifest;
+  for (const name of listVisible(pkg, auto)) limits = raise(limits, name, needs[name]);
+  return withLimits(pkg, limits);
+}
+
 /** Lifts the automatic limits that the program can't see to their top step. */
-function addRoom(pkg: Package, auto: AutoLimits): Package {
+function liftHidden(pkg: Package, auto: AutoLimits): Package {
   const { engine, tasks } = pkg.manifest;
   let { limits } = pkg.manifest;
 
@@ -99,7 +197,7 @@ function addRoom(pkg: Package, auto: AutoLimits): Package {
   return withLimits(pkg, limits);
 }
 
-/** Raises those limits as far as a run with room needed. */
+/** Raises those limits as far as a run used them. */
 function coverUsage(pkg: Package, auto: AutoLimits, { usage }: RunResult): Package {
   let { limits } = pkg.manifest;
   if ("fuel" in auto) limits = raise(limits, "fuel", usage.fuel);

@@ -2,6 +2,8 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { Package } from "@quorate/core";
 import { runPackageCached } from "@quorate/sandbox/node";
+import type { Room } from "../programs/preview-package.ts";
 import { cacheFolder } from "./cache-folder.ts";
 
-parentPort?.postMessage(await runPackageCached(workerData as Package, cacheFolder()));
+const { pkg, room } = workerData as { readonly pkg: Package; readonly room?: Room };
+parentPort?.postMessage(await runPackageCached(pkg, cacheFolder(), { room }));

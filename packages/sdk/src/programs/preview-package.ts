@@ -1,8 +1,11 @@
 import type { Package } from "@quorate/core";
-import type { RunResult } from "@quorate/sandbox";
+import type { RunOptions, RunResult } from "@quorate/sandbox";
 
-/** A function like the sandbox's `runPackage`. */
-export type PackageRunner = (pkg: Package, options?: { readonly signal?: AbortSignal }) => Promise<RunResult>;
+/** The higher limits that a preview lets a program use. */
+export type Room = NonNullable<RunOptions["room"]>;
+
+/** A function like the sandbox's `runPackage`. If it passes `room` on, a preview finds its limits in fewer runs. */
+export type PackageRunner = (pkg: Package, options?: RunOptions) => Promise<RunResult>;
 
 /**
  * Runs a package locally with the providers' engine. A program that fails here would fail at every provider, and you
@@ -16,8 +19,13 @@ export type PackageRunner = (pkg: Package, options?: { readonly signal?: AbortSi
  */
 export async function previewPackage(
   pkg: Package,
-  options: { readonly signal?: AbortSignal | undefined; readonly run?: PackageRunner | undefined } = {},
+  options: {
+    readonly signal?: AbortSignal | undefined;
+    readonly run?: PackageRunner | undefined;
+    readonly room?: Room | undefined;
+  } = {},
 ): Promise<RunResult> {
   const run: PackageRunner = options.run ?? (await import("@quorate/sandbox")).runPackage;
-  return run(pkg, options.signal === undefined ? {} : { signal: options.signal });
+  const { signal, room } = options;
+  return run(pkg, { ...(signal && { signal }), ...(room && { room }) });
 }

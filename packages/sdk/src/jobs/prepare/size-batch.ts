@@ -12,7 +12,7 @@ import {
 } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { fitWithFallback, reuseRuns } from "../fallback.ts";
-import { fitLimits } from "../fit-limits.ts";
+import { type FitLimitsOptions, fitLimits } from "../fit-limits.ts";
 import { requireSuccess, runLocally } from "../local-run.ts";
 import type { BatchDraft, SizedWork, TaskTrial } from "./types.ts";
 
@@ -74,16 +74,22 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
-  const run = reuseRuns(fallback, (trial) => runLocally(client, trial, signal));
+  const run: FitLimitsOptions["run"] = async (raised, room) => {
+    const runTrial = reuseRuns(fallback, (trial) => runLocally(client, trial, signal, room));
+    return withNeedsPerTask(await runTrial(buildTrialPackage(raised, sample)), sample.length);
+  };
   const fitted = await fitWithFallback(pkg, { autoLimits: raisable, fallback, isBatch: true }, (given, auto) =>
-    fitLimits(given, auto, {
-      run: (raised) => run(buildTrialPackage(raised, sample)),
-      findExceeded: findExceededByTasks,
-    }),
+    fitLimits(given, auto, { run, findExceeded: findExceededByTasks }),
   );
   signal?.throwIfAborted();
 
   return { ...fitted, tried: fitted.result.kind === "ok" ? readTrialResults(fitted.result, numbers) : [] };
+}
+
+/** A trial has a job's output limit for each of its tasks. */
+function withNeedsPerTask(result: RunResult, tasks: number): RunResult {
+  if (result.kind === "report" || result.needs === undefined) return result;
+  return { ...result, needs: { ...result.needs, outputBytes: Math.ceil(result.needs.outputBytes / tasks) } };
 }
 
 function findExceededByTasks(result: RunResult): keyof RunLimits | undefined {

@@ -1,7 +1,8 @@
-import type { Package } from "@quorate/core";
+import { type Package, ReportCode } from "@quorate/core";
 import type { JobClient } from "../client.ts";
 import { fitWithFallback, reuseRuns } from "../fallback.ts";
-import { type FittedRun, fitLimits } from "../fit-limits.ts";
+import { type FitLimitsOptions, type FittedRun, fitLimits, isSameLimits } from "../fit-limits.ts";
+import type { AutoLimits } from "../limits.ts";
 import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
 import { requireOutput } from "../require-output.ts";
 import type { RunOptions } from "../types.ts";
@@ -31,21 +32,33 @@ export async function sizeJob(
     return { pkg, jobs: 1, result: localRun };
   }
 
-  const run = reuseRuns(fallback, (raised) => runLocally(client, raised, signal));
-  let fitting: Promise<FittedRun> | undefined;
-  const fit: FitPackage = (onRaise) => {
-    fitting ??= fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
+  const findLimits = (hasRoom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
+    const run: FitLimitsOptions["run"] = (raised, room) =>
+      reuseRuns(fallback, () => runLocally(client, raised, signal, hasRoom ? room : undefined))(raised);
+    return fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
       fitLimits(given, auto, { run, onRaise }),
     );
+  };
+  let fitting: Promise<FittedRun> | undefined;
+  const fit: FitPackage = (onRaise) => {
+    fitting ??= findLimits(true, onRaise);
     return fitting;
   };
 
   onEvent?.({ type: "localRun", purpose: "preview" });
   await hooks?.showPreview?.(pkg, fit);
-  const fitted = await fit();
+  const first = await fit();
+  const fitted = mayHideNeeds(pkg, autoLimits, first) ? await findLimits(false) : first;
   signal?.throwIfAborted();
 
   requireFit(pkg, fitted);
   requireOutput(fitted.result);
   return { ...fitted, jobs: 1 };
+}
+
+/** Whether a job would be paid for after a timeout, which doesn't show if the program had gone past other limits. */
+function mayHideNeeds(pkg: Package, auto: AutoLimits, { pkg: sized, result }: FittedRun): boolean {
+  const hasTimedOut = result.kind === "report" && result.code === ReportCode.WallTime;
+  const hadRoom = "memoryBytes" in auto || "outputBytes" in auto;
+  return hasTimedOut && hadRoom && isSameLimits(pkg.manifest.limits, sized.manifest.limits);
 }
