@@ -106,7 +106,7 @@ function openTrackRecords({ home, output }: Context, client: JobClient["client"]
 
 function getRunners(context: Context): Pick<JobClient, "run" | "referenceRun"> {
   return {
-    run: (pkg, { signal = context.signal } = {}) => preview(pkg, signal),
+    run: (pkg, { signal = context.signal, room } = {}) => preview(pkg, signal, undefined, room),
     referenceRun: (pkg, { signal = context.signal } = {}) => runOnProvidersEngine(pkg, signal),
   };
 }

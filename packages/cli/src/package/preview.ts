@@ -164,7 +164,10 @@ async function runWithAutoLimits(
   run: typeof preview,
   fit: FitPackage = (onRaise) =>
     fitWithFallback({ manifest, files }, { autoLimits, fallback, isBatch: false }, (given, auto) =>
-      fitLimits(given, auto, { run: reuseRuns(fallback, (pkg) => run(pkg, signal)), onRaise }),
+      fitLimits(given, auto, {
+        run: (pkg, room) => reuseRuns(fallback, () => run(pkg, signal, undefined, room))(pkg),
+        onRaise,
+      }),
     ),
 ): Promise<FittedRun> {
   const onRaise = (limits: RunLimits): void =>

@@ -1,9 +1,12 @@
 import { type Package, ReportCode } from "@quorate/core";
-import type { RunResult } from "@quorate/sandbox";
+import type { RunOptions, RunResult } from "@quorate/sandbox";
 import { askWorker } from "./ask-worker.ts";
 
 /** A preview's outcome: one that a provider would get too, or one specific to this browser. */
 export type TriedRun = RunResult | { readonly kind: "out-of-time" } | { readonly kind: "stopped" };
+
+/** What the worker is asked to run. */
+export type RunTask = { readonly pkg: Package } & Pick<RunOptions, "room">;
 
 /** An idle worker, kept because compiling its interpreters again would take seconds. */
 let resting: { readonly worker: Worker; readonly timer: ReturnType<typeof setTimeout> } | undefined;
@@ -17,19 +20,28 @@ const REST_MS = 300_000;
  * @param onStart - Called when everything is loaded and the run begins.
  * @throws FatalError `WORKER_FAILED`, `RUNTIME_DAMAGED`.
  */
-export async function run(pkg: Package, signal: AbortSignal, onStart: () => void = () => {}): Promise<TriedRun> {
+export async function run(
+  pkg: Package,
+  signal: AbortSignal,
+  onStart: () => void = () => {},
+  room?: RunOptions["room"],
+): Promise<TriedRun> {
   const worker = takeWorker();
   const timeout = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
   try {
-    const result = await askWorker<Package, RunResult>(worker, pkg, {
-      signal: AbortSignal.any([signal, timeout.signal]),
-      onStart() {
-        timer = setTimeout(() => timeout.abort(), pkg.manifest.limits.wallTimeMs);
-        onStart();
+    const result = await askWorker<RunTask, RunResult>(
+      worker,
+      { pkg, room },
+      {
+        signal: AbortSignal.any([signal, timeout.signal]),
+        onStart() {
+          timer = setTimeout(() => timeout.abort(), pkg.manifest.limits.wallTimeMs);
+          onStart();
+        },
+        stays: true,
       },
-      stays: true,
-    });
+    );
     rest(worker);
     return result;
   } catch (error) {
@@ -44,12 +56,9 @@ export async function run(pkg: Package, signal: AbortSignal, onStart: () => void
 /** {@link run} for the SDK's workflows. A timeout is a report, so it says nothing about the providers' result. */
 export async function runInWorker(
   pkg: Package,
-  {
-    signal = new AbortController().signal,
-    onStart,
-  }: { readonly signal?: AbortSignal; readonly onStart?: () => void } = {},
+  { signal = new AbortController().signal, onStart, room }: RunOptions & { readonly onStart?: () => void } = {},
 ): Promise<RunResult> {
-  const result = await run(pkg, signal, onStart);
+  const result = await run(pkg, signal, onStart, room);
   if (result.kind === "stopped") throw signal.reason;
   if (result.kind !== "out-of-time") return result;
   const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: pkg.manifest.limits.wallTimeMs };

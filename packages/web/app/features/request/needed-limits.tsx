@@ -22,7 +22,9 @@ export default function NeededLimits({
     if (asked !== pkg) return;
     const stop = new AbortController();
     const { signal } = stop;
-    fitLimits(withPython(pkg), pkg.manifest.limits, { run: (raised) => runInWorker(raised, { signal }) }).then(
+    fitLimits(withPython(pkg), pkg.manifest.limits, {
+      run: (raised, room) => runInWorker(raised, { signal, room }),
+    }).then(
       ({ pkg: sized, result }) => {
         if (signal.aborted) return;
         if (result.kind === "ok") report.current(sized.manifest.limits);
