@@ -46,6 +46,8 @@ export type RunResult =
       readonly diagnostics: string;
       /** The package's files that the program opened, if any. Never part of a vote. */
       readonly openedFiles?: readonly string[];
+      /** What a project looked for, in a form that may change. Never part of a vote. */
+      readonly trace?: readonly string[];
       /** Set if the program went on after its memory limit refused an allocation. More memory may change its result. */
       readonly wasRefusedMemory?: true;
       /** Set if JavaScript logged lines with `console.log` that aren't in `output`, because it has another result. */
@@ -60,6 +62,8 @@ export type RunResult =
       readonly exitCode: number;
       /** The package's files that the program opened, if any. Never part of a vote. */
       readonly openedFiles?: readonly string[];
+      /** What a project looked for, in a form that may change. Never part of a vote. */
+      readonly trace?: readonly string[];
       readonly usage: Usage;
       readonly diagnostics: string;
     }

@@ -16,6 +16,8 @@ export type EngineInput = {
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
   /** Called whenever the program opens one of `files`. The program can't notice it. */
   readonly onOpen?: ((name: string) => void) | undefined;
+  /** Gets a project's `TraceEvent`s as JSON. The program can't notice it. */
+  readonly onTrace?: ((event: string) => void) | undefined;
   /** Lets a long program start over with optimized code. */
   readonly optimizer?: Optimizer | undefined;
   /** Saves a JavaScript program from compiling its prelude. */
@@ -56,6 +58,7 @@ export type EngineResult =
       readonly usage: EngineUsage;
       readonly diagnostics: string;
       readonly openedFiles?: readonly string[];
+      readonly trace?: readonly string[];
       readonly wasRefusedMemory?: true;
       readonly wasLogOmitted?: true;
     }
@@ -65,6 +68,7 @@ export type EngineResult =
       readonly needs?: Needs;
       readonly exitCode: number;
       readonly openedFiles?: readonly string[];
+      readonly trace?: readonly string[];
       readonly usage: EngineUsage;
       readonly diagnostics: string;
     }

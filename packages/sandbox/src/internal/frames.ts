@@ -165,7 +165,10 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
   const needed = fields.needs as Record<string, unknown> | undefined;
   const needs = needed ? { needs: { ...amounts(needed), dependsOnLimits: needed.dependsOnLimits !== false } } : {};
   const usage = amounts((fields.usage ?? {}) as Record<string, unknown>);
-  const opened = Array.isArray(fields.openedFiles) ? { openedFiles: fields.openedFiles.map(text) } : {};
+  const opened = {
+    ...(Array.isArray(fields.openedFiles) && { openedFiles: fields.openedFiles.map(text) }),
+    ...(Array.isArray(fields.trace) && { trace: fields.trace.map(text) }),
+  };
   switch (fields.kind) {
     case "ok": {
       if (body.length > outputLimit || body.length !== usage.outputBytes) throw new Error("the output is too long");

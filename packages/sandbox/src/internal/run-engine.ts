@@ -2,6 +2,7 @@ import type { Engine } from "@quorate/core";
 import { type EngineInput, type EngineResult, NO_USAGE } from "./engine.ts";
 import { isKnownEngine } from "./engines.ts";
 import { runTasks } from "./run-tasks.ts";
+import { LAUNCHER_FILES, Trace } from "./trace.ts";
 
 type Run = (input: EngineInput) => Promise<EngineResult>;
 
@@ -36,7 +37,10 @@ export async function runEngine(input: EngineInput): Promise<EngineResult> {
 
   const run = await loadEngine(engine.name);
   const opened = new Set<string>();
-  const watched: EngineInput = { ...input, onOpen: (name) => opened.add(name) };
+  const trace = Object.values(LAUNCHER_FILES).some((name) => input.files.has(name)) ? new Trace() : undefined;
+  const watched: EngineInput = { ...input, onOpen: (name) => opened.add(name), onTrace: trace?.add.bind(trace) };
+
   const result = await (input.manifest.tasks === undefined ? run(watched) : runTasks(watched, run));
-  return result.kind === "report" || opened.size === 0 ? result : { ...result, openedFiles: [...opened] };
+  if (result.kind === "report") return result;
+  return { ...result, ...(opened.size > 0 && { openedFiles: [...opened] }), ...(trace && { trace: trace.list() }) };
 }

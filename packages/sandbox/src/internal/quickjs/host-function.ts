@@ -5,6 +5,7 @@ import type { OutputBuffer, TailBuffer } from "../output.ts";
 import type { DeterministicRandom } from "../random.ts";
 import type { WrittenFile } from "../result.ts";
 import { HostFailed, MemoryExceeded, ProgramExit } from "../stops.ts";
+import { TRACE_PREFIX } from "../trace.ts";
 import { builtinModule } from "./builtin-modules.ts";
 import { CompatOperation, LOG_STREAM } from "./compat-operations.ts";
 import type { ConsoleLog } from "./console-log.ts";
@@ -68,6 +69,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   readonly #isBare: boolean;
   readonly #written: WrittenFiles;
   readonly #onOpen: EngineInput["onOpen"];
+  readonly #onTrace: EngineInput["onTrace"];
   #pieces: Iterator<string> | undefined;
   /** Once set, the program's calls have no effect. */
   hasEnded = false;
@@ -81,12 +83,13 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     readonly program?: string;
   };
 
-  constructor(interpreter: Interpreter, { manifest, files, onOpen }: EngineInput, streams: Streams) {
+  constructor(interpreter: Interpreter, { manifest, files, onOpen, onTrace }: EngineInput, streams: Streams) {
     this.#interpreter = interpreter;
     this.#ffi = interpreter.quickjs.getFFI();
     this.#streams = streams;
     this.#files = files;
     this.#onOpen = onOpen;
+    this.#onTrace = onTrace;
     this.#engine = manifest.engine;
     this.#isEarlier = isEarlier(manifest.engine);
     this.#isBare = isBare(manifest.engine);
@@ -147,7 +150,10 @@ export class HostFunction implements HostCalls, ReasonKeeper {
       case Operation.Decode:
         return this.#decode(context, values + VALUE_BYTES, number(2));
       case Operation.OpenFile: {
-        const opened = this.#written.open(this.#text(context, values + VALUE_BYTES), number(2) === 1);
+        const name = this.#text(context, values + VALUE_BYTES);
+        if (name.startsWith(TRACE_PREFIX)) this.#onTrace?.(name.slice(TRACE_PREFIX.length));
+
+        const opened = this.#written.open(name, number(2) === 1);
         return this.#newNumber(context, opened === undefined ? 0 : FIRST_FILE_STREAM + opened);
       }
       case Operation.Library: {

@@ -39,7 +39,7 @@ export class WasiHost {
   /** An internal host error. If set, the run ends in a report, however the program reacted. */
   failure: unknown;
 
-  constructor({ manifest, files, onOpen }: EngineInput, seed: Uint8Array) {
+  constructor({ manifest, files, onOpen, onTrace }: EngineInput, seed: Uint8Array) {
     this.#isEarlier = isEarlier(manifest.engine);
     this.#canWrite = !isBare(manifest.engine);
     const encoder = new TextEncoder();
@@ -57,7 +57,7 @@ export class WasiHost {
     this.#descriptors = new DescriptorTable(this.#tree);
     this.#files = new FileCalls(this.#guest, this.#descriptors, this.#tree, this.#canWrite);
     const features = { canWrite: this.#canWrite, hasOwnDataPath: ownsDataPath };
-    this.#paths = new PathCalls(this.#guest, this.#descriptors, this.#tree, this.#files, features, onOpen);
+    this.#paths = new PathCalls(this.#guest, this.#descriptors, this.#tree, this.#files, features, { onOpen, onTrace });
     this.#clock = new VirtualClock(this.#guest, this.#descriptors);
     const { root } = this.#tree;
     const input = manifest.stdin === undefined ? new Uint8Array(0) : (files.get(manifest.stdin) as Uint8Array);
@@ -125,7 +125,7 @@ export class WasiHost {
       fd_read: (fd: number, vectors: number, count: number, result: number) =>
         this.#files.read(fd, vectors, count, result),
       fd_readdir: (fd: number, buffer: number, length: number, cookie: bigint, result: number) =>
-        this.#files.readDirectory(fd, buffer, length, BigInt.asUintN(64, cookie), result),
+        this.#paths.readDirectory(fd, buffer, length, BigInt.asUintN(64, cookie), result),
       fd_renumber: (from: number, to: number) => this.#descriptors.renumber(from, to),
       fd_seek: (fd: number, offset: bigint, whence: number, result: number) =>
         this.#files.seek(fd, offset, whence, result),

@@ -5,6 +5,7 @@ import { type Descriptor, type DescriptorTable, fileDescriptor } from "./descrip
 import type { FileCalls } from "./file-calls.ts";
 import { type Lookup, lookUp, MAX_PATH_BYTES, type Node } from "./files.ts";
 import { FuelCost, type Guest, unsigned } from "./guest.ts";
+import { PathTracer } from "./path-tracer.ts";
 import type { FileTree } from "./tree.ts";
 
 /**
@@ -28,6 +29,7 @@ export class PathCalls {
   readonly #files: FileCalls;
   readonly #features: Features;
   readonly #onOpen: EngineInput["onOpen"];
+  readonly #tracer: PathTracer | undefined;
   /** Descriptors for device files that are opened for writing. */
   readonly #devices = new Map<Node, Descriptor>();
 
@@ -37,7 +39,7 @@ export class PathCalls {
     tree: FileTree,
     files: FileCalls,
     features: Features,
-    onOpen: EngineInput["onOpen"],
+    { onOpen, onTrace }: Pick<EngineInput, "onOpen" | "onTrace">,
   ) {
     this.#guest = guest;
     this.#descriptors = descriptors;
@@ -45,10 +47,18 @@ export class PathCalls {
     this.#files = files;
     this.#features = features;
     this.#onOpen = onOpen;
+    this.#tracer = onTrace && new PathTracer(guest, descriptors, onTrace);
   }
 
   addDevice(name: string, write: (bytes: Uint8Array) => void): void {
     this.#devices.set(this.#tree.makeDevice(name), { kind: "output", write });
+  }
+
+  /** Lists a folder. Only this class knows its path. */
+  readDirectory(fd: number, buffer: number, length: number, cookie: bigint, result: number): number {
+    const errno = this.#files.readDirectory(fd, buffer, length, cookie, result);
+    if (cookie === 0n) this.#tracer?.reportListing(fd);
+    return errno;
   }
 
   rejectLink(fd: number): number {
@@ -58,6 +68,7 @@ export class PathCalls {
 
   stat(fd: number, path: number, length: number, result: number): number {
     const found = this.#lookUp(fd, path, length);
+    if ("errno" in found) this.#tracer?.report("missed", fd, path, length);
     return "node" in found ? this.#files.statFile(found.node, result) : found.errno;
   }
 
@@ -67,8 +78,12 @@ export class PathCalls {
     if ("node" in found) {
       if (found.node.kind !== "directory" || !found.node.isHidden) return Errno.Exists;
       this.#tree.show(found.node);
-    } else if (found.place === undefined) return found.errno;
-    else this.#tree.makeFolder(found.place);
+    } else if (found.place === undefined) {
+      this.#tracer?.reportMissingFolder(fd, path, length);
+      return found.errno;
+    } else this.#tree.makeFolder(found.place);
+
+    this.#tracer?.report("created", fd, path, length);
     return Errno.Success;
   }
 
@@ -86,7 +101,11 @@ export class PathCalls {
     const from = this.#existing(fd, path, length);
     const to = this.#lookUp(toFd, toPath, toLength);
     if (from.place === undefined || ("node" in to && to.place === undefined)) return Errno.Busy;
-    if (to.place === undefined) return (to as Extract<Lookup, { errno: number }>).errno;
+    if (to.place === undefined) {
+      this.#tracer?.reportMissingFolder(toFd, toPath, toLength);
+      return (to as Extract<Lookup, { errno: number }>).errno;
+    }
+    if (from.node.kind === "directory") this.#tracer?.report("listed", fd, path, length);
     this.#tree.move(from.place, from.node, to.place, "node" in to ? to.node : undefined);
     return Errno.Success;
   }
@@ -121,6 +140,11 @@ export class PathCalls {
       }
     } else {
       const { place, errno } = found;
+      // What a file held makes no difference once it's replaced.
+      const replaces = wants(OpenFlag.Create) && wants(OpenFlag.Truncate) && !wants(OpenFlag.Exclusive);
+      if (!replaces) this.#tracer?.report("missed", fd, path, length);
+      if (wants(OpenFlag.Create) && place === undefined) this.#tracer?.reportMissingFolder(fd, path, length);
+
       if (!wants(OpenFlag.Create) || place === undefined || place.isFolder) return errno;
       if (!this.#features.canWrite) return Errno.ReadOnlyFileSystem;
       if (wants(OpenFlag.Directory)) return errno;
@@ -130,8 +154,10 @@ export class PathCalls {
     const free = this.#descriptors.findFree();
     const device = writes ? this.#devices.get(node) : undefined;
     if (device !== undefined) this.#descriptors.set(free, device);
-    else if (node.kind === "directory") this.#descriptors.set(free, { kind: "directory", node });
-    else {
+    else if (node.kind === "directory") {
+      this.#descriptors.set(free, { kind: "directory", node });
+      this.#tracer?.rememberFolder(free, fd, path, length);
+    } else {
       if (wants(OpenFlag.Truncate) && !this.#devices.has(node)) this.#tree.resize(node, 0);
       if (node.packageName !== undefined) this.#onOpen?.(node.packageName);
       node.uses += 1;
@@ -161,7 +187,10 @@ export class PathCalls {
   /** Looks up a path that must exist. The descriptor's own directory has no `place`. */
   #existing(fd: number, path: number, length: number): Extract<Lookup, { node: Node }> {
     const found = this.#lookUp(fd, path, length);
-    return "node" in found ? found : fail(found.errno);
+    if ("node" in found) return found;
+
+    this.#tracer?.report("missed", fd, path, length);
+    return fail(found.errno);
   }
 
   setTimes(fd: number, path: number, length: number): number {
