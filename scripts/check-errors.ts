@@ -204,7 +204,8 @@ function listOtherUses(): readonly ErrorUse[] {
 /** Reports missing, stale, misspelled and unexplained codes. With `write`, it adds and removes rows first. */
 export function checkErrors(write: boolean): readonly string[] {
   const files = globSync("packages/*/{src,app}/**/*.{ts,tsx}", { cwd: root })
-    .filter((file) => !isTestFile(file))
+    // A project's launcher throws Node's own codes, inside the sandbox.
+    .filter((file) => !isTestFile(file) && !file.startsWith(join("packages/sandbox/src/project/javascript")))
     .map((file) => join(root, file));
   const uses = [...findErrorUses(loadProgram(files), files), ...listOtherUses()];
   const page = renderPage(uses, readFileSync(join(root, PAGE), "utf8"));
