@@ -1,5 +1,6 @@
 import { ownFiles, type Package } from "@quorate/core";
 import { runtimeOf, runtimes } from "./catalog.ts";
+import { readOwnCode } from "./own-code.ts";
 
 /** Calls that take a folder, in any of the languages. */
 const FOLDER_CALL =
@@ -34,10 +35,18 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
   if (ending === undefined) return [];
   const script = runtime?.program === program ? args[runtime.args.length] : program;
   const names = ownFiles(pkg);
-  const text = names
-    .filter((name) => name === script || name.endsWith(ending))
-    .map((name) => new TextDecoder().decode(pkg.files.get(name)))
-    .join("\n");
+  const project = readOwnCode(pkg);
+  const scripts = names.filter((name) => name === script || name.endsWith(ending));
+  const text = (project?.sources ?? scripts.map((name) => new TextDecoder().decode(pkg.files.get(name)))).join("\n");
+
+  // A project has ordinary folders.
+  return [
+    ...(project === undefined ? findFolderWarnings(text, ending, names) : []),
+    ...findClockWarnings(text, ending, env),
+  ];
+}
+
+function findFolderWarnings(text: string, ending: string, names: readonly string[]): string[] {
   const has = (folder: string): boolean => names.some((name) => name === folder || name.startsWith(`${folder}/`));
   const warnings: string[] = [];
   if (!has("data") && namesFolder(text, "data"))
@@ -63,6 +72,11 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
     );
   if (ending === ".rb" && has("usr"))
     warnings.push("Ruby's library hides your folder usr, so the script won't find its files. Give it another name.");
+  return warnings;
+}
+
+function findClockWarnings(text: string, ending: string, env: Readonly<Record<string, string>>): string[] {
+  const warnings: string[] = [];
   if (TODAY[ending]?.test(text))
     warnings.push("Today is always 1 January 2000 here. If your result depends on the date, pass it as an argument.");
   if (/\b(get[mc]time|st_[mc]time(_ns)?)\b|\.mtime(Ms)?\b/.test(text))

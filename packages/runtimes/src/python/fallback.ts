@@ -74,7 +74,7 @@ const HEADER = `# /// script\n# requires-python = "${CURRENT_PYTHON.range}"\n# /
 export function findFallback(pkg: Package, options: Options = {}): Fallback | undefined {
   const { load = ({ name }) => loadRuntime(name), spellOption } = options;
   const script = readPythonScript(pkg);
-  if (script === undefined || findNamedPython(options.runtime) !== undefined) return undefined;
+  if (script === undefined || script.isProject || findNamedPython(options.runtime) !== undefined) return undefined;
 
   const { runtime, python, hasPandas } = script;
   const fitting = listFittingPythons(script);

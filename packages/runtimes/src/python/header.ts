@@ -8,6 +8,7 @@ type Script = {
   readonly python: Python;
   readonly fileNames: readonly string[];
   readonly hasPandas: boolean;
+  readonly isProject?: boolean;
 };
 
 type Problem = { readonly warning: string; readonly isUnmetVersion?: true; readonly isTooOld?: boolean };
@@ -68,7 +69,7 @@ function readStrings(toml: string, key: string): readonly string[] | undefined {
   return (value.match(STRING) ?? []).map((text) => text.slice(1, -1).replaceAll('\\"', '"'));
 }
 
-function checkDependency({ python, fileNames, hasPandas }: Script, requirement: string): readonly Problem[] {
+function checkDependency({ python, fileNames, hasPandas, isProject }: Script, requirement: string): readonly Problem[] {
   const [, given, specifier = "", marker = ""] = REQUIREMENT.exec(requirement) ?? [];
   if (given === undefined) return [{ warning: describeUnreadableHeader(requirement) }];
   if (!mayApply(marker, python)) return [];
@@ -81,7 +82,7 @@ function checkDependency({ python, fileNames, hasPandas }: Script, requirement: 
 
   const isSentAsSource = fileNames.some((file) => normalize(file.replace(/(\/.*)?\.py$/, "")) === name);
   // The interpreters have the time zone database.
-  return isSentAsSource || name === "tzdata" ? [] : [{ warning: describeMissingPackage(name) }];
+  return isProject || isSentAsSource || name === "tzdata" ? [] : [{ warning: describeMissingPackage(name) }];
 }
 
 function checkVersion(name: string, version: string, specifier: string): readonly Problem[] {

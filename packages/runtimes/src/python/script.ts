@@ -1,6 +1,7 @@
 import { ownFiles, type Package } from "@quorate/core";
 import { runtimes } from "../catalog.ts";
 import { chooseRuntime } from "../choose-runtime.ts";
+import { readOwnCode } from "../own-code.ts";
 import type { Runtime } from "../runtime.ts";
 import { getPython, type Python } from "./versions.ts";
 
@@ -14,6 +15,8 @@ export type PythonScript = {
   readonly code: string;
   readonly fileNames: readonly string[];
   readonly hasPandas: boolean;
+  /** A project has its dependencies from its own environment, and never another Python. */
+  readonly isProject: boolean;
 };
 
 const STRING = /"""[\s\S]*?"""|'''[\s\S]*?'''|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'/.source;
@@ -36,6 +39,9 @@ export function readPythonScript(pkg: Package): PythonScript | undefined {
   const isCode = (name: string): boolean => name === main || name.endsWith(".py");
   const read = (name: string): string => new TextDecoder().decode(pkg.files.get(name)?.subarray(0, SEARCHED_BYTES));
 
-  const code = fileNames.filter(isCode).map(read).join("\n").replace(STRING_OR_COMMENT, "$1");
-  return { runtime, python, source: read(main), code, fileNames, hasPandas: runtime.modules !== undefined };
+  const project = readOwnCode(pkg);
+  const { entry: source, sources } = project ?? { entry: read(main), sources: fileNames.filter(isCode).map(read) };
+  const code = sources.join("\n").replace(STRING_OR_COMMENT, "$1");
+  const hasPandas = runtime.modules !== undefined;
+  return { runtime, python, source, code, fileNames, hasPandas, isProject: project !== undefined };
 }

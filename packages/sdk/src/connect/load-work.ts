@@ -83,6 +83,7 @@ async function findWarnings(pkg: LoadedProgram, hasTasks: boolean): Promise<read
   const hasTypedSeed = ready !== undefined && getUnverifiedSeedSource(ready, pkg.manifest.args) !== undefined;
 
   return [
+    ...(pkg.sends === undefined ? [] : [pkg.sends]),
     ...(pkg.notes ?? []),
     ...findGarbledTexts(pkg),
     ...(await findSandboxWarnings(pkg)),

@@ -19,6 +19,7 @@ const amount = z.unknown().optional();
 
 const SOURCE_SHAPE = {
   program: text,
+  project: flag,
   data: z.union([text, z.array(text)], "expected a path or a list of paths. Pass content in files").optional(),
   files,
   localFiles: flag,

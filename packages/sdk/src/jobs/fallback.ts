@@ -5,6 +5,7 @@ import { FatalError, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { type FitLimitsOptions, type FittedRun, withLimits } from "./fit-limits.ts";
 import type { AutoLimits } from "./limits.ts";
+import { checkProjectRun } from "./project-check.ts";
 
 const DEFAULT_INTERPRETERS = ["python-3.11.2.wasm", "python-pandas-1.5.3.wasm"];
 
@@ -47,14 +48,14 @@ export function getCarriedFallback({ files }: { readonly files: object }): Loade
   return carried.get(files);
 }
 
-/** Previews a package with `fit`, on both interpreters if it has a fallback and that matters. */
+/** Previews a package with `fit`, on both interpreters if it has a fallback and that matters. Checks a project's run. */
 export function fitWithFallback(
   pkg: Package,
   work: { readonly autoLimits: AutoLimits; readonly fallback: Fallback | undefined; readonly isBatch: boolean },
   fit: (pkg: Package, autoLimits: AutoLimits) => Promise<FittedRun>,
 ): Promise<FittedRun> {
   const { autoLimits, fallback, isBatch } = work;
-  if (fallback === undefined) return fit(pkg, autoLimits);
+  if (fallback === undefined) return fit(pkg, autoLimits).then(checkProjectRun);
 
   return fallback.preview(pkg, {
     run: (given, { mayRaiseLimits }) => fit(given, mayRaiseLimits ? autoLimits : {}),

@@ -20,6 +20,8 @@ export async function loadReleasedPackages(
   options: LoadOptions,
   answered?: Prompts,
 ): Promise<readonly LoadedProgram[]> {
+  if (source.project) return [];
+
   const hasMapping = (source.table?.mapping ?? source.table?.where) !== undefined;
   const silent = { ask: undefined, confirmMapping: undefined };
   const packages: LoadedProgram[] = [];

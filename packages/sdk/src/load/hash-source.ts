@@ -1,11 +1,12 @@
 // Saved runs hold these hashes. Never change the hash of a source that was valid before.
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { MAX_PACKAGE_BYTES, type Package } from "@quorate/core";
+import { isQuorateError, MAX_PACKAGE_BYTES, type Package } from "@quorate/core";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";
 import { resolveSettingAliases } from "./setting-aliases.ts";
+import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadOptions, ProgramSource } from "./types.ts";
 
 /**
@@ -18,15 +19,28 @@ export async function hashSource(
   source: ProgramSource,
   options: Pick<LoadOptions, "findProgram"> = {},
 ): Promise<string | undefined> {
-  const { program, stdin, runtime, data = [], args = [], files = {}, localFiles = true } = source;
-  const ready = await (options.findProgram ?? findProgram)(program);
+  if (source.project) return await hashProject(source);
 
+  const { program, localFiles = true } = source;
+  const ready = await (options.findProgram ?? findProgram)(program);
   const onDisk = localFiles ? hashLocalFiles(source, ready) : [];
-  if (onDisk === undefined) return undefined;
+
+  // A program that the user added can be replaced under its name.
+  return onDisk && hashWithFiles(source, onDisk, findProgram(program) === undefined ? ready?.sha256 : undefined);
+}
+
+/**
+ * The same, given the files on disk.
+ *
+ * @param added The hash of a program that the user added.
+ */
+export function hashWithFiles(source: ProgramSource, onDisk: readonly (readonly string[])[], added?: string): string {
+  const { program, stdin, runtime, data = [], args = [], files = {} } = source;
 
   // A new member doesn't compile until it's here. It has to be undefined for a call that leaves it out.
   const given: Record<keyof ProgramSource, unknown> = {
     program,
+    project: source.project || undefined,
     data: [data].flat(),
     files: mapValues(files instanceof Map ? Object.fromEntries(files) : files, hashContent),
     localFiles: onDisk,
@@ -39,10 +53,18 @@ export async function hashSource(
     // As text, because the order of a mapping's columns can matter.
     table: mapValues({ ...source.table }, (value) => JSON.stringify(value)),
   };
-
-  // A program that the user added can be replaced under its name.
-  const added = findProgram(program) === undefined ? ready?.sha256 : undefined;
   return hashJson({ ...given, added });
+}
+
+/** A project's files include all that it imports. */
+async function hashProject(source: ProgramSource): Promise<string | undefined> {
+  const { collectProject } = await import("./project/collect-project.ts");
+  try {
+    return hashWithFiles(source, collectProject(source, SOURCE_SPELLING).fileHashes);
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    return undefined;
+  }
 }
 
 function hashLocalFiles(source: ProgramSource, ready: Program | undefined): (readonly string[])[] | undefined {

@@ -1,7 +1,7 @@
 import type { EarlierPackage } from "../jobs/find/match-runs.ts";
 import { carryIdentities } from "../jobs/to-draft.ts";
 import { loadReleasedPackages } from "../legacy/released-packages.ts";
-import { hashContent, hashLoad, hashPackage, hashSource } from "./hash-source.ts";
+import { hashContent, hashLoad, hashPackage, hashSource, hashWithFiles } from "./hash-source.ts";
 import { loadProgramAs } from "./load-source.ts";
 import { recordAnswers } from "./record-answers.ts";
 import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
@@ -10,7 +10,8 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
  * interpreter and the limits, and checks a ready program's settings and table. For `holder-rewards`, it also asks the
  * endpoints that `origins` came from for the token's balances. It only runs a program to see how it spells a file name
- * with spaces, or if a script's header isn't met and it has a call that pandas 3 or numpy 2 removed.
+ * with spaces, or if a script's header isn't met and it has a call that pandas 3 or numpy 2 removed. It never
+ * runs a `project`: `runJob` and `runBatch` check in their local run that it gets the files it looks for.
  *
  * Pass the program on as it is, or as a shallow copy. `runJob` and `runBatch` then find its run by its source, even
  * if another release made another package of that.
@@ -19,13 +20,14 @@ import type { LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
  *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
-  const sourceHash = await hashSource(source, options);
-  // A file can change at any time, and mustn't get the run of its other content.
-  const isSameSource = async (): Promise<boolean> =>
-    sourceHash !== undefined && sourceHash === (await hashSource(source, options));
-
+  const hashBefore = source.project ? undefined : await hashSource(source, options);
   const { prompts, answers, answered } = recordAnswers(options);
-  const { superseded, ...pkg } = await loadProgramAs(source, { ...options, ...prompts });
+  const { superseded, fileHashes, ...pkg } = await loadProgramAs(source, { ...options, ...prompts });
+
+  // A file can change at any time, and mustn't get the run of its other content. A project's are read only once.
+  const sourceHash = fileHashes === undefined ? hashBefore : hashWithFiles(source, fileHashes);
+  const isSameSource = async (): Promise<boolean> =>
+    fileHashes !== undefined || (sourceHash !== undefined && sourceHash === (await hashSource(source, options)));
 
   const inputs = JSON.stringify([sourceHash, answers, (options.origins ?? []).map(({ origin }) => origin)]);
   const inputsHash = (await isSameSource()) ? hashContent(inputs) : undefined;

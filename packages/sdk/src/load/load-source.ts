@@ -7,13 +7,21 @@ import { requireInMemory } from "./require-in-memory.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { LoadContext, LoadedProgram, LoadOptions, ProgramSource } from "./types.ts";
 
+type Loaded = LoadedProgram & {
+  readonly superseded?: Package | undefined;
+  /** Of a project: each file that its package was made of. */
+  readonly fileHashes?: readonly (readonly string[])[];
+};
+
 /** Makes the package of a source, as this release or an earlier one does it. */
 export async function loadProgramAs(
   source: ProgramSource,
   options: LoadOptions & Pick<LoadContext, "released">,
-): Promise<LoadedProgram & { readonly superseded?: Package | undefined }> {
+): Promise<Loaded> {
   const { origins = [], spelling = SOURCE_SPELLING } = options;
-  const pkg = await loadSource(addOrigins(source, origins), { ...options, spelling });
+  // A project's parsers take longer to load than a short script takes to run.
+  const load = source.project ? (await import("./project/load-project.ts")).loadProject : loadSource;
+  const pkg = await load(addOrigins(source, origins), { ...options, spelling });
   requireUnchanged(pkg, origins);
   return pkg;
 }

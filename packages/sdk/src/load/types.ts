@@ -11,7 +11,13 @@ export type ProgramSource = {
   /** The path of a script or a WebAssembly module, a key of `files`, or a ready program such as `stv` or `stv@1.1`. */
   readonly program: string;
   /**
-   * Paths of files, folders or patterns. The program finds each under its last name, or under `name` for `name=path`.
+   * Runs a Python, JavaScript or TypeScript file as it runs in the working directory, where every file keeps its path.
+   * The job gets the program, what that imports, and `data`. Default false.
+   */
+  readonly project?: boolean | undefined;
+  /**
+   * Paths of files, folders or patterns. The program finds each under its last name, in a project under its path, or
+   * under `name` for `name=path`.
    */
   readonly data?: string | readonly string[] | undefined;
   /** More files, by name, with their content. */
@@ -70,6 +76,8 @@ export type LoadedProgram = Package & {
   /** What the user should know about its files. */
   readonly notes?: readonly string[];
   readonly tables?: readonly FileReport[];
+  /** For a project: how it runs, and all that a job sends. Show it before payment. */
+  readonly sends?: string;
 };
 
 /** Asks the user about a file, and returns the value of the reading that they chose. */

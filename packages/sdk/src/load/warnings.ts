@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { ownFiles, type Package } from "@quorate/core";
+import { decodeName, LAUNCHER_FILES } from "@quorate/sandbox/internal/project";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling } from "./types.ts";
 
@@ -17,7 +18,9 @@ export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOUR
   // Other languages can be told the encoding.
   const finds = manifest.engine.name === "quickjs" || manifest.program.startsWith("sqlite-") ? "finds" : "may find";
   const own = ownFiles(pkg);
-  const readsWorkbooks = own.some((name) => /(^|\/)openpyxl/.test(name));
+  // A project brings its own libraries.
+  const isProject = own.some((name) => Object.values<string>(LAUNCHER_FILES).includes(name));
+  const readsWorkbooks = isProject || own.some((name) => /(^|\/)openpyxl/.test(name));
   return own.flatMap((name) => {
     if (WORKBOOK.test(name) && !readsWorkbooks)
       return (
@@ -26,7 +29,7 @@ export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOUR
       );
     if (!TEXT.test(name) || isUtf8(files.get(name) as Uint8Array)) return [];
     return (
-      `${name} isn't UTF-8 text, so the program ${finds} its letters garbled. ` +
+      `${isProject ? decodeName(name) : name} isn't UTF-8 text, so the program ${finds} its letters garbled. ` +
       `Save it as UTF-8, or name its encoding, such as ${option("encoding", "windows-1252")}.`
     );
   });

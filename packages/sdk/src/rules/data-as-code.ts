@@ -2,6 +2,7 @@
 // included, and matches too much rather than too little. The rules hash doesn't depend on it, so it can be refined.
 import { isDataFile } from "../certificates/data-files.ts";
 import { type IdentifiedJob, listDataFiles } from "./coverage.ts";
+import { listProjectCode } from "./project-code.ts";
 
 /** A way to run a file. If `pattern` captures no `path`, it could be any file that `spares` doesn't match. */
 type Loader = { readonly pattern: string; readonly spares?: RegExp };
@@ -18,6 +19,8 @@ const BINDINGS = raw`(?:${COMMENT}|${STRING}|[^;()=/"'])*?`;
 /** Starts a name that isn't a method's, such as `json.load`, and isn't being defined. */
 const GLOBAL = raw`(?<![\w.:]|\b(?:def|function) )`;
 
+const EVAL: Loader = { pattern: raw`\b(?:eval|Function)${GAP}\((?!["']return this["']\))|\beval\)` };
+
 /** By the first word of a program's language. */
 const LOADERS: Readonly<Record<string, readonly Loader[]>> = {
   JavaScript: [
@@ -27,7 +30,7 @@ const LOADERS: Readonly<Record<string, readonly Loader[]>> = {
     { pattern: raw`\bimport${CALL}` },
     // Without a call, it's an alias, unless it's a feature test or a word in a sentence.
     { pattern: raw`(?<!typeof )\brequire\b(?!\.main\b| +\w)(?:${CALL})?`, spares: /\.json$/ },
-    { pattern: raw`\b(?:eval|Function)${GAP}\((?!["']return this["']\))|\beval\)` },
+    EVAL,
   ],
   Lua: [
     { pattern: raw`\b(?:dofile|loadfile)\b(?:\s*${PATH})?(?!\s*\()` },
@@ -65,11 +68,18 @@ export function listRunnableData(job: IdentifiedJob): readonly string[] {
   if (program.kind === "ready" || data.length === 0) return [];
   if (Object.keys(manifest.env).some((name) => LOADER_VARIABLE.test(name))) return data;
 
-  const loaders = LOADERS[program.language.split(" ")[0] as string];
+  // In a JavaScript project, no import reaches a data file.
+  const projectCode = program.file.startsWith("quorate-project.") ? listProjectCode(job) : undefined;
+  const language = program.language.split(" ")[0] as string;
+  const loaders = projectCode !== undefined && language === "JavaScript" ? [EVAL] : LOADERS[language];
   if (loaders === undefined) return [];
 
-  const scripts = [program.file, ...(program.loadsModules ? program.otherCode : [])];
-  const sources = scripts.map((name) => unwrapRequire(decodeLetters(new TextDecoder().decode(files.get(name)))));
+  const read = (name: string): string => new TextDecoder().decode(files.get(name));
+  const scripts = [
+    ...(projectCode ?? [read(program.file)]),
+    ...(program.loadsModules ? program.otherCode.map(read) : []),
+  ];
+  const sources = scripts.map((script) => unwrapRequire(decodeLetters(script)));
   const loaded = new Set(sources.flatMap((source) => loaders.flatMap((loader) => listLoaded(source, loader, data))));
   return data.filter((name) => loaded.has(name));
 }

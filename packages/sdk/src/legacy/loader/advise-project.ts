@@ -2,12 +2,10 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { type Package, stripComments } from "@quorate/core";
 import { isFolder } from "@quorate/core/node";
+import { mayBeSecret } from "../../load/secrets.ts";
 import { SOURCE_SPELLING } from "../../load/spelling.ts";
 import type { OptionSpelling } from "../../load/types.ts";
 import { canBeProject, type LocalLayout } from "./local-sources.ts";
-
-const SECRET =
-  /(^|[\\/])(\.[^\\/.]|id_[a-z\d]+$)|\.(env|pem|p12|pfx|jks)$|(?<![a-z])(secrets?|credentials?|passwords?|mnemonics?|keystore|(api|private)?keys?)(?![a-z])/i;
 
 /** By the bytes of a script, which stay the same object when its package gets other limits or tasks. */
 const layouts = new WeakMap<Uint8Array, LocalLayout>();
@@ -16,11 +14,6 @@ const layouts = new WeakMap<Uint8Array, LocalLayout>();
 export function rememberLayout({ files }: Package, layout: LocalLayout): void {
   const script = files.get(layout.program);
   if (script !== undefined && canBeProject(layout.program)) layouts.set(script, layout);
-}
-
-/** Whether a file is hidden or named like a secret. Providers read what they get, so never advise sending it. */
-export function mayBeSecret(path: string): boolean {
-  return SECRET.test(path);
 }
 
 /** The file that a program's error says it couldn't open. */

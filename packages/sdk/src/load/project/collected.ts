@@ -1,0 +1,47 @@
+import { isUtf8 } from "node:buffer";
+import type { Content, Project } from "@quorate/sandbox/internal/project";
+
+/** A package that the project imports, and that isn't installed. */
+export type MissingDependency = { readonly imported: string; readonly message: string };
+
+/** A project's code, in either language. */
+export type Collected = {
+  readonly project: Project;
+  /** The project's own files that are in it, on this computer. */
+  readonly code: ReadonlySet<string>;
+  /** Such as `ethers 5.6.9`. */
+  readonly dependencies: readonly string[];
+  /** Those that it declares. */
+  readonly missing: readonly MissingDependency[];
+  /** Any other may be optional, so these only explain a failure. */
+  readonly notFound: readonly MissingDependency[];
+  /** What runs it on this computer. */
+  readonly command: string;
+  readonly warnings: readonly string[];
+  /** Where the dependencies are on this computer, by their folder in the sandbox. */
+  readonly mounts: ReadonlyMap<string, string>;
+  /** Whether it needs the larger Python. */
+  readonly needsPandas?: boolean;
+  /** What the virtual environment has, by normalized name. */
+  readonly installedVersions?: ReadonlyMap<string, string>;
+  /** Returns the file that Node loads for a specifier, here and in the sandbox. */
+  readonly resolve?: (importer: string, kind: "import" | "require", specifier: string) => Resolved | undefined;
+};
+
+type Resolved = { readonly path: string; readonly sandboxPath: string | undefined };
+
+/** Files that only run on one kind of computer. */
+export const COMPILED: RegExp = /\.(node|so(\.\d+)*|pyd|dylib|dll|a|lib|exe|pyc)$/;
+
+/** @param isOwn People read the project's own files in a certificate, so those keep their lines. */
+export function toContent(content: Uint8Array | string, isOwn: boolean): Content {
+  if (typeof content !== "string" && !isUtf8(content)) return { base64: Buffer.from(content).toString("base64") };
+
+  const text = typeof content === "string" ? content : new TextDecoder("utf-8", { ignoreBOM: true }).decode(content);
+  return isOwn ? text.split("\n") : text;
+}
+
+/** By code unit, so that no locale changes a hash. */
+export function byPath(one: { readonly path: string }, other: { readonly path: string }): number {
+  return one.path < other.path ? -1 : 1;
+}

@@ -1,0 +1,250 @@
+import { basename, dirname, join } from "node:path";
+import { FatalError, shellWord } from "@quorate/core";
+import { isNodeModule, type JavaScriptFile } from "@quorate/sandbox/internal/project";
+import { byPath, COMPILED, type Collected, type MissingDependency, toContent } from "../collected.ts";
+import { isInside, listAncestors, toRelative } from "../disk.ts";
+import { type Layout, mayFollow, ROOT, toSandboxPath } from "../layout.ts";
+import { type CompiledModule, compileModule } from "./compile.ts";
+import { getPackageName, type Kind, Resolver, TYPESCRIPT } from "./resolver.ts";
+
+export const JAVASCRIPT: RegExp = /\.([cm]?[jt]s|tsx)$/;
+/** These steer imports, so they count as code. */
+export const CONFIG_FILE: RegExp = /^(package|[jt]sconfig.*)\.json$/;
+
+const INSTALLERS = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn", "bun.lock": "bun", "bun.lockb": "bun" };
+/** Above the last line of any dependency, which has no offset. */
+const FIRST_LINE_OFFSET = 100_000;
+
+type Module = Partial<CompiledModule> & {
+  readonly error?: string;
+  readonly links: (readonly [kind: Kind, specifier: string, target: string])[];
+};
+
+/**
+ * Collects a program, what it imports by fixed names, and the code among its data.
+ *
+ * @throws FatalError `USAGE_FILE`, `PROGRAM_UNUSABLE`
+ */
+export function collectJavaScript(layout: Layout): Collected {
+  return new Collector(layout).collect();
+}
+
+class Collector {
+  readonly #layout: Layout;
+  readonly #resolver: Resolver;
+  readonly #modules = new Map<string, Module>();
+  /** Each package's folder in the sandbox. It doesn't depend on where an installer has put the package. */
+  readonly #packages = new Map<string, string>();
+  readonly #missing = new Map<string, MissingDependency>();
+
+  constructor(layout: Layout) {
+    this.#layout = layout;
+    this.#resolver = new Resolver(layout.disk);
+  }
+
+  collect(): Collected {
+    const { entry, cwd, data, folders } = this.#layout;
+    this.#addAll([entry], true);
+    const { error } = this.#modules.get(entry) as Module;
+    if (error !== undefined) throw new FatalError("PROGRAM_UNUSABLE", `${error}. Nothing was requested or paid.`);
+
+    this.#addAll(
+      [...data].filter((file) => JAVASCRIPT.test(file) || CONFIG_FILE.test(basename(file))),
+      false,
+    );
+    const manifests = [...this.#packages.keys()].map((folder) => join(folder, "package.json"));
+    this.#addAll(
+      manifests.filter((file) => this.#layout.disk.isFile(file)),
+      false,
+    );
+
+    const code = new Set(
+      [...this.#modules.keys()].filter((file) => data.has(file) || this.#findPackage(file) === undefined),
+    );
+    const inSandbox = (path: string): string => toSandboxPath(this.#layout, path);
+    return {
+      project: {
+        language: "javascript",
+        entry: this.#locate(entry),
+        cwd: inSandbox(cwd),
+        folders: folders.map(inSandbox).sort(),
+        files: this.#listFiles(),
+      },
+      code,
+      dependencies: [...this.#packages.keys()].map((folder) => this.#describePackage(folder)),
+      missing: [...this.#missing.values()],
+      notFound: [],
+      command: `${TYPESCRIPT.test(entry) ? "tsx" : "node"} ${shellWord(toRelative(cwd, entry))}`,
+      warnings: [],
+      mounts: new Map([...this.#packages].map(([folder, mount]) => [mount, folder])),
+      resolve: (importer, kind, specifier) => {
+        const path = this.#resolver.resolve(importer, kind, specifier);
+        if (path === undefined || !this.#layout.disk.isFile(path)) return undefined;
+        return { path, sandboxPath: this.#isSent(path) ? this.#locate(path) : undefined };
+      },
+    };
+  }
+
+  /**
+   * @param isProgram Only the program's own imports bring more of the project's files. A script that merely lies in a
+   *   data folder could import a secret.
+   */
+  #addAll(roots: readonly string[], isProgram: boolean): void {
+    const waiting = [...roots];
+    for (const file of waiting) {
+      if (this.#modules.has(file)) continue;
+
+      const module = this.#read(file);
+      this.#modules.set(file, module);
+      this.#locate(file);
+
+      const bringsOwnFiles = isProgram && this.#findPackage(file) === undefined;
+      for (const [, , target] of module.links) if (this.#maySend(target, bringsOwnFiles)) waiting.push(target);
+    }
+  }
+
+  #maySend(file: string, bringsOwnFiles: boolean): boolean {
+    const { data, top } = this.#layout;
+    if (isNodeModule(file)) return false;
+    // JSON that the user calls data stays data.
+    if (data.has(file)) return !file.endsWith(".json");
+
+    const folder = this.#findPackage(file);
+    if (folder === undefined) return bringsOwnFiles && mayFollow(this.#layout, top, file);
+    return /[\\/]node_modules[\\/]/.test(folder) || mayFollow(this.#layout, folder, file);
+  }
+
+  #isSent(file: string): boolean {
+    return this.#modules.has(file) || this.#layout.data.has(file);
+  }
+
+  #read(file: string): Module {
+    if (file.endsWith(".json")) return { links: [] };
+    if (COMPILED.test(file))
+      return { error: `${this.#locate(file)} is compiled, so it can't run in the sandbox`, links: [] };
+
+    const source = this.#layout.disk.readText(file) as string;
+    const options = {
+      type: this.#resolver.findScope(dirname(file))?.manifest.type,
+      typescript: TYPESCRIPT.test(file) ? this.#resolver.findTypeScriptConfig(dirname(file)).options : {},
+    };
+
+    let compiled: CompiledModule;
+    try {
+      compiled = compileModule(file, source, options);
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+      return { error: `${this.#locate(file).slice(ROOT.length + 1)} can't run: ${error.message}`, links: [] };
+    }
+    return { ...compiled, links: this.#link(file, compiled.requests) };
+  }
+
+  #link(file: string, requests: CompiledModule["requests"]): Module["links"] {
+    const distinct = new Map(requests.map((request) => [request.join(), request]));
+
+    return [...distinct.values()].flatMap(([kind, specifier]) => {
+      if (isNodeModule(specifier)) return [];
+
+      const target = this.#resolver.resolve(file, kind, specifier);
+      if (target !== undefined && (isNodeModule(target) || this.#layout.disk.isFile(target)))
+        return [[kind, specifier, target] as const];
+
+      if (this.#findPackage(file) === undefined) this.#noteIfDeclared(file, getPackageName(specifier));
+      return [];
+    });
+  }
+
+  #noteIfDeclared(importer: string, name: string): void {
+    const { disk, cwd } = this.#layout;
+    const folders = listAncestors(dirname(importer));
+    const isInstalled = folders.some((folder) => disk.isFolder(join(folder, "node_modules", name)));
+    const folder = folders.find((each) => {
+      const { dependencies, devDependencies } = this.#resolver.readManifest(each) ?? {};
+      return Object.hasOwn({ ...dependencies, ...devDependencies }, name);
+    });
+    if (isInstalled || folder === undefined) return;
+
+    const hasLockfile = (lockfile: string): boolean =>
+      listAncestors(folder).some((each) => disk.isFile(join(each, lockfile)));
+    const installer = Object.entries(INSTALLERS).find(([lockfile]) => hasLockfile(lockfile))?.[1] ?? "npm";
+    const place = folder === cwd ? "" : `cd ${shellWord(toRelative(cwd, folder))} && `;
+    const declaration = toRelative(cwd, join(folder, "package.json"));
+    const message = `${name} is declared in ${declaration}, but isn't installed. Install it with: ${place}${installer} install`;
+    this.#missing.set(name, { imported: name, message });
+  }
+
+  /** The folder of the dependency that a file belongs to. */
+  #findPackage(file: string): string | undefined {
+    const { top } = this.#layout;
+    const start = isInside(top, file) ? top.length : 0;
+    const installed = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file.slice(start))?.[0];
+    if (installed !== undefined || start > 0) return installed && file.slice(0, start) + installed;
+
+    return listAncestors(file).find((folder) => this.#resolver.linkedPackages.has(folder));
+  }
+
+  /** A file's path in the sandbox. A package's second copy goes into a numbered folder. */
+  #locate(file: string): string {
+    const folder = this.#findPackage(file);
+    if (folder === undefined) return toSandboxPath(this.#layout, file);
+
+    if (!this.#packages.has(folder)) {
+      const name = this.#getInstalledName(folder);
+      const copies = [...this.#packages.keys()].filter((other) => this.#getInstalledName(other) === name).length;
+      this.#packages.set(folder, `${ROOT}/node_modules/${copies === 0 ? "" : `.${copies + 1}/`}${name}`);
+    }
+    return [this.#packages.get(folder), toRelative(folder, file)].filter(Boolean).join("/");
+  }
+
+  #getInstalledName(folder: string): string {
+    const installed = /.*[\\/]node_modules[\\/](.+)/.exec(folder)?.[1]?.replace("\\", "/");
+    return installed ?? (this.#resolver.linkedPackages.get(folder) as string);
+  }
+
+  #describePackage(folder: string): string {
+    return [this.#getInstalledName(folder), this.#resolver.readManifest(folder)?.version].filter(Boolean).join(" ");
+  }
+
+  #listFiles(): readonly JavaScriptFile[] {
+    const modules = [...this.#modules]
+      .map(([file, module]) => ({ ...module, file, path: this.#locate(file) }))
+      .sort(byPath);
+    let nextOffset = FIRST_LINE_OFFSET;
+
+    return modules.map(({ file, path, code, bindings, error, links }): JavaScriptFile => {
+      const isOwn = this.#findPackage(file) === undefined;
+      const source = COMPILED.test(file) ? undefined : this.#readSource(file, isOwn);
+      const isChanged = code !== undefined && code !== new TextDecoder("utf-8", { ignoreBOM: true }).decode(source);
+
+      const lineOffset = isOwn && code !== undefined ? nextOffset : undefined;
+      if (lineOffset !== undefined) nextOffset += (code as string).split("\n").length + 2;
+
+      const sent = links.filter(([, , target]) => isNodeModule(target) || this.#isSent(target));
+      return {
+        path,
+        isDependency: isOwn ? undefined : true,
+        source: source === undefined || (isChanged && !isOwn) ? undefined : toContent(source, isOwn),
+        code: isChanged ? toContent(code, isOwn) : undefined,
+        bindings,
+        error,
+        links: sent.map(([kind, specifier, target]) => [
+          kind,
+          specifier,
+          isNodeModule(target) ? target : this.#locate(target),
+        ]),
+        lineOffset,
+      };
+    });
+  }
+
+  /** Until version 7, npm added the installation's own paths to each `package.json`. */
+  #readSource(file: string, isOwn: boolean): Uint8Array {
+    const manifest =
+      !isOwn && basename(file) === "package.json" ? this.#resolver.readManifest(dirname(file)) : undefined;
+    if (manifest === undefined || !("_where" in manifest)) return this.#layout.disk.read(file);
+
+    return Buffer.from(
+      JSON.stringify(Object.fromEntries(Object.entries(manifest).filter(([key]) => !key.startsWith("_")))),
+    );
+  }
+}

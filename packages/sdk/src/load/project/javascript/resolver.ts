@@ -1,0 +1,201 @@
+// Node's resolution of modules. TypeScript files also get what `tsx` adds to it.
+import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { FatalError } from "@quorate/core";
+import { createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
+import { exports as matchExports, imports as matchImports } from "resolve.exports";
+import { type Disk, listAncestors } from "../disk.ts";
+
+export type Kind = "import" | "require";
+
+export type Manifest = {
+  readonly name?: string;
+  readonly version?: string;
+  readonly type?: string;
+  readonly main?: unknown;
+  readonly exports?: unknown;
+  readonly imports?: unknown;
+  readonly dependencies?: object;
+  readonly devDependencies?: object;
+};
+
+type Scope = { readonly folder: string; readonly manifest: Manifest };
+
+type TypeScriptConfig = {
+  readonly options: TsConfigJson.CompilerOptions;
+  readonly matchPaths: (specifier: string) => readonly string[];
+};
+
+/** How a specifier is completed. Without endings, it has to name a file exactly. */
+type Request = { readonly kind: Kind; readonly endings: readonly string[]; readonly isTypeScript: boolean };
+
+export const TYPESCRIPT: RegExp = /\.([cm]?ts|tsx)$/;
+const ENDINGS = [".js", ".json", ".node"];
+const PACKAGE_NAME = /^(@[^/]+\/)?[^/]+/;
+
+export class Resolver {
+  /** The names of packages that `node_modules` links to, by their real folder. */
+  readonly linkedPackages: Map<string, string> = new Map();
+  readonly #disk: Disk;
+  readonly #manifests = new Map<string, Manifest | undefined>();
+  readonly #configs = new Map<string, TypeScriptConfig>();
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  /** Returns the real path of the file that a specifier names, or the name of one of Node's modules. */
+  resolve(importer: string, kind: Kind, specifier: string): string | undefined {
+    const isTypeScript = TYPESCRIPT.test(importer);
+    const exact = kind === "import" ? [] : ENDINGS;
+    const request = { kind, isTypeScript, endings: isTypeScript ? [".ts", ".tsx", ...ENDINGS] : exact };
+
+    const found = this.#find(dirname(importer), specifier, request);
+    return found !== undefined && isAbsolute(found) ? this.#disk.toRealPath(found) : found;
+  }
+
+  /** The nearest `package.json` from a folder up. */
+  findScope(start: string): Scope | undefined {
+    for (const folder of listAncestors(start)) {
+      if (basename(folder) === "node_modules") break;
+      const manifest = this.readManifest(folder);
+      if (manifest !== undefined) return { folder, manifest };
+    }
+    return undefined;
+  }
+
+  /** @throws FatalError `USAGE_FILE` */
+  readManifest(folder: string): Manifest | undefined {
+    if (!this.#manifests.has(folder)) {
+      const file = join(folder, "package.json");
+      const text = this.#disk.readText(file);
+      this.#manifests.set(folder, text === undefined ? undefined : readConfig(file, () => Object(JSON.parse(text))));
+    }
+    return this.#manifests.get(folder);
+  }
+
+  /** @throws FatalError `USAGE_FILE` */
+  findTypeScriptConfig(folder: string): TypeScriptConfig {
+    const known = this.#configs.get(folder);
+    if (known !== undefined) return known;
+
+    const config = readConfig(`The tsconfig.json for ${folder}`, () => {
+      const found = getTsconfig(folder);
+      // It steers the package, so it belongs to the call's identity.
+      if (found !== null) this.#disk.read(resolve(found.path));
+      return {
+        options: found?.config.compilerOptions ?? {},
+        matchPaths: (found && createPathsMatcher(found)) ?? (() => []),
+      };
+    });
+    this.#configs.set(folder, config);
+    return config;
+  }
+
+  #find(folder: string, specifier: string, request: Request): string | undefined {
+    if (request.kind === "import" && specifier.startsWith("file:///"))
+      return this.#findPath(fileURLToPath(specifier), request);
+
+    if (/^(\.\.?(\/|$)|\/)/.test(specifier)) {
+      const isUrl = request.endings.length === 0;
+      return this.#findPath(resolve(folder, isUrl ? decodeUrl(specifier) : specifier), request, namesFolder(specifier));
+    }
+
+    const aliases = request.isTypeScript ? this.findTypeScriptConfig(folder).matchPaths(specifier) : [];
+    const aliased = aliases.map((path) => this.#findPath(resolve(path), request)).find((path) => path !== undefined);
+    if (aliased !== undefined) return aliased;
+
+    const scope = this.findScope(folder);
+    if (specifier.startsWith("#")) return scope && this.#findMapped(scope, specifier, request);
+
+    const isSelf = scope?.manifest.exports != null && scope.manifest.name === getPackageName(specifier);
+    return isSelf ? this.#findMapped(scope, specifier, request) : this.#findPackage(folder, specifier, request);
+  }
+
+  #findPackage(start: string, specifier: string, request: Request): string | undefined {
+    const name = getPackageName(specifier);
+
+    for (const above of listAncestors(start).filter((each) => basename(each) !== "node_modules")) {
+      const folder = join(above, "node_modules", name);
+      const manifest = this.readManifest(folder);
+      if (manifest !== undefined) this.linkedPackages.set(this.#disk.toRealPath(folder), name);
+      if (manifest?.exports != null) return this.#findMapped({ folder, manifest }, specifier, request);
+
+      const path = resolve(above, "node_modules", specifier);
+      if (request.endings.length === 0 && this.#disk.isFolder(folder))
+        return specifier === name
+          ? this.#findMain(folder, { ...request, endings: ENDINGS })
+          : this.#findPath(path, request);
+
+      const found = this.#findPath(path, request, namesFolder(specifier));
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Follows a package's `exports` or `imports`. */
+  #findMapped({ folder, manifest }: Scope, specifier: string, request: Request): string | undefined {
+    const target = match(manifest, specifier, request.kind);
+    if (target === undefined || target.startsWith("node:")) return target;
+
+    if (target.startsWith("./")) return this.#findPath(join(folder, target), { ...request, endings: [] });
+    return specifier.startsWith("#") ? (this.#findPackage(folder, target, request) ?? target) : undefined;
+  }
+
+  #findPath(path: string, request: Request, isFolder = false): string | undefined {
+    const file = isFolder ? undefined : this.#findFile(path, request);
+    return file ?? (request.endings.length === 0 ? undefined : this.#findMain(path, request));
+  }
+
+  #findFile(path: string, { endings, isTypeScript }: Request): string | undefined {
+    // TypeScript names a file as it will be called once it's compiled.
+    const sources = isTypeScript ? [path.replace(/\.([cm]?)js$/, ".$1ts")] : [];
+    return [...sources, path, ...endings.map((ending) => path + ending)].find((file) => this.#disk.isFile(file));
+  }
+
+  #findMain(folder: string, request: Request): string | undefined {
+    const { main } = this.readManifest(folder) ?? {};
+    const findIndex = (path: string): string | undefined =>
+      request.endings.map((ending) => join(path, `index${ending}`)).find((file) => this.#disk.isFile(file));
+    if (typeof main !== "string" || main === "") return findIndex(folder);
+
+    const path = resolve(folder, main);
+    return this.#findFile(path, { ...request, isTypeScript: false }) ?? findIndex(path) ?? findIndex(folder);
+  }
+}
+
+export function getPackageName(specifier: string): string {
+  return PACKAGE_NAME.exec(specifier)?.[0] ?? specifier;
+}
+
+function namesFolder(specifier: string): boolean {
+  return /(^|\/)\.{0,2}$/.test(specifier);
+}
+
+function decodeUrl(specifier: string): string {
+  const path = specifier.replace(/[?#].*/, "");
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
+}
+
+/** Undefined if the package doesn't offer it. */
+function match(manifest: Manifest, specifier: string, kind: Kind): string | undefined {
+  const options = { unsafe: true, conditions: ["node", "module-sync", kind] };
+  try {
+    if (specifier.startsWith("#")) return matchImports(manifest, specifier, options)?.[0];
+    return matchExports(manifest, `.${specifier.slice(getPackageName(specifier).length)}`, options)?.[0];
+  } catch {
+    return undefined;
+  }
+}
+
+function readConfig<Config>(name: string, read: () => Config): Config {
+  try {
+    return read();
+  } catch (cause) {
+    throw new FatalError("USAGE_FILE", `${name} can't be read: ${(cause as Error).message}`, { cause });
+  }
+}

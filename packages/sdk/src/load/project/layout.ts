@@ -1,0 +1,153 @@
+// What a call names: the program and its data, each at its own path.
+import { lstatSync, realpathSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { FatalError, MAX_PACKAGE_BYTES, shellWord } from "@quorate/core";
+import { isPattern, matching } from "@quorate/core/node";
+import { toStdinName } from "@quorate/sandbox/internal/project";
+import { encodeFiles } from "../../internal/encode-files.ts";
+import { parseNamedFile } from "../read-files.ts";
+import { isHidden, looksSecret, mayBeSecret } from "../secrets.ts";
+import type { OptionSpelling, ProgramSource } from "../types.ts";
+import { Disk, isInside, listNames, stat, toRelative } from "./disk.ts";
+
+/** Where the sandbox has the project. */
+export const ROOT = "/project";
+
+/** All paths are absolute, on this computer. */
+export type Layout = {
+  readonly disk: Disk;
+  readonly cwd: string;
+  /** The working directory, or the folder above it that the call reaches with `..`. */
+  readonly top: string;
+  readonly entry: string;
+  readonly data: ReadonlySet<string>;
+  /** The folders among the data, which may be empty. */
+  readonly folders: readonly string[];
+  readonly warnings: readonly string[];
+};
+
+/** A file or folder, and where the program finds it. */
+type Placed = { readonly path: string; readonly source: string; readonly isNamed: boolean };
+
+/** @throws FatalError `USAGE_FILE` */
+export function readLayout(source: ProgramSource, spelling: OptionSpelling): Layout {
+  const cwd = process.cwd();
+  const disk = new Disk();
+  const isOnlyStdin = (name: string): boolean => name === source.stdin && name === toStdinName(name);
+  const inMemory = [...encodeFiles(source.files ?? {})]
+    .filter(([name]) => !isOnlyStdin(name))
+    .map(([name, content]) => [place(name, spelling), content] as const);
+  const named = [source.data ?? []].flat().flatMap((text) => parseData(text, spelling));
+  const typedEntry = place(source.program, spelling);
+
+  let top = cwd;
+  for (const path of [typedEntry, ...named.map((each) => each.path), ...inMemory.map(([each]) => each)])
+    while (!isInside(top, path)) top = dirname(top);
+
+  const warnings: string[] = [];
+  const placed = named.flatMap((each) => expand(each, top, warnings));
+  const isFolder = (each: Placed): boolean => stat(each.source)?.isDirectory() === true;
+  const files = placed.filter((each) => !isFolder(each));
+  requireSize(files);
+
+  const sources = new Map<string, string>();
+  for (const { path, source: file, isNamed } of files) {
+    const name = toRelative(cwd, path);
+    if ((sources.get(path) ?? file) !== file || inMemory.some(([other]) => other === path))
+      throw new FatalError("USAGE_FILE", `Two files would be ${name}. Leave one out, or give it another path.`);
+
+    sources.set(path, file);
+    disk.give(path, disk.read(file));
+    if (looksSecret(name) || (isNamed && isHidden(name) && disk.read(path).length > 0))
+      warnings.push(`${name} is sent as data, and providers can read it. If it holds a secret, leave it out.`);
+  }
+  for (const [path, content] of inMemory) disk.give(path, content);
+
+  const realEntry = disk.toRealPath(typedEntry);
+  const entry = isInside(top, realEntry) ? realEntry : typedEntry;
+  if (!disk.isFile(entry))
+    throw new FatalError("USAGE_FILE", `There is no file ${source.program}. Name the script that you would run.`);
+
+  const data = new Set([...sources.keys(), ...inMemory.map(([path]) => path)].sort());
+  return { disk, cwd, top, entry, data, folders: placed.filter(isFolder).map(({ path }) => path), warnings };
+}
+
+/** A project file's path in the sandbox. */
+export function toSandboxPath({ top }: Pick<Layout, "top">, path: string): string {
+  return path === top ? ROOT : `${ROOT}/${toRelative(top, path)}`;
+}
+
+/** Whether an import alone may send a file. A link mustn't lead to one that it couldn't. */
+export function mayFollow({ disk }: Layout, folder: string, path: string): boolean {
+  const isOrdinary = (file: string): boolean => isInside(folder, file) && !mayBeSecret(toRelative(folder, file));
+  return isOrdinary(path) && isOrdinary(disk.toRealPath(path));
+}
+
+function parseData(text: string, spelling: OptionSpelling): readonly Placed[] {
+  const matches = isPattern(text) ? matching(text) : [];
+  if (matches.length > 0) return matches.flatMap((match) => parseData(match, spelling));
+
+  const { name, path: source } = parseNamedFile(text);
+  if (isInside(resolve(source), process.cwd())) {
+    const advice = "Name the files and folders that the program reads.";
+    throw new FatalError("USAGE_FILE", `${spelling.option("data", text)} would send the whole project. ${advice}`);
+  }
+  return [{ path: place(source === text ? text : name, spelling), source: resolve(source), isNamed: true }];
+}
+
+/** An absolute path would put this computer's folders into the package, unless it's inside the project. */
+function place(text: string, spelling: OptionSpelling): string {
+  const path = resolve(text);
+  if (!isAbsolute(text) || isInside(process.cwd(), path)) return path;
+
+  const real = stat(dirname(path)) === undefined ? path : join(realpathSync(dirname(path)), basename(path));
+  if (isInside(process.cwd(), real)) return real;
+
+  throw new FatalError(
+    "USAGE_FILE",
+    `${text} is outside the project, which is the working directory. Run this in the project's folder. ` +
+      `Data can also get a path in it: ${spelling.option("data", shellWord(`${basename(text)}=${text}`))}`,
+  );
+}
+
+/** Lists a folder with what it holds, except hidden files, Python's caches and links that could lead to a secret. */
+function expand(placed: Placed, top: string, warnings: string[], above: readonly string[] = []): readonly Placed[] {
+  if (stat(placed.source)?.isDirectory() !== true) return [placed];
+
+  const real = realpathSync(placed.source);
+  const names = listNames(placed.source).filter((name) => !name.startsWith(".") && name !== "__pycache__");
+  const inner = names.flatMap((name) => {
+    const each = { path: join(placed.path, name), source: join(placed.source, name), isNamed: false };
+    if (!lstatSync(each.source).isSymbolicLink() || isSafeLink(each.source, top, [...above, real]))
+      return expand(each, top, warnings, [...above, real]);
+
+    warnings.push(
+      `${toRelative(process.cwd(), each.path)} isn't sent, because it's a link to a place that you didn't name.`,
+    );
+    return [];
+  });
+  return [placed, ...inner];
+}
+
+/** @param above The folders that are being listed. */
+function isSafeLink(link: string, top: string, above: readonly string[]): boolean {
+  if (stat(link) === undefined) return false;
+
+  const target = realpathSync(link);
+  const isLoop = above.some((folder) => isInside(target, folder));
+  return isInside(top, target) && !mayBeSecret(toRelative(top, target)) && !isLoop;
+}
+
+/** Checks the sizes before reading, so that a disk image in a folder doesn't exhaust memory. */
+function requireSize(files: readonly Placed[]): void {
+  const sizes = [...new Set(files.map(({ source }) => source))].map((path) => ({ path, size: stat(path)?.size ?? 0 }));
+  const total = sizes.reduce((sum, { size }) => sum + size, 0);
+  if (total <= MAX_PACKAGE_BYTES) return;
+
+  const largest = sizes.reduce((one, other) => (other.size > one.size ? other : one));
+  throw new FatalError(
+    "USAGE_FILE",
+    `The data has ${total.toLocaleString("en")} bytes, and a job holds at most ${MAX_PACKAGE_BYTES.toLocaleString("en")}. ` +
+      `The largest file is ${toRelative(process.cwd(), largest.path)}. Name only the files that the program reads.`,
+  );
+}

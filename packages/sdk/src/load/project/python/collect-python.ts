@@ -1,0 +1,218 @@
+import { dirname, join, resolve } from "node:path";
+import { shellWord } from "@quorate/core";
+import type { CodeFile } from "@quorate/sandbox/internal/project";
+import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
+import { isInside, listAncestors, listNames, stat, toRelative } from "../disk.ts";
+import { type Layout, mayFollow, toSandboxPath } from "../layout.ts";
+import { chooseStart, type Start } from "./choose-start.ts";
+import { findMissing } from "./declared.ts";
+import { type Distribution, type Environment, findEnvironment } from "./environment.ts";
+import { findModule, findModules } from "./find-module.ts";
+import { type Import, scanImports } from "./scan-imports.ts";
+import { BUILT_IN_MODULES, STANDARD_MODULES } from "./standard-library.ts";
+
+/** Where the sandbox has the dependencies. */
+export const SITE_PACKAGES = "/.venv/site-packages";
+
+/** Modules, and the metadata that names entry points. */
+const CODE = /\.py$|\.(dist|egg)-info[\\/]/;
+/** The larger interpreter has these. */
+const SANDBOX_MODULES = ["numpy", "pandas"];
+/** What pandas imports when it's asked for a workbook or for Markdown. */
+const PANDAS_EXTRAS = ["odf", "openpyxl", "tabulate", "xlrd", "xlsxwriter"];
+/** The launcher has these. */
+const KECCAK = /^(Crypto(dome)?\.Hash\.keccak|sha3)(\.|$)/;
+const TEST_FOLDERS = ["test", "tests", "SelfTest"];
+/** Its other files differ between installers and between computers. */
+const METADATA_FILES = ["METADATA", "entry_points.txt"];
+
+/** Whose import is followed. Only the program's brings more of the project's files. */
+type Importer = "program" | "data" | "dependency";
+
+/**
+ * Collects a program, what it imports, and the code among its data. A dependency comes whole, without its compiled
+ * parts and its tests.
+ *
+ * @param pythonPath The job's `PYTHONPATH`.
+ * @throws FatalError `USAGE_FILE`
+ */
+export function collectPython(layout: Layout, pythonPath = ""): Collected {
+  const environment = findEnvironment(layout);
+  const stated = pythonPath.split(":").flatMap((path) => (path === "" ? [] : resolve(path)));
+  const added = [...stated.filter((path) => isInside(layout.top, path)), ...(environment?.editablePaths ?? [])];
+  return new Collector(layout, environment, chooseStart(layout, added)).collect();
+}
+
+class Collector {
+  readonly #layout: Layout;
+  readonly #environment: Environment | undefined;
+  readonly #start: Start;
+  readonly #code = new Set<string>();
+  /** The dependencies' modules that are imported. */
+  readonly #reached = new Set<string>();
+  /** The dependencies' top-level names. */
+  readonly #packages = new Set<string>();
+  readonly #distributions = new Set<Distribution>();
+  readonly #notFound = new Set<string>();
+  #needsPandas = false;
+
+  constructor(layout: Layout, environment: Environment | undefined, start: Start) {
+    this.#layout = layout;
+    this.#environment = environment;
+    this.#start = start;
+  }
+
+  collect(): Collected {
+    const { disk, entry, cwd, data, folders } = this.#layout;
+    const { module, searchPath, warnings } = this.#start;
+
+    this.#addOwn(entry, "program");
+    if (module !== undefined) this.#follow(entry, { level: 0, module, names: [] }, "program");
+    for (const file of data) if (CODE.test(file)) this.#addOwn(file, "data");
+
+    const mentionsExtras = [...this.#code].some((file) => /excel|markdown/i.test(disk.readText(file) as string));
+    if (this.#needsPandas && mentionsExtras) for (const name of PANDAS_EXTRAS) this.#addInstalled(name);
+
+    const inSandbox = (path: string): string => toSandboxPath(this.#layout, path);
+    const own = [...this.#code].map((file) => ({ path: inSandbox(file), source: toContent(disk.read(file), true) }));
+    const installed = this.#listInstalledFiles();
+    return {
+      project: {
+        language: "python",
+        entry: inSandbox(entry),
+        module,
+        cwd: inSandbox(cwd),
+        searchPath: [...new Set(searchPath.map(inSandbox))],
+        folders: folders.map(inSandbox).sort(),
+        files: [...own.sort(byPath), ...installed.sort(byPath)],
+      },
+      code: this.#code,
+      dependencies: [...this.#distributions].map(({ name, version }) => `${name} ${version}`),
+      missing: findMissing(this.#layout, this.#environment, [...this.#notFound]),
+      notFound: [...this.#notFound].map((imported) => ({ imported, message: this.#describeNotFound(imported) })),
+      command: `python ${module === undefined ? shellWord(toRelative(cwd, entry)) : `-m ${shellWord(module)}`}`,
+      warnings,
+      mounts: new Map(this.#environment && [[SITE_PACKAGES, this.#environment.sitePackages]]),
+      needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
+      installedVersions: new Map(this.#environment?.distributions.map(({ name, version }) => [name, version])),
+    };
+  }
+
+  #describeNotFound(name: string): string {
+    const folder = this.#environment && toRelative(this.#layout.cwd, this.#environment.folder);
+    return folder === undefined
+      ? `${name} isn't in the project, which has no virtual environment. Activate one that has it, or make one in .venv.`
+      : `${name} isn't in the project, or in its virtual environment ${folder}. Install it there.`;
+  }
+
+  #addOwn(file: string, importer: Importer): void {
+    if (this.#code.has(file)) return;
+    this.#code.add(file);
+
+    const isEntry = file === this.#layout.entry;
+    for (const each of isEntry || file.endsWith(".py") ? this.#scan(file) : [])
+      if (each.when !== "main" || isEntry) this.#follow(file, each, importer);
+  }
+
+  /** What a library imports inside a function is mostly optional, and would bring all that is installed. */
+  #addDependency(file: string): void {
+    if (this.#reached.has(file)) return;
+    this.#reached.add(file);
+
+    const name = toRelative(this.#environment?.sitePackages as string, file).replace(/(\/.*)?\.py$/, "");
+    this.#packages.add(name);
+    for (const each of this.#scan(file)) if (each.when === "load") this.#follow(file, each, "dependency");
+    for (const each of this.#environment?.distributions ?? [])
+      if (each.modules.includes(name)) this.#addDistribution(each);
+  }
+
+  #addDistribution(distribution: Distribution): void {
+    if (this.#distributions.has(distribution)) return;
+    this.#distributions.add(distribution);
+
+    const required = this.#environment?.distributions.filter(({ name }) => distribution.requires.includes(name)) ?? [];
+    for (const name of required.flatMap(({ modules }) => modules)) this.#addInstalled(name);
+  }
+
+  #addInstalled(name: string): void {
+    if (this.#environment === undefined || SANDBOX_MODULES.includes(name) || TEST_FOLDERS.includes(name)) return;
+
+    const found = findModule(this.#layout.disk, name, [this.#environment.sitePackages]);
+    if (found !== undefined) this.#packages.add(name);
+    if (found?.file !== undefined) this.#addDependency(found.file);
+  }
+
+  #scan(file: string): readonly Import[] {
+    return scanImports(this.#layout.disk.readText(file) as string);
+  }
+
+  #follow(from: string, statement: Omit<Import, "when">, importer: Importer): void {
+    const { data, top } = this.#layout;
+
+    for (const file of this.#resolve(from, statement, importer)) {
+      if (this.#environment !== undefined && isInside(this.#environment.sitePackages, file)) this.#addDependency(file);
+      else if (importer === "program" && (data.has(file) || mayFollow(this.#layout, top, file)))
+        this.#addOwn(file, importer);
+    }
+  }
+
+  /** The files that a statement loads. */
+  #resolve(from: string, { level, module, names }: Omit<Import, "when">, importer: Importer): readonly string[] {
+    const parts = module.split(".").filter((part) => part !== "");
+    const find = (searchPath: readonly string[]) => findModules(this.#layout.disk, parts, names, searchPath);
+    const toFiles = (found: ReturnType<typeof find>): string[] => found.flatMap(({ file }) => file ?? []);
+    if (level > 0) return toFiles(find(listAncestors(dirname(from)).slice(level - 1, level)));
+
+    const [name = ""] = parts;
+    if (SANDBOX_MODULES.includes(name)) this.#needsPandas ||= importer !== "dependency";
+    const isKeccak =
+      KECCAK.test(module) || (names.length > 0 && names.every((each) => KECCAK.test(`${module}.${each}`)));
+    if (SANDBOX_MODULES.includes(name) || BUILT_IN_MODULES.has(name) || isKeccak) return [];
+
+    const { searchPath } = this.#start;
+    if (STANDARD_MODULES.has(name)) {
+      const own = find(searchPath.slice(0, 1));
+      return own[0]?.file === undefined ? [] : toFiles(own);
+    }
+
+    const found = find([...searchPath, ...(this.#environment === undefined ? [] : [this.#environment.sitePackages])]);
+    if (found.length === 0 && importer !== "dependency") this.#notFound.add(name);
+    return toFiles(found);
+  }
+
+  /** A library that works without numpy only gets it if the project has it too. */
+  #importsSandboxModule({ path, source }: CodeFile): boolean {
+    const installed = SANDBOX_MODULES.filter((module) =>
+      this.#environment?.distributions.some(({ name }) => name === module),
+    );
+    const isImported = (module: string): boolean =>
+      new RegExp(`^\\s*(import|from) ${module}\\b`, "m").test(source as string);
+    return path.endsWith(".py") && typeof source === "string" && installed.some(isImported);
+  }
+
+  #listInstalledFiles(): CodeFile[] {
+    if (this.#environment === undefined) return [];
+    const { sitePackages } = this.#environment;
+    const { disk } = this.#layout;
+
+    const listFiles = (path: string): readonly string[] => {
+      if (stat(path)?.isDirectory() !== true) return stat(path)?.isFile() && !COMPILED.test(path) ? [path] : [];
+      const names = listNames(path).filter(
+        (name) => !name.startsWith(".") && ![...TEST_FOLDERS, "__pycache__"].includes(name),
+      );
+      return names.flatMap((name) => listFiles(join(path, name)));
+    };
+    const packages = [...this.#packages].flatMap((name) =>
+      [name, `${name}.py`].map((each) => join(sitePackages, each)),
+    );
+    const metadata = [...this.#distributions].flatMap((each) =>
+      METADATA_FILES.map((name) => join(each.metadata, name)),
+    );
+
+    return [...new Set([...this.#reached, ...[...packages, ...metadata].flatMap(listFiles)])].map((file) => ({
+      path: `${SITE_PACKAGES}/${toRelative(sitePackages, file)}`,
+      isDependency: true,
+      source: toContent(disk.read(file), false),
+    }));
+  }
+}

@@ -1,0 +1,87 @@
+// A project's virtual environment, as its installer recorded it.
+import { readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { isInside, listAncestors, listNames, stat } from "../disk.ts";
+import type { Layout } from "../layout.ts";
+
+export type Distribution = {
+  /** Normalized, such as `pyyaml`. */
+  readonly name: string;
+  readonly version: string;
+  /** Its `.dist-info` folder. */
+  readonly metadata: string;
+  /** Its top-level modules and packages. */
+  readonly modules: readonly string[];
+  /** The distributions that it needs without any extra. */
+  readonly requires: readonly string[];
+};
+
+export type Environment = {
+  readonly folder: string;
+  readonly sitePackages: string;
+  readonly distributions: readonly Distribution[];
+  /** The project's folders that an editable install adds to `sys.path`. */
+  readonly editablePaths: readonly string[];
+};
+
+/** The active environment, or else the nearest `.venv`, `venv` or `env`, up to the repository's root. */
+export function findEnvironment({ cwd, top }: Layout): Environment | undefined {
+  // biome-ignore lint/plugin: it says which `python` the caller's shell runs.
+  const active = process.env.VIRTUAL_ENV;
+  const repository = listAncestors(cwd).find((folder) => stat(join(folder, ".git")) !== undefined);
+  const places = listAncestors(cwd).filter((folder) => repository === undefined || isInside(repository, folder));
+  const own = places.flatMap((folder) => [".venv", "venv", "env"].map((name) => join(folder, name)));
+  const folder = [...(active ? [resolve(active)] : []), ...own].find((each) => stat(join(each, "pyvenv.cfg")));
+  if (folder === undefined) return undefined;
+
+  const versions = listNames(join(folder, "lib")).map((name) => join(folder, "lib", name, "site-packages"));
+  const sitePackages = versions.findLast(stat) ?? join(folder, "Lib", "site-packages");
+  const names = listNames(sitePackages);
+  return {
+    folder,
+    sitePackages,
+    distributions: names
+      .filter((name) => name.endsWith(".dist-info"))
+      .map((name) => readDistribution(sitePackages, name)),
+    editablePaths: names
+      .flatMap((name) => listAddedPaths(sitePackages, name))
+      .filter((path) => isInside(top, path) && !isInside(folder, path)),
+  };
+}
+
+/** PEP 503. */
+export function normalizeName(name: string): string {
+  return name.toLowerCase().replaceAll(/[-_.]+/g, "-");
+}
+
+/** The name at the start of a requirement, such as `pandas>=2`. */
+export function parseRequirement(text: string): string | undefined {
+  const name = /^\s*([A-Za-z0-9][\w.-]*)\s*(?:[[(<>=!~;@#\\]|$)/.exec(text)?.[1];
+  return name && normalizeName(name);
+}
+
+function readDistribution(sitePackages: string, folder: string): Distribution {
+  const metadata = join(sitePackages, folder);
+  const [name = "", version = ""] = folder.replace(/\.dist-info$/, "").split("-");
+  const modules = readText(join(metadata, "RECORD")).match(/^\w+(?=\.py,|\/.*\.py,)/gm) ?? [];
+
+  const [headers = ""] = readText(join(metadata, "METADATA")).split(/\r?\n\r?\n/);
+  const requirements = headers.match(/(?<=^Requires-Dist:).*/gm) ?? [];
+  const requires = requirements.flatMap((text) => (/\bextra\s*==/.test(text) ? [] : (parseRequirement(text) ?? [])));
+  return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires };
+}
+
+/** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. */
+function listAddedPaths(sitePackages: string, name: string): readonly string[] {
+  const read = (): string => readText(join(sitePackages, name));
+  if (name.endsWith(".pth"))
+    return (read().match(/^(?!import\s|#)\S.*/gm) ?? []).map((line) => resolve(sitePackages, line.trim()));
+  if (!/^__editable__.*_finder\.py$/.test(name)) return [];
+
+  const mapping = /^MAPPING\b.*/m.exec(read())?.[0] ?? "";
+  return Array.from(mapping.matchAll(/'\w+': '([^']+)'/g), ([, path = ""]) => dirname(resolve(path)));
+}
+
+function readText(file: string): string {
+  return stat(file)?.isFile() ? readFileSync(file, "utf8") : "";
+}

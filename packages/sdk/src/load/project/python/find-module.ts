@@ -1,0 +1,30 @@
+import { join } from "node:path";
+import type { Disk } from "../disk.ts";
+
+/** A module has a file, a namespace package has folders, and a regular package has both. */
+export type FoundModule = { readonly file?: string; readonly folders: readonly string[] };
+
+/** Finds one name in a search path, as Python's path finder does. */
+export function findModule(disk: Disk, name: string, searchPath: readonly string[]): FoundModule | undefined {
+  const portions: string[] = [];
+  for (const base of searchPath.map((folder) => join(folder, name))) {
+    if (disk.isFile(join(base, "__init__.py"))) return { file: join(base, "__init__.py"), folders: [base] };
+    if (disk.isFile(`${base}.py`)) return { file: `${base}.py`, folders: [] };
+    if (disk.isFolder(base)) portions.push(base);
+  }
+  return portions.length === 0 ? undefined : { folders: portions };
+}
+
+/** Follows a dotted name, and then the names after `import`. Returns each module that's found on the way. */
+export function findModules(
+  disk: Disk,
+  parts: readonly string[],
+  names: readonly string[],
+  searchPath: readonly string[],
+): readonly FoundModule[] {
+  const [first, ...rest] = parts;
+  if (first === undefined) return names.flatMap((name) => findModule(disk, name, searchPath) ?? []);
+
+  const found = findModule(disk, first, searchPath);
+  return found === undefined ? [] : [found, ...findModules(disk, rest, names, found.folders)];
+}

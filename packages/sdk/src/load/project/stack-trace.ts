@@ -1,0 +1,20 @@
+import type { Collected } from "./collected.ts";
+import { ROOT } from "./layout.ts";
+
+/** A function's own text starts on this line of what `new Function` compiles. */
+const FIRST_LINE = 3;
+
+/** Gives a JavaScript project's stack traces its files and lines, and leaves out the launcher's frames. */
+export function withFileNames(diagnostics: string, { project }: Pick<Collected, "project">): string {
+  if (project.language !== "javascript") return diagnostics;
+
+  return diagnostics
+    .replaceAll(/^ +at .*\((quorate-project\.js:|native\)).*\n?/gm, "")
+    .replaceAll(/<input>:(\d+):\d+/g, (_, number: string) => {
+      const line = Number(number) - FIRST_LINE + 1;
+      const file = project.files.findLast(({ lineOffset = Infinity }) => lineOffset < line);
+      return file === undefined
+        ? `line ${line}, in a library`
+        : `${file.path.slice(ROOT.length + 1)}:${line - (file.lineOffset as number)}`;
+    });
+}
