@@ -72,6 +72,7 @@ export async function loadAndConfirm(
     preview,
     ...hooks,
   });
+  if (pkg.sends !== undefined) output.step(pkg.sends);
   reportTables(output, pkg.tables);
 
   const withheld = readTableRecord(pkg)?.tables.flatMap(({ choices }) => Object.keys(choices.privateFilters ?? {}));

@@ -79,6 +79,8 @@ export async function loadPackage(
   mayRehearse: boolean = false,
   hooks?: LoadHooks,
 ): Promise<LoadedPackage> {
+  if (options.project) return await loadFile(program, options, home, mayRehearse, hooks);
+
   const project = findProject(program);
   if (project !== undefined) {
     const found = getProjectOptions(program, project, options);

@@ -7,6 +7,7 @@ import { parseDuration, parseInteger, parseSize } from "../input/units.ts";
 
 /** Options that build a package from files. */
 export type PackageOptions = {
+  readonly project?: boolean;
   readonly runtime?: string;
   readonly data?: readonly string[];
   readonly stdin?: string;
@@ -49,14 +50,14 @@ export function getUnsetValueWarnings(pkg: Package): readonly string[] {
  * @throws FatalError `USAGE_ENV`, `USAGE_NUMBER`, `USAGE_SIZE`, `USAGE_DURATION`
  */
 export function parsePackageOptions(options: PackageOptions): Omit<ProgramSource, "program"> {
-  const { runtime, data, stdin, arg, env = [], fuel, memory, output, wallTime } = options;
+  const { project, runtime, data, stdin, arg, env = [], fuel, memory, output, wallTime } = options;
   const limits = {
     fuel: fuel === undefined ? undefined : parseInteger(fuel, "--fuel", 1, Number.MAX_SAFE_INTEGER),
     memoryBytes: memory === undefined ? undefined : parseSize(memory, "--memory", MAX_MEMORY_BYTES),
     outputBytes: output === undefined ? undefined : parseSize(output, "--output", MAX_OUTPUT_BYTES),
     wallTimeMs: wallTime === undefined ? undefined : parseDuration(wallTime, "--wall-time") * 1_000,
   };
-  return { runtime, data, stdin, args: arg, env: Object.fromEntries(env.map(parseVariable)), limits };
+  return { project, runtime, data, stdin, args: arg, env: Object.fromEntries(env.map(parseVariable)), limits };
 }
 
 function parseVariable(text: string): [string, string] {

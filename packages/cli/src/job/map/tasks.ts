@@ -1,6 +1,8 @@
 import { readFileSync, statSync } from "node:fs";
+import { isAbsolute, relative } from "node:path";
 import { FatalError } from "@quorate/core";
-import { filesIn, isFolder, isPattern, matching } from "@quorate/core/node";
+import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/node";
+import { toPackagePath } from "@quorate/sdk/internal/node";
 import {
   type AmbiguityOptions,
   type AskAboutTable as Ask,
@@ -23,6 +25,7 @@ export type TaskOptions = TableOptions & {
   readonly each?: string;
   readonly eachFile?: readonly string[];
   readonly arg?: readonly string[];
+  readonly project?: boolean;
 };
 
 const MAX_TABLE_BYTES = 64 * 1_048_576;
@@ -53,7 +56,7 @@ export function findFiles<T extends TaskOptions>(options: T): T {
  * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
  */
 export async function readTasks(
-  { each, eachFile, arg = [], ...table }: TaskOptions,
+  { each, eachFile, arg = [], project, ...table }: TaskOptions,
   warn: (text: string) => void = () => {},
   ask?: Ask,
 ): Promise<Tasks & { readonly tables?: readonly FileReport[] }> {
@@ -61,15 +64,30 @@ export async function readTasks(
     const { rows, report } = await readRows(each, table, arg, warn, ask);
     return { ...rowsToTasks(rows, arg), tables: [report] };
   }
-  if (each === undefined && eachFile !== undefined)
-    return filesToTasks(
-      eachFile.map((name) => ({ name, bytes: readFile(name) })),
-      arg,
-    );
+  if (each === undefined && eachFile !== undefined) {
+    const files = eachFile.map((name) => ({ name, bytes: readFile(name) }));
+    return project ? toProjectTasks(files, arg) : filesToTasks(files, arg);
+  }
   throw new FatalError(
     "USAGE_TASKS",
     "Say what the program is run for: --each TABLE for the lines of a CSV file or workbook, or --each-file FILES.",
   );
+}
+
+/** Each task gets its file at its own path. */
+function toProjectTasks(files: Parameters<typeof filesToTasks>[0], args: readonly string[]): Tasks {
+  const paths = files.map(({ name }) => toPackageName(relative(".", name)));
+  const outside = paths.findIndex((path) => path.startsWith("../") || isAbsolute(path));
+  if (outside !== -1)
+    throw new FatalError("USAGE_TASKS", `${files[outside]?.name} is outside the project. Copy it there.`);
+
+  const work = filesToTasks(files, args);
+  const isTemplate = columnsInArguments(args).length > 0;
+  const tasks = paths.map((path, index) => ({
+    args: isTemplate ? args.map((arg) => arg.replaceAll("{file}", () => path)) : [path],
+    files: { [toPackagePath(path)]: files[index]?.bytes as Uint8Array },
+  }));
+  return { ...work, tasks };
 }
 
 async function readRows(

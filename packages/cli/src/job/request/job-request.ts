@@ -4,7 +4,7 @@ import { certificateWording } from "@quorate/sdk/certificate-wording";
 import { identifyProgram } from "@quorate/sdk/certificates";
 import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
 import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
-import { findRunWarnings, getIdentities } from "@quorate/sdk/internal/node";
+import { checkProjectRun, findRunWarnings, getIdentities, NOT_CHECKED } from "@quorate/sdk/internal/node";
 import type { JobRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
@@ -53,6 +53,10 @@ export async function loadJob(context: Context, program: string, options: Reques
 
   reportVersions({ pkg, warning: pkg.fallback?.warning }, output);
   const seen = await checkStartup(pkg, signal);
+  const unchecked = options.project && options.preview === undefined ? NOT_CHECKED : undefined;
+  const incomplete = seen === undefined ? unchecked : checkProjectRun({ pkg, result: seen }).warning;
+  if (incomplete !== undefined) output.warn(incomplete);
+
   const failure = getStartupWarning(pkg, seen);
   if (failure !== undefined) output.warn(failure);
   for (const text of seen === undefined ? [] : await findRunWarnings(pkg, seen)) output.warn(text);

@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
-import { basename, extname, normalize } from "node:path";
+import { basename, extname, normalize, relative } from "node:path";
 import { FatalError, isSpacedFileName } from "@quorate/core";
-import { isPattern } from "@quorate/core/node";
+import { isPattern, toPackageName } from "@quorate/core/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
 import { describeVersions } from "@quorate/runtimes";
+import { decodeName, toStdinName } from "@quorate/sandbox/internal/project";
 import { type AnnouncedDraw, hashRules, identifyProgram } from "@quorate/sdk/certificates";
 import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
@@ -30,14 +31,19 @@ export async function showRules(context: Context, program: string, options: Rule
     );
   }
 
-  const ready = existsSync(program) ? undefined : findProgram(program, settingsOf(options.set ?? []));
+  const ready =
+    existsSync(program) || options.project ? undefined : findProgram(program, settingsOf(options.set ?? []));
   const inputs = ready === undefined ? withPlaceholders(options) : withoutData(ready, options);
   const pkg = await loadInputs(program, inputs, context);
   checkDrawOptions(pkg, options);
+  if (pkg.sends !== undefined) context.output.step(pkg.sends);
   for (const note of pkg.notes ?? []) context.output.warn(note);
 
   const draw = options.announce === undefined ? undefined : getDraw(context, options.announce);
-  const { hash, dataFiles, runnableData } = hashRules(pkg, { draw });
+  const { hash, ...files } = hashRules(pkg, { draw });
+  const toPaths = (names: readonly string[]): readonly string[] => (options.project ? names.map(decodeName) : names);
+  const [dataFiles, runnableData] = [toPaths(files.dataFiles), toPaths(files.runnableData)];
+
   const isData = (name: string): boolean => dataFiles.includes(name) || dataFiles.includes(nameInPackage(name));
   const missing = Object.keys(inputs.files ?? {}).find((name) => !isData(name));
   if (missing !== undefined) {
@@ -127,10 +133,10 @@ export function withoutData(ready: Program, options: ProgramOptions): ProgramOpt
 
 /** Replaces the files that don't exist yet with empty ones. */
 function withPlaceholders(options: ProgramOptions): ProgramOptions {
-  const { stdin, sheet } = options;
-  const data = options.data?.filter((text) => stdin === undefined || normalize(text) !== normalize(stdin));
+  const { stdin, sheet, project } = options;
+  const data = options.data?.filter((text) => project || stdin === undefined || normalize(text) !== normalize(stdin));
   const getName = (text: string): string => {
-    const { name } = parseFile(text);
+    const name = project ? getProjectPath(text) : parseFile(text).name;
     return sheet === undefined ? name : name.replace(WORKBOOK, ".csv");
   };
 
@@ -140,15 +146,24 @@ function withPlaceholders(options: ProgramOptions): ProgramOptions {
   // A job keeps the folders of such files, which it can only do for files that exist.
   const names = [data ?? [], stdin ?? []].flat().map(getName);
   const twin = missing.find((text) => names.filter((name) => name === getName(text)).length > 1);
-  if (twin !== undefined)
+  if (twin !== undefined && !project)
     throw new FatalError("USAGE_FILE", `Another file has the same name as ${twin}. Give it its own: NAME=${twin}`);
 
+  const placeholders = (data ?? []).filter(isMissing).map(getName);
+  const missingStdin = stdin !== undefined && isMissing(stdin) ? stdin : undefined;
+  const stdinName = missingStdin && (project ? toStdinName(missingStdin) : getName(missingStdin));
   return {
     ...options,
     ...(data !== undefined && { data: data.filter((text) => !isMissing(text)) }),
-    ...(stdin !== undefined && isMissing(stdin) && { stdin: getName(stdin) }),
-    files: Object.fromEntries(missing.map((text) => [getName(text), ""])),
+    ...(stdinName && { stdin: stdinName }),
+    files: Object.fromEntries([placeholders, stdinName ?? []].flat().map((name) => [name, ""])),
   };
+}
+
+/** A project's file has its own path, unless it's given as `path=file`. */
+function getProjectPath(text: string): string {
+  const { path } = parseFile(text);
+  return toPackageName(relative(".", path === text ? text : text.slice(0, -path.length - 1)));
 }
 
 function parseFile(text: string): { readonly name: string; readonly path: string } {

@@ -42,12 +42,14 @@ export function requireFolder(given: string): void {
  * Resolves `--data` values for a period, or returns the first file that doesn't exist yet.
  *
  * @param folder - Where downloads go.
+ * @param isProject - Whether a file keeps its path, with the period in it.
  */
 export async function resolveFiles(
   given: readonly string[],
   period: string,
   folder: string,
   signal: AbortSignal,
+  isProject: boolean = false,
 ): Promise<{ readonly files: readonly string[]; readonly missing?: string }> {
   const files: string[] = [];
   for (const text of given) {
@@ -56,7 +58,10 @@ export async function resolveFiles(
     const path = isUrl(place) ? await downloadInto(folder, found, signal) : found;
     // Without the placeholder, this file isn't expected to arrive later. The request reports what is wrong with it.
     if (path === undefined || (place.includes(PERIOD) && !existsSync(path))) return { files, missing: found };
-    files.push(name === undefined ? path : `${name}=${path}`);
+
+    const keepsPath = isProject && place === text && !isUrl(place);
+    const packed = name ?? (isProject ? basename(path) : undefined);
+    files.push(keepsPath || packed === undefined ? path : `${packed}=${path}`);
   }
   return { files };
 }

@@ -146,7 +146,7 @@ async function toPeriodRequest(
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const named = (text: string): string => text.replaceAll(PERIOD, period);
   try {
-    const { files, missing } = await resolveFiles(listFiles(options), period, folder, context.signal);
+    const { files, missing } = await resolveFiles(listFiles(options), period, folder, context.signal, options.project);
     if (missing !== undefined) return missing;
 
     const all = {
