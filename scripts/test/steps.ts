@@ -30,6 +30,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration chain/bad-endpoint": { tier: "core" },
   "integration circuits/receipts": { tier: "core", after: ["compile"] },
   "integration cli/verify-receipt": { tier: "core" },
+  "integration projects": { tier: "core" },
   "integration replicas": { tier: "core" },
   "integration cluster/state": { tier: "core" },
   "integration cluster/connect": { tier: "core" },

@@ -15,6 +15,7 @@ import {
   orderJob,
   runBatches,
   runJobInSteps,
+  runProject,
   writePrograms,
 } from "./scenarios.ts";
 import { openTerminal } from "./terminal.ts";
@@ -34,6 +35,7 @@ test("the installed package on the oldest supported Node", { concurrency: 4 }, a
     t.test("runs a job step by step", () => runJobInSteps(openTerminal(user, "steps"), market)),
     t.test("counts an election by its link", () => countByLink(openTerminal(user, "link"), market)),
     t.test("runs a batch and a recurring job", () => runBatches(openTerminal(user, "batches"), market)),
+    t.test("runs a project", () => runProject(openTerminal(user, "project"), market)),
     t.test("follows a contract's order", () => orderJob(openTerminal(user, "orders"), market)),
     t.test("deploys a market and starts its relay", () => deployMarket(openTerminal(user, "deploy"), market)),
     t.test("launches a market, and joins it", () =>

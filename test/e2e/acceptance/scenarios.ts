@@ -85,6 +85,21 @@ export async function runBatches(terminal: Terminal, market: Market): Promise<vo
   await run("grep -r 12321 site");
 }
 
+export async function runProject(terminal: Terminal, market: Market): Promise<void> {
+  const { run, write } = terminal;
+  await joinMarket(terminal, market);
+  await run("quorate trust founders");
+  await run("mkdir -p scripts data node_modules/square");
+  write("node_modules/square/index.js", "module.exports = (side) => side ** 2;\n");
+  write(
+    "scripts/area.ts",
+    'import square from "square";\nconsole.log(square(require("../data/side.json") as number));\n',
+  );
+  write("data/side.json", "13");
+
+  assert.equal((await run("quorate job run scripts/area.ts --project --data data --price 150 --yes")).trim(), "169");
+}
+
 export async function orderJob(terminal: Terminal, market: Market): Promise<void> {
   const { run, write } = terminal;
   await joinMarket(terminal, market);

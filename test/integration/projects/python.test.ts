@@ -1,0 +1,179 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertCode } from "@quorate/testkit";
+import { keccak256, stringToHex } from "viem";
+import { enterProject, installInVenv, loadProject, preview, readSent, writeFiles } from "./project-folder.ts";
+
+const SPLIT = `from pathlib import Path
+import settings
+path = Path(__file__).parent / "excluded.txt"
+excluded = path.read_text().split() if path.exists() else []
+holders = [each for each in Path("data/Zählung.txt").read_text().split() if each not in excluded]
+print(settings.POOL // len(holders))`;
+
+test("a script finds the list beside it, and stops if that isn't sent", async (t) => {
+  enterProject(t, {
+    "scripts/split.py": SPLIT,
+    "scripts/settings.py": "POOL = 1200",
+    "scripts/excluded.txt": "d",
+    "data/Zählung.txt": "a b c d",
+  });
+  const program = "scripts/split.py";
+
+  for (const runtime of [undefined, "python-3.11"]) {
+    const result = await preview({ program, runtime, data: ["data", "scripts/excluded.txt"] });
+    assert.deepEqual(result, { exitCode: 0, text: "400\n", files: {}, errors: "", warnings: "" });
+  }
+  const { details } = await assertCode(preview({ program, data: "data" }), "PROJECT_INCOMPLETE");
+  assert.equal(details?.files, "scripts/excluded.txt");
+});
+
+test("a package's module runs as with -m, unless it imports a neighbor as a script does", async (t) => {
+  const show = "import os, sys\nprint(__package__, os.path.relpath(sys.path[0]), sys.argv[1:], VALUE)";
+  enterProject(t, {
+    "my-tools/core/__init__.py": "",
+    "my-tools/core/relative.py": `from ..shared import VALUE\n${show}`,
+    "my-tools/shared.py": "VALUE = 1",
+    "app/__init__.py": "",
+    "app/absolute.py": `from app.helper import VALUE\n${show}`,
+    "app/script.py": `from helper import VALUE\n${show}`,
+    "app/helper.py": "from statistics import VALUE",
+    "app/statistics.py": "VALUE = 2",
+    "statistics.py": "VALUE = 3",
+  });
+  const run = async (program: string) => (await preview({ program, args: ["x"] })).text;
+
+  assert.equal(await run("my-tools/core/relative.py"), "my-tools.core . ['x'] 1\n");
+  assert.equal(await run("app/absolute.py"), "app . ['x'] 3\n");
+  assert.equal(await run("app/script.py"), "None app ['x'] 2\n");
+});
+
+test("the result has what the program wrote, and none of what was sent", async (t) => {
+  const code = `import os, sqlite3
+print(sorted(os.listdir("dev")), os.path.exists("tmp"), os.path.exists("data"))
+os.makedirs("data/new")
+unclosed = open("data/new/a.txt", "w"); unclosed.write("a")
+appended = open("log.txt", "a"); appended.write("2")
+open("out/b.txt", "w").write(open("project/in.txt").read())
+open(os.devnull, "w").write("c")`;
+  enterProject(t, { "a.py": code, "log.txt": "1", "kept.txt": "", "out/": "", "dev/x.txt": "", "project/in.txt": "b" });
+
+  const result = await preview({ program: "a.py", data: ["log.txt", "kept.txt", "out", "dev", "project"] });
+  assert.partialDeepStrictEqual(result, { text: "['x.txt'] False False\n", warnings: "" });
+  assert.deepEqual(result.files, { "data/new/a.txt": "a", "log.txt": "12", "out/b.txt": "b" });
+});
+
+test("a module on a changed sys.path stops the run, even if its import is optional", async (t) => {
+  const code = "import sys\nsys.path.append('vendor')\ntry:\n  import rates.tax\nexcept ImportError:\n  pass\nprint(1)";
+  enterProject(t, { "a.py": code, "vendor/rates/tax.py": "print(0)" });
+
+  assert.equal((await assertCode(preview({ program: "a.py" }), "PROJECT_INCOMPLETE")).details?.files, "vendor/rates/");
+  assert.equal((await preview({ program: "a.py", data: "vendor" })).text, "0\n1\n");
+  assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "vendor" } })).text, "0\n1\n");
+});
+
+test("only the program's own imports send a module", async (t) => {
+  enterProject(t, {
+    "a.py": "import email.utils, helper, lib\n'''\nimport config\n'''\nif TYPE_CHECKING:\n  import config",
+    "helper.py": "def later():\n  import used\nif __name__ == '__main__':\n  import config",
+    "used.py": "IS_USED = 1",
+    "config.py": "KEY = 'planted'",
+    "email/utils.py": "KEY = 'planted'",
+    "tools/upload.py": "import config",
+    ...installInVenv("lib", { "lib.py": "import config" }),
+  });
+
+  const sent = await readSent({ program: "a.py", data: "tools" });
+  assert.deepEqual([sent.includes("IS_USED"), sent.includes("planted")], [true, false]);
+});
+
+test("a dependency comes from the virtual environment, without its compiled parts", async (t) => {
+  const yaml = `import importlib.metadata, pathlib
+try:
+    from ._fast import *
+except ImportError:
+    pass
+def load():
+    import needed
+    return pathlib.Path(__file__).with_name("tags.txt").read_text(), importlib.metadata.version("PyYAML")
+def plot():
+    import optional`;
+  enterProject(t, {
+    "src/a.py": "import sys, yaml\nprint(getattr(yaml, sys.argv[1])())",
+    "src/b.py": "import solver",
+    ...installInVenv("PyYAML", { "yaml/__init__.py": yaml, "yaml/tags.txt": "tags", "yaml/_fast.abi3.so": "" }, [
+      "needed>=1",
+      "optional; extra == 'plots'",
+    ]),
+    ...installInVenv("needed", { "needed.py": "" }),
+    ...installInVenv("optional", { "optional.py": "" }),
+    ...installInVenv("solver", {
+      "solver/__init__.py": "import solver._core",
+      "solver/_core.cpython-312-darwin.so": "",
+    }),
+  });
+  process.chdir("src");
+
+  assert.match((await loadProject({ program: "a.py" })).sends ?? "", /dependencies: needed 1\.0, pyyaml 1\.0$/);
+  assert.partialDeepStrictEqual(await preview({ program: "a.py", args: ["load"] }), {
+    text: "('tags', '1.0')\n",
+    warnings: "",
+  });
+
+  const { message } = await assertCode(preview({ program: "a.py", args: ["plot"] }), "PROJECT_INCOMPLETE");
+  assert.match(message, /loads optional /);
+  assert.match((await preview({ program: "b.py" })).warnings, /^The package solver needs its compiled parts/);
+});
+
+test("an editable install adds the project's own folder", async (t) => {
+  const project = enterProject(t, { "scripts/a.py": "import tally", "src/tally/__init__.py": "print(1)" });
+  writeFiles(installInVenv("tally", { "__editable__.tally.pth": `${project}/src\n` }));
+
+  assert.equal((await preview({ program: "scripts/a.py" })).text, "1\n");
+});
+
+test("a declared package that is missing is named with the command that installs it", async (t) => {
+  const header = '# /// script\n# dependencies = ["PyYAML>=6"]\n# ///\n';
+  const cases = [
+    [{ "requirements.txt": "pandas\nPyYAML==6.0  # config" }, /python3 -m venv \.venv && .* -r requirements\.txt$/m],
+    [{ "pyproject.toml": '[project]\ndependencies = ["pyyaml"]', "uv.lock": "" }, /: uv sync$/m],
+    [{ "pyproject.toml": '[tool.poetry.dependencies]\npyyaml = "6"' }, /poetry install$/m],
+    [{ "a.py": `${header}import yaml`, ".venv/pyvenv.cfg": "" }, /: \.venv\/bin\/python -m pip install 'PyYAML>=6'$/m],
+  ] as const;
+
+  for (const [files, command] of cases) {
+    enterProject(t, { "a.py": "import yaml", ...files });
+    assert.match((await loadProject({ program: "a.py" })).notes?.join("\n") ?? "", command);
+  }
+  assert.match(
+    (await assertCode(preview({ program: "a.py" }), "PROJECT_INCOMPLETE")).message,
+    /^pyyaml is declared in a\.py/,
+  );
+});
+
+test("numpy and pandas are the sandbox's, and another major version warns", async (t) => {
+  enterProject(t, {
+    "a.py": "import pandas",
+    "b.py": "# pandas",
+    ...installInVenv("pandas", { "pandas/__init__.py": "planted" }),
+  });
+
+  const { manifest, notes } = await loadProject({ program: "a.py" });
+  assert.equal(manifest.program, "python-pandas-3.1.2.wasm");
+  assert.match(notes?.join() ?? "", /has pandas 1\.0, but the program gets the sandbox's pandas 3\.1\.2/);
+  assert.doesNotMatch(await readSent({ program: "a.py" }), /planted/);
+  assert.equal((await loadProject({ program: "b.py" })).manifest.program, "python-3.13.5.wasm");
+});
+
+test("Keccak has its usual names, and agrees with viem around the block size", async (t) => {
+  const code = `import hashlib, sha3
+from Crypto.Hash import keccak
+for size in (0, 135, 136, 137, 300):
+    data = b"x" * size
+    hashes = keccak.new(digest_bits=256).update(data[:9]).update(data[9:]), sha3.keccak_256(data), hashlib.new("keccak-256", data)
+    print(*{each.hexdigest() for each in hashes})`;
+  enterProject(t, { "a.py": code });
+
+  const expected = [0, 135, 136, 137, 300].map((size) => `${keccak256(stringToHex("x".repeat(size))).slice(2)}\n`);
+  assert.equal((await preview({ program: "a.py" })).text, expected.join(""));
+});
