@@ -37,7 +37,7 @@ test("a browser runs a project's certificate again", async ({ market, visit }) =
     await quorate("job", "certify", jobId, "--show", "everything", "--out", `${program}.json`);
 
     const { page, open } = await visit();
-    await open("#/certificate");
+    await open("#/check");
     await chooseFile(page, join(cwd, `${program}.json`));
     await expect(page.getByText("1234", { exact: true })).toBeVisible();
     await page.getByRole("button", { name: "Run it again here" }).click();
