@@ -41,6 +41,7 @@ test("a script that could run without a bundle keeps its package", (t) => {
     [LOADS_HELPER, `try {\n${LOADS_PACKAGE}\n} catch {}`],
     [LOADS_HELPER, 'exports.draw = () => require("six");'],
     [LOADS_HELPER, 'if (process.env.DEBUG)\n  require("six");'],
+    [LOADS_HELPER, `if (!process.env.DEBUG) { return; }\n${LOADS_PACKAGE}`],
     [LOADS_HELPER, `/*\n${LOADS_PACKAGE}\n*/ const help = \`\n${LOADS_PACKAGE}\`;`],
     [`if (isDone) process.exit(0);\n${LOADS_HELPER}`, LOADS_PACKAGE],
     ['if (isVerbose) await import("./lib/helper.js");', LOADS_PACKAGE],

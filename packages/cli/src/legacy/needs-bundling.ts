@@ -60,9 +60,9 @@ function alwaysLoadsPackage(entry: string, data: readonly string[]): boolean {
 
 function listCertainImports(source: string): readonly string[] {
   const code = stripComments(source, "js", (literal) => (SPECIFIER.test(literal) ? literal : '""'));
-  const [beforeExit = ""] = code.split(/\bexit\(/, 1);
+  const [certain = ""] = code.split(/\b(?:exit\(|(?:return|throw|if|else)\b)/, 1);
 
-  const matches = [...code.matchAll(STATIC_IMPORT), ...emptyBlocks(beforeExit).matchAll(PLAIN_REQUIRE)];
+  const matches = [...code.matchAll(STATIC_IMPORT), ...emptyBlocks(certain).matchAll(PLAIN_REQUIRE)];
   return matches.map(([, specifier = ""]) => specifier);
 }
 
