@@ -20,7 +20,7 @@ export async function runInProcess(input: EngineInput, options: Pick<RunOptions,
   options.signal?.throwIfAborted();
   let result: EngineResult;
   try {
-    result = await runEngine(input);
+    result = await runEngine({ ...input, traces: true });
   } catch (error) {
     result = hostFailure(error, NO_USAGE);
   }

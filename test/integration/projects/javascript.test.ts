@@ -6,7 +6,7 @@ import { enterProject, type Files, preview, runNode } from "./project-folder.ts"
 /** The first file is the program. */
 const LIKE_NODE: Readonly<Record<string, Files>> = {
   "imports are live and hoisted, also in a cycle": {
-    "a.mjs": `console.log(count, early, Object.keys(all).filter((name) => name !== "module.exports"), anonymous(), new Made().kind, sum, renamed);
+    "a.mjs": `console.log(count, early, Object.keys(all).filter((name) => name !== "module.exports"), anonymous(), new Made().kind, all.add(), all.sum, sum, renamed);
       increase(); [1].map((count) => count++);
       console.log(count, all.count, again, pair);
       import { count, increase, early, pair } from "./b.mjs"; import * as all from "./c.mjs";
@@ -18,7 +18,7 @@ const LIKE_NODE: Readonly<Record<string, Files>> = {
       export function increase() { count++; count += 1; [pair] = [count] }`,
     "c.mjs": `export * from "./b.mjs"; export * from "./d.cjs"; export { count as again } from "./b.mjs";
       import Made from "./e.mjs"; export { Made, Made as "a name" }; export default function () { return this; }`,
-    "d.cjs": "exports.sum = 3;",
+    "d.cjs": "exports.sum = 3; exports.add = () => exports.sum++;",
     "e.mjs": 'export default class Made { kind = "made" }\n[1].length',
   },
   "a top-level await holds back only its importers": {
@@ -113,9 +113,10 @@ test("TypeScript follows its tsconfig.json", async (t) => {
     "base.json": '{ "compilerOptions": { "target": "es5", "paths": { "@lib/*": ["./lib/*"] } } }',
     "a.ts": `import path from "path"; import { Kind } from "@lib/kind"; import Box from "./lib/box.js";
       import type { Missing } from "missing"; console.log(Kind.B, new Box(2), path.basename(__filename));`,
-    "lib/kind/index.ts": "export enum Kind { A, B }",
+    "lib/kind/index.ts":
+      "namespace T { export type A = { a: 1 } } declare global { var b: 1 } export enum Kind { A, B }",
     "lib/box.ts": "export default class Box { unset?: string; constructor(readonly size: number) {} }",
-    "b.ts": "namespace Rates {\n  export const tax = 1;\n}\nconsole.log(typeof Rates);",
+    "b.ts": "namespace Rates { export const tax = 1; } console.log(typeof Rates);",
   });
 
   assert.equal((await preview({ program: "a.ts" })).text, "1 Box { size: 2 } a.ts\n");

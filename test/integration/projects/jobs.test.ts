@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import type { RunEvent } from "@quorate/sdk/jobs";
-import { connect } from "@quorate/sdk/node";
+import { previewPackage } from "@quorate/sdk";
+import { type RunEvent, runJob } from "@quorate/sdk/jobs";
+import { connect, loadProgram } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
 import { ok, quorate } from "../../e2e/cli/quorate.ts";
 import { startCliMarket } from "../cli/scripted-market.ts";
@@ -44,6 +45,14 @@ test("the SDK lists what it sends, stops before payment, and finds its run until
     /\n {2}code: scripts\/settings\.js, scripts\/split\.js\n {2}data: lists\/2026-11\.txt$/,
   );
 
+  const pkg = await loadProgram(incomplete);
+  const lowLevel = {
+    package: pkg,
+    options: { token: market.network.token ?? assert.fail("no token"), priceCeiling: 1n },
+    localRun: await previewPackage(pkg),
+  };
+  await assertCode(runJob(connection.client, lowLevel, noPayment), "PROJECT_INCOMPLETE");
+
   const job = { ...incomplete, data: [list, "scripts/excluded.txt"] };
   const interrupt = async (): Promise<void> => {
     const stop = new AbortController();
@@ -83,6 +92,17 @@ test("the command line announces rules before the data exists, and runs a job, a
     ...user,
     cwd,
   });
+
+  const shown = await run(
+    "job",
+    "certify",
+    JSON.parse(job.stdout.toString()).jobId,
+    "--show",
+    "program",
+    "--out",
+    "b.json",
+  );
+  assert.match(shown.stderr, /this certificate shows them: scripts\/settings\.js, scripts\/split\.js/);
 
   const verdict = JSON.parse((await run("check", "a.json", "--rules", rules, "--json")).stdout.toString());
   assert.deepEqual(

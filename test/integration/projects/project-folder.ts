@@ -78,7 +78,8 @@ export function installInVenv(name: string, files: Readonly<Record<string, strin
   const all = {
     ...files,
     [`${name}-1.0.dist-info/METADATA`]: `${metadata.join("\n")}\n`,
-    [`${name}-1.0.dist-info/RECORD`]: Object.keys(files).join(",,\n").concat(",,\n"),
+    // As pip writes it: with CRLF, and not starting with a package's file.
+    [`${name}-1.0.dist-info/RECORD`]: ["../../../bin/tool", ...Object.keys(files), ""].join(",,\r\n"),
   };
   const placed = Object.entries(all).map(([path, text]) => [`.venv/lib/python3.12/site-packages/${path}`, text]);
   return { ".venv/pyvenv.cfg": "", ...Object.fromEntries(placed) };

@@ -48,6 +48,43 @@ test("a package's module runs as with -m, unless it imports a neighbor as a scri
   assert.equal(await run("app/script.py"), "None app ['x'] 2\n");
 });
 
+test("a package's module says what it would find as a script, and can be run as one", async (t) => {
+  const code = "import importlib\nprint(importlib.import_module('config').NAME)";
+  enterProject(t, {
+    "tools/__init__.py": "",
+    "tools/a.py": code,
+    "tools/config.py": "NAME = 1",
+    "config.py": "NAME = 2",
+  });
+  const source = { program: "tools/a.py", data: "tools" };
+
+  assert.match(
+    (await assertCode(preview(source), "PROJECT_INCOMPLETE")).message,
+    /^.*find tools\/config\.py.*PYTHONPATH":"tools/,
+  );
+  assert.equal((await preview({ ...source, env: { PYTHONPATH: "tools" } })).text, "1\n");
+});
+
+test("a project's own module comes before the built-in one of that name", async (t) => {
+  enterProject(t, {
+    "a.py": "import sys\nsys.path.insert(0, 'lib')\nimport statistics, sha3\nprint(statistics.OWN, sha3.OWN)",
+    "b.py": "import secrets",
+    "lib/statistics.py": "OWN = 1",
+    "sha3.py": "OWN = 2",
+    "secrets.py": "",
+  });
+
+  assert.equal((await preview({ program: "a.py", data: "lib" })).text, "1 2\n");
+  assert.equal(
+    (await assertCode(preview({ program: "a.py" }), "PROJECT_INCOMPLETE")).details?.files,
+    "lib/statistics.py",
+  );
+  assert.match(
+    (await assertCode(preview({ program: "b.py" }), "PROJECT_INCOMPLETE")).message,
+    /secrets\.py, which may hold/,
+  );
+});
+
 test("the result has what the program wrote, and none of what was sent", async (t) => {
   const code = `import os, sqlite3
 print(sorted(os.listdir("dev")), os.path.exists("tmp"), os.path.exists("data"))
@@ -55,12 +92,21 @@ os.makedirs("data/new")
 unclosed = open("data/new/a.txt", "w"); unclosed.write("a")
 appended = open("log.txt", "a"); appended.write("2")
 open("out/b.txt", "w").write(open("project/in.txt").read())
+open("same.txt", "w").write("3")
 open(os.devnull, "w").write("c")`;
-  enterProject(t, { "a.py": code, "log.txt": "1", "kept.txt": "", "out/": "", "dev/x.txt": "", "project/in.txt": "b" });
+  enterProject(t, {
+    "a.py": code,
+    "log.txt": "1",
+    "kept.txt": "",
+    "same.txt": "3",
+    "out/": "",
+    "dev/x.txt": "",
+    "project/in.txt": "b",
+  });
 
-  const result = await preview({ program: "a.py", data: ["log.txt", "kept.txt", "out", "dev", "project"] });
+  const result = await preview({ program: "a.py", data: ["log.txt", "kept.txt", "same.txt", "out", "dev", "project"] });
   assert.partialDeepStrictEqual(result, { text: "['x.txt'] False False\n", warnings: "" });
-  assert.deepEqual(result.files, { "data/new/a.txt": "a", "log.txt": "12", "out/b.txt": "b" });
+  assert.deepEqual(result.files, { "data/new/a.txt": "a", "log.txt": "12", "out/b.txt": "b", "same.txt": "3" });
 });
 
 test("a module on a changed sys.path stops the run, even if its import is optional", async (t) => {
@@ -97,7 +143,12 @@ def load():
     import needed
     return pathlib.Path(__file__).with_name("tags.txt").read_text(), importlib.metadata.version("PyYAML")
 def plot():
-    import optional`;
+    import optional
+def solve():
+    try:
+        import solver
+    except ImportError:
+        return "slowly"`;
   enterProject(t, {
     "src/a.py": "import sys, yaml\nprint(getattr(yaml, sys.argv[1])())",
     "src/b.py": "import solver",
@@ -122,14 +173,21 @@ def plot():
 
   const { message } = await assertCode(preview({ program: "a.py", args: ["plot"] }), "PROJECT_INCOMPLETE");
   assert.match(message, /loads optional /);
+  assert.match(
+    (await preview({ program: "a.py", args: ["solve"] })).warnings,
+    /^The program looks for the package solver/,
+  );
   assert.match((await preview({ program: "b.py" })).warnings, /^The package solver needs its compiled parts/);
 });
 
-test("an editable install adds the project's own folder", async (t) => {
-  const project = enterProject(t, { "scripts/a.py": "import tally", "src/tally/__init__.py": "print(1)" });
+test("an editable install adds the project's own folder, and its version", async (t) => {
+  const project = enterProject(t, {
+    "scripts/a.py": "import tally",
+    "src/tally/__init__.py": "import importlib.metadata as m\nprint(m.version('tally'))",
+  });
   writeFiles(installInVenv("tally", { "__editable__.tally.pth": `${project}/src\n` }));
 
-  assert.equal((await preview({ program: "scripts/a.py" })).text, "1\n");
+  assert.equal((await preview({ program: "scripts/a.py" })).text, "1.0\n");
 });
 
 test("a declared package that is missing is named with the command that installs it", async (t) => {
@@ -172,8 +230,10 @@ for size in (0, 135, 136, 137, 300):
     data = b"x" * size
     hashes = keccak.new(digest_bits=256).update(data[:9]).update(data[9:]), sha3.keccak_256(data), hashlib.new("keccak-256", data)
     print(*{each.hexdigest() for each in hashes})`;
-  enterProject(t, { "a.py": code });
+  const installed = installInVenv("pycryptodome", { "Crypto/__init__.py": "", "Crypto/Hash/_keccak.abi3.so": "" });
+  enterProject(t, { "a.py": code, ...installed });
 
   const expected = [0, 135, 136, 137, 300].map((size) => `${keccak256(stringToHex("x".repeat(size))).slice(2)}\n`);
-  assert.equal((await preview({ program: "a.py" })).text, expected.join(""));
+  const { text, warnings } = await preview({ program: "a.py" });
+  assert.deepEqual({ text, warnings }, { text: expected.join(""), warnings: "" });
 });

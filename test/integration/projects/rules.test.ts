@@ -1,9 +1,19 @@
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { hashRules } from "@quorate/sdk/certificates";
 import { hashSource } from "@quorate/sdk/internal/node";
-import { enterProject, type Files, installInVenv, loadProject, type Source, writeFiles } from "./project-folder.ts";
+import { zipSync } from "fflate";
+import {
+  enterProject,
+  type Files,
+  installInVenv,
+  loadProject,
+  preview,
+  type Source,
+  writeFiles,
+} from "./project-folder.ts";
 
 const DEPENDENCY = {
   "package.json": '{ "name": "dep", "version": "1.0.0" }',
@@ -31,13 +41,13 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, { ...JAVASCRIPT, ...placeIn("node_modules/dep", DEPENDENCY) });
   assert.equal(
     (await getRules({ program: "src/a.ts" })).hash,
-    "0x33dc02a5d8234312d9f150ccfc35e0d1b50de86bb637c235df81b8c684310697",
+    "0xe0a28484b435878703b6bc157573ed306824249ccda19b7210d3abe8ebc7e050",
   );
 
   enterProject(t, PYTHON);
   assert.equal(
     (await getRules({ program: "src/a.py" })).hash,
-    "0xff8107eb785c056fd8b201b6e9978a9a0bb3827a0f15a0586fe7774e0ad1449f",
+    "0xc4395a9dd6130d608a79e898296331de850eb86b6543d01031449195689d07d8",
   );
 });
 
@@ -100,7 +110,8 @@ test("only a project that could run its data gets that caveat", async (t) => {
     "evals.py": "exec(open('data/list.txt').read())",
   });
 
-  for (const program of ["plain.js", "plain.py"]) assert.deepEqual((await getRules({ program })).runnableData, []);
+  for (const program of ["plain.js", "plain.py"])
+    assert.deepEqual((await getRules({ program, env: { PYTHONPATH: "data" } })).runnableData, []);
   for (const program of ["evals.js", "evals.py"])
     assert.deepEqual((await getRules({ program })).runnableData, ["data/list.txt"]);
 
@@ -115,4 +126,34 @@ test("only a project that could run its data gets that caveat", async (t) => {
     assert.deepEqual(hashRules({ manifest, files: new Map(files).set(manifest.program, utf8(forged)) }).runnableData, [
       "data/list.txt",
     ]);
+});
+
+test("a call's identity changes with where a link or a tsconfig.json's base leads", async (t) => {
+  const rounds = { "rounds/1.js": "", "rounds/2.js": "", "current.js": { link: "rounds/1.js" } };
+  enterProject(t, {
+    ...rounds,
+    "a.ts": 'import "./current.js";',
+    "tsconfig.json": '{ "extends": "./base.json" }',
+    "base.json": "{}",
+  });
+  const identify = () => hashSource({ program: "a.ts", data: "rounds", project: true });
+
+  const hashes = [await identify()];
+  rmSync("current.js");
+  writeFiles({ "current.js": { link: "rounds/2.js" } });
+  hashes.push(await identify());
+  writeFiles({ "base.json": '{ "compilerOptions": { "target": "es5" } }' });
+  assert.equal(new Set([...hashes, await identify()]).size, 3);
+});
+
+test("Python imports no archive that counts as data, and a leftover cache changes no hash", async (t) => {
+  const zip = zipSync({ "rule.py": utf8("print(1)") });
+  enterProject(t, { "a.py": "import sys\nsys.path.append(sys.argv[1])\nimport rule", "data/list.txt": "" });
+  const run = async (name: string) =>
+    (await preview({ program: "a.py", files: { [name]: zip }, args: [name] })).exitCode;
+  assert.deepEqual([await run("code.zip"), await run("book.xlsx")], [0, 1]);
+
+  const { hash } = await getRules({ program: "a.py" });
+  writeFiles({ "data/old/__pycache__/a.pyc": "" });
+  assert.equal((await getRules({ program: "a.py" })).hash, hash);
 });

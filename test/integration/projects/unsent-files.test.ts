@@ -1,6 +1,12 @@
 // What a run looks for and doesn't get. Python's calls are seen by the engine, and JavaScript's by its launcher.
 import assert from "node:assert/strict";
+import { syncBuiltinESMExports } from "node:module";
+import os from "node:os";
+import { dirname } from "node:path";
 import { test } from "node:test";
+import { decodeName } from "@quorate/sandbox/internal/project";
+import { runIsolated } from "@quorate/sandbox/node";
+import { loadProgram, previewOwn } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
 import { enterProject, loadProject, preview, readSent, type Source } from "./project-folder.ts";
 
@@ -12,7 +18,9 @@ const FILES = {
   "results/old.csv": "planted",
   ".env": "planted",
   "secrets.json": '"planted"',
+  "account.json": '"-----BEGIN PRIVATE KEY----- planted"',
   "../above.txt": "planted",
+  "../lib/list.txt": "planted",
 };
 
 const stops = (path: string): RegExp =>
@@ -44,11 +52,30 @@ const CASES: readonly (readonly [python: string, javascript: string, told: RegEx
     "fs.existsSync(process.argv[2] + '/in/a.csv')",
     /^stops: .*Use a relative path/,
   ],
+  ["os.path.exists(os.path.abspath('../lib/list.txt'))", "fs.existsSync('../lib/list.txt')", stops("../lib/list.txt")],
+  [
+    "os.path.exists(os.path.expanduser('~/above.txt'))",
+    "fs.existsSync(require('os').homedir() + '/above.txt')",
+    /^stops: .* ~\/above\.txt, which only your computer has/,
+  ],
+  ["os.path.exists('account.json')", "fs.existsSync('account.json')", /^stops: .*may hold a secret(?!.*data)/],
+  ["os.mkdir('results')", "fs.mkdirSync('results')", /^The program looks into results\//],
+  [
+    "os.mkdir('results'); open('results/old.csv', 'w')",
+    "fs.mkdirSync('results'); fs.writeFileSync('results/old.csv', '')",
+    /^$/,
+  ],
+  [
+    "os.environ.get('HOME'), os.getenv('UNSET')",
+    "process.env.HOME + process.env['UNSET']",
+    /^HOME is set in your shell, but [^\n]*$/,
+  ],
+  ["sys.stdin.read()", "fs.readFileSync(0)", /^The program may read standard input/],
   ["os.path.exists('/etc/passwd')", "fs.existsSync('/etc/passwd')", /^$/],
   ["os.mkdir('tmp')", "fs.mkdirSync('tmp')", /^Files that are written to tmp\/ don't come back/],
   [
-    "[os.path.exists(f'{n:0200}') for n in range(2000)]",
-    "for (n = 0; n < 2000; n++) fs.existsSync(String(n).padStart(200))",
+    "[os.path.exists(f'{n:01000}') for n in range(4100)]",
+    "for (n = 0; n < 4100; n++) fs.existsSync(String(n).padStart(1000))",
     /too many paths/,
   ],
 ];
@@ -64,6 +91,13 @@ for (const [python, javascript, told] of CASES) {
   test(`checks a program that calls ${python}`, async (t) => {
     const programs = { "a.py": `import os, sys\n${python}`, "a.js": `const fs = require("fs");\n${javascript}` };
     const project = enterProject(t, { ...FILES, ...programs });
+    t.mock.property(process, "env", { HOME: dirname(project) });
+    t.mock.method(os, "homedir", () => dirname(project));
+    syncBuiltinESMExports();
+    t.after(() => {
+      t.mock.reset();
+      syncBuiltinESMExports();
+    });
 
     for (const program of Object.keys(programs)) {
       const source = { program, data: "in/a.csv", args: [project] };
@@ -89,17 +123,30 @@ test("data above the working directory keeps its place, and a file can be given 
 });
 
 test("a secret is sent only if it's named, and with a warning", async (t) => {
-  enterProject(t, {
-    ...FILES,
-    "a.js": "",
-    "in/.env": "planted",
-    "in/key.csv": { link: "../.env" },
-    "in/loop": { link: "." },
-  });
+  const secrets = { "in/.env": "planted", "in/deployerKey.json": "planted", "in/c.json": FILES["account.json"] };
+  const links = { "in/list.csv": { link: "../.env" }, "in/loop": { link: "." } };
+  enterProject(t, { ...FILES, ...secrets, ...links, "a.js": "const DB_PASSWORD = 'hunter22';" });
 
-  const { files, notes } = await loadProject({ program: "a.js", data: ["in", ".env"] });
-  assert.equal(files.size, 4);
-  assert.match(notes?.join("\n") ?? "", /^in\/key\.csv isn't sent.*\nin\/loop isn't sent.*\n\.env is sent as data/);
+  const tasks = [{ args: [], files: { "wallet.json": "" } }];
+  const {
+    files,
+    notes = [],
+    sends,
+  } = await loadProgram({ program: "a.js", project: true, data: ["in", ".env"] }, { tasks });
+  assert.deepEqual([...files.keys()].map(decodeName), ["quorate-project.js", ".env", "in/a.csv", "in/b.csv"]);
+  assert.match(sends ?? "", /tasks' files: wallet\.json/);
+
+  const listWarned = (text: string) => notes.filter((note) => note.includes(text)).map((note) => note.split(" ")[0]);
+  assert.deepEqual(listWarned("isn't sent"), ["in/c.json", "in/deployerKey.json", "in/list.csv", "in/loop"]);
+  assert.deepEqual(listWarned("It's sent"), [".env", "a.js", "wallet.json"]);
+});
+
+test("only a preview asks an isolated run for its trace", async (t) => {
+  enterProject(t, { "a.js": 'require("fs").existsSync("b");' });
+  const pkg = await loadProject({ program: "a.js" });
+
+  assert.ok(!("trace" in (await runIsolated(pkg, { isolation: "process" }))));
+  assert.partialDeepStrictEqual(await previewOwn(pkg, t.signal), { trace: ['["missed","/project/b"]'] });
 });
 
 test("refuses what a project can't send or run", async (t) => {

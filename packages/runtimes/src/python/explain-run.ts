@@ -19,6 +19,10 @@ export function describeVersions(pkg: Package): string | undefined {
 export function explainScriptError(pkg: Package, diagnostics: string): string | undefined {
   if (MISSING_PLOTS.test(diagnostics)) return undefined;
 
+  // A project's loader says why a package is missing or doesn't load.
+  if (readPythonScript(pkg)?.isProject && /^(Import|ModuleNotFound)Error|site-packages/m.test(diagnostics))
+    return undefined;
+
   const versions = describeVersions(pkg);
   return versions !== undefined && VERSION_ERROR.test(diagnostics) ? describeVersionError(versions) : undefined;
 }

@@ -16,6 +16,8 @@ export type EngineInput = {
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
   /** Called whenever the program opens one of `files`. The program can't notice it. */
   readonly onOpen?: ((name: string) => void) | undefined;
+  /** Whether a project's result gets a `trace`. */
+  readonly traces?: boolean | undefined;
   /** Gets a project's `TraceEvent`s as JSON. The program can't notice it. */
   readonly onTrace?: ((event: string) => void) | undefined;
   /** Lets a long program start over with optimized code. */

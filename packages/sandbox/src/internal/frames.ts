@@ -15,8 +15,8 @@ export const READY = 0x52;
 /** The size of a frame's two length fields. */
 export const PREFIX_BYTES = 8;
 
-/** Far more than the names, manifest and diagnostics need. */
-export const MAX_HEADER_BYTES = 1_048_576;
+/** Enough for a project's trace. The names, manifest and diagnostics need far less. */
+export const MAX_HEADER_BYTES = 16_777_216;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -63,12 +63,12 @@ type ProgramNotes = {
 
 /** Encodes the child's input. */
 export function encodeInput(
-  { manifest, files, statedLimits }: PackageWithRoom,
+  { manifest, files, statedLimits, traces }: PackageWithRoom,
   { metered, keeps = false }: ProgramNotes = {},
 ): Uint8Array[] {
   const entries = [...files];
   return frame(
-    { manifest, statedLimits, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps },
+    { manifest, statedLimits, files: entries.map(([name, bytes]) => [name, bytes.length]), metered, keeps, traces },
     [...entries.map(([, bytes]) => bytes)],
   );
 }

@@ -5,7 +5,7 @@ import type { Needs, Room } from "../result.ts";
 import type { EngineInput, EngineResult } from "./engine.ts";
 
 /** A package whose manifest has the limits to enforce. */
-export type PackageWithRoom = Package & Pick<EngineInput, "statedLimits">;
+export type PackageWithRoom = Package & Pick<EngineInput, "statedLimits" | "traces">;
 
 /** Raises a package's limits to `room`, and keeps its own as `statedLimits`. */
 export function withRoom({ manifest, files }: Package, room: Room | undefined): PackageWithRoom {

@@ -37,7 +37,8 @@ export async function runEngine(input: EngineInput): Promise<EngineResult> {
 
   const run = await loadEngine(engine.name);
   const opened = new Set<string>();
-  const trace = Object.values(LAUNCHER_FILES).some((name) => input.files.has(name)) ? new Trace() : undefined;
+  const isProject = Object.values(LAUNCHER_FILES).some((name) => input.files.has(name));
+  const trace = input.traces && isProject ? new Trace() : undefined;
   const watched: EngineInput = { ...input, onOpen: (name) => opened.add(name), onTrace: trace?.add.bind(trace) };
 
   const result = await (input.manifest.tasks === undefined ? run(watched) : runTasks(watched, run));

@@ -1,7 +1,8 @@
 // What a project looks for while it runs. The package can't name the files that stay behind, so the requester compares
-// this with their disk. A program can't notice it, and it's never part of a vote.
+// this with their disk. A program can't notice it, and it's never part of a vote. It costs no fuel, so providers don't
+// ask for it.
 
-/** The programs whose runs are traced. */
+/** The names of a project's program. */
 export const LAUNCHER_FILES = { javascript: "quorate-project.js", python: "quorate-project.py" } as const;
 
 /** JavaScript reports an event by asking to write a file of this name and the event's JSON, which is always refused. */
@@ -20,7 +21,7 @@ export type TraceEvent =
   | readonly ["overflow"];
 
 /** The events travel in a result's header, where JSON can make them three times as long. */
-const MAX_CHARACTERS = 200_000;
+const MAX_CHARACTERS = 4_000_000;
 
 /** Collects distinct events, each as JSON. */
 export class Trace {

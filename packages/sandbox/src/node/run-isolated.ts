@@ -41,6 +41,8 @@ export type IsolatedRunOptions = {
   readonly limits?: Partial<HostLimits>;
   /** For previews, as in `runPackage`. It counts toward this host's limits. */
   readonly room?: Room | undefined;
+  /** For previews: gives a project's result its `trace`. No fuel pays for that work, so don't set it for a job. */
+  readonly trace?: boolean | undefined;
   /** Cache folder for shared programs, such as interpreters. Only this user may have write access. */
   readonly keep?: string | undefined;
   /**
@@ -97,7 +99,7 @@ export async function runInChild(
   const { isolation, signal, clock = systemClock } = options;
   signal?.throwIfAborted();
   const stated = pkg instanceof Uint8Array ? decodePackage(pkg) : pkg;
-  const decoded = withRoom(stated, options.room);
+  const decoded = { ...withRoom(stated, options.room), traces: options.trace };
   const startedAt = clock.now();
   const report = (code: ReportCode, detail: string): RunResult => ({
     kind: "report",

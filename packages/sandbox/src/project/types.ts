@@ -25,7 +25,7 @@ export type PythonProject = Layout & {
   readonly language: "python";
   /** The name for `python -m`. Undefined for a script. */
   readonly module?: string | undefined;
-  /** The start of `sys.path`. */
+  /** `sys.path`. The standard library comes just before the dependencies' folder. */
   readonly searchPath: readonly string[];
   readonly files: readonly CodeFile[];
 };

@@ -34,7 +34,7 @@ export async function previewIsolated(
   const isolation = hasBubblewrap ? "bubblewrap" : "process";
   const folder = cacheFolder();
   const keep = folder === undefined ? {} : { keep: folder };
-  return await isolated(pkg, { isolation, ...keep, signal });
+  return await isolated(pkg, { isolation, ...keep, signal, trace: true });
 }
 
 /**

@@ -1,8 +1,15 @@
 // Files that only leave this computer if the user names them, and that no message advises sending. What a project
-// sends depends on these patterns, and so do its rules hashes.
+// sends depends on the patterns for names and for private keys, and so do its rules hashes.
+import { readFileSync, statSync } from "node:fs";
 
-const SECRET_WORD = /(^|[._-])(secrets?|credentials?|mnemonics?|keystore|passwords?|(private|api)[_-]?keys?)([._-]|$)/i;
-const SECRET_FILE = /\.(env|jks|key|pem|p12|pfx)$|^id_(rsa|dsa|ecdsa|ed25519)$|^(wallet|keypair|keys?)\.(json|txt)$/i;
+const SECRET_WORD =
+  /\b(secrets?|credentials?|mnemonics?|keystore|passwords?|(priv(ate)?|api) ?keys?|service account)\b/;
+const SECRET_FILE =
+  / (env|jks|key|pem|p12|pfx)$| env json$|^id (rsa|dsa|ecdsa|ed25519)$|(^wallet|keypair|\bkeys?) (json|txt)$/;
+const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
+const ASSIGNED_SECRET = /(password|secret|mnemonic|(private|api)_?key)\w*["']?\s*[:=]\s*["'][^"'\n]{6,}["']/i;
+/** Keys and settings are small. */
+const MAX_SEARCHED_BYTES = 65_536;
 
 /** @param path Relative to the project. */
 export function isHidden(path: string): boolean {
@@ -11,10 +18,33 @@ export function isHidden(path: string): boolean {
 
 /** Whether its name suggests a secret. Any other file may hold one too. */
 export function looksSecret(path: string): boolean {
-  return path.split(/[\\/]/).some((name) => SECRET_WORD.test(name) || SECRET_FILE.test(name));
+  const toWords = (name: string): string => name.replaceAll(/(?<=[a-z])(?=[A-Z])|[._-]+/g, " ").toLowerCase();
+  return path
+    .split(/[\\/]/)
+    .map(toWords)
+    .some((words) => SECRET_WORD.test(words) || SECRET_FILE.test(words));
 }
 
 /** Whether a file is hidden, or named like a secret. */
 export function mayBeSecret(path: string): boolean {
   return isHidden(path) || looksSecret(path);
+}
+
+/** Whether a file on disk is named like a secret, or has a private key. */
+export function isSecretFile(name: string, path: string = name): boolean {
+  if (looksSecret(name)) return true;
+
+  try {
+    const found = statSync(path);
+    return found.isFile() && found.size <= MAX_SEARCHED_BYTES && PRIVATE_KEY.test(readFileSync(path, "latin1"));
+  } catch {
+    // What can't be read isn't sent either.
+    return false;
+  }
+}
+
+/** Whether a file's content has a private key, or sets something like a password. */
+export function holdsSecret(content: Uint8Array): boolean {
+  const text = content.length <= MAX_SEARCHED_BYTES ? new TextDecoder().decode(content) : "";
+  return PRIVATE_KEY.test(text) || ASSIGNED_SECRET.test(text);
 }

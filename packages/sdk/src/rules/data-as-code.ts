@@ -66,10 +66,11 @@ export function listRunnableData(job: IdentifiedJob): readonly string[] {
   const { manifest, files, program } = job;
   const data = listDataFiles(job);
   if (program.kind === "ready" || data.length === 0) return [];
-  if (Object.keys(manifest.env).some((name) => LOADER_VARIABLE.test(name))) return data;
 
-  // In a JavaScript project, no import reaches a data file.
+  // In a project, no import reaches a data file.
   const projectCode = program.file.startsWith("quorate-project.") ? listProjectCode(job) : undefined;
+  if (projectCode === undefined && Object.keys(manifest.env).some((name) => LOADER_VARIABLE.test(name))) return data;
+
   const language = program.language.split(" ")[0] as string;
   const loaders = projectCode !== undefined && language === "JavaScript" ? [EVAL] : LOADERS[language];
   if (loaders === undefined) return [];

@@ -7,14 +7,17 @@ import { sha256 } from "viem";
  * launcher's text, so a project that was packed with one keeps it.
  */
 const KNOWN_LAUNCHERS: readonly string[] = [
-  "0xde760f8a5d754c283e414a4fe835a8df11c96e68421312dac1189052442de860",
-  "0x647381a079cb860ab29f58c999e173006b338acee7c8f731cbbac563c6ddb7c2",
+  "0x96a560f5138d6d6288416a8c6a6ccb7dcd6159b76199339e274de5552aea3d76",
+  "0x55bd498513c9996b2a4c5405c149e9f4482cd248676a8d77633ed6c324d0980d",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */
 export function listProjectCode(pkg: Package): readonly string[] | undefined {
   const { launcher, project } = readProject(pkg) ?? {};
   if (project === undefined || !KNOWN_LAUNCHERS.includes(sha256(utf8(launcher as string)))) return undefined;
+
+  // A loader puts the entry among the code. In a package that was made by hand, it could be a data file.
+  if (!project.files.some(({ path }) => path === project.entry)) return undefined;
 
   const files: readonly JavaScriptFile[] = project.files;
   const modules = files.filter(({ path }) => path === project.entry || !/\.json$|\.dist-info\/METADATA$/.test(path));

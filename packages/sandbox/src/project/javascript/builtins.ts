@@ -29,6 +29,7 @@ export function createBuiltins(tree: FileTree, createRequire: (file: string) => 
     console: () => console,
     constants: () => ({ ...FS_CONSTANTS }),
     crypto: () => createCrypto(copy("crypto")),
+    diagnostics_channel: createChannels,
     fs: () => createFs(tree),
     "fs/promises": () => (get("fs") as { readonly promises: object }).promises,
     module: () => ({
@@ -81,11 +82,17 @@ function createCrypto(crypto: Members): object {
   return { ...crypto, randomInt, timingSafeEqual, getHashes: () => HASHES.split(" ") };
 }
 
+/** Libraries ask these whether anyone is listening. */
+function createChannels(): object {
+  const channel = (): object => createUnsupported("diagnostics_channel", { hasSubscribers: false, publish() {} });
+  return createUnsupported("diagnostics_channel", { channel, tracingChannel: channel });
+}
+
 function createOs(): object {
   const facts = { platform: "linux", type: "Linux", release: "0.0.0", arch: "wasm32", hostname: "sandbox" };
   const more = {
     endianness: "LE",
-    homedir: "/",
+    homedir: "/home/user",
     tmpdir: "/tmp",
     availableParallelism: 1,
     cpus: [{ model: "", speed: 0 }],

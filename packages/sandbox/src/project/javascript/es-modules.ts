@@ -32,7 +32,7 @@ export class ForeignModule implements Linkable {
   readonly #load: () => unknown;
   readonly #builtinName: string | undefined;
   readonly #listeners: Listener[] = [];
-  #loaded: { readonly exports: unknown } | undefined;
+  #loaded: { readonly exports: unknown; readonly named: object } | undefined;
   #namespace: object | undefined;
 
   constructor(load: () => unknown, builtinName: string | undefined) {
@@ -43,7 +43,10 @@ export class ForeignModule implements Linkable {
   run(): undefined {
     if (this.#loaded !== undefined) return;
 
-    this.#loaded = { exports: this.#load() };
+    const exports = this.#load();
+    // As in Node, later changes to CommonJS exports don't show.
+    const named = Object.create(Object(exports), Object.getOwnPropertyDescriptors(Object(exports)));
+    this.#loaded = { exports, named: this.#builtinName === undefined ? named : exports };
     for (const listener of this.#listeners) listener();
   }
 
@@ -57,7 +60,7 @@ export class ForeignModule implements Linkable {
       if (name === "*") return this.getNamespace();
       if (name === "default") return this.#loaded.exports;
 
-      const value = Object(this.#loaded.exports)[name];
+      const value = Reflect.get(this.#loaded.named, name, this.#loaded.exports);
       return value === undefined && this.#builtinName ? createUnsupported(`${this.#builtinName}.${name}`) : value;
     };
     return { read, watch: (listener) => this.#listeners.push(listener) };

@@ -56,7 +56,7 @@ export class FileTree {
   readonly #root: Folder = new Map();
 
   constructor({ cwd, folders, files }: JavaScriptProject) {
-    for (const folder of ["/tmp", cwd, ...folders]) this.#makeFolders(folder);
+    for (const folder of ["/tmp", "/home/user", cwd, ...folders]) this.#makeFolders(folder);
 
     for (const name of quorate.files.names().filter((each) => !each.startsWith(STDIN_NAME)))
       this.#add(path.resolve(cwd, decodeName(name)), () => quorate.files.bytes(name));

@@ -170,7 +170,8 @@ export function createFsCalls(tree: FileTree): FsCalls {
   function mkdir(given: unknown, options?: unknown): string | undefined {
     const { recursive } = toOptions(options);
     const name = resolve(given);
-    const found = tree.peek(name);
+    // Only a recursive call succeeds whether or not the project has that folder.
+    const found = recursive ? tree.peek(name) : tree.find(name);
     if (found !== undefined) return recursive && found instanceof Map ? undefined : fail("EEXIST", "mkdir", given);
 
     const first = recursive ? (mkdir(path.dirname(name), options) ?? name) : undefined;

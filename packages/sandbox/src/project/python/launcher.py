@@ -6,13 +6,16 @@ with QUIET. Published rules hashes cover this text.
 """
 
 import base64
+import builtins
+import functools
 import importlib
+import io
 import json
 import os
 import sys
 import types
 import zlib
-from importlib.machinery import FileFinder, ModuleSpec
+from importlib.machinery import FileFinder, ModuleSpec, PathFinder
 
 import _own_modules
 import _program
@@ -20,9 +23,12 @@ import _runner
 
 ROOT = "/project"
 SITE = "/.venv/site-packages"
+HOME = "/home/user"
 SCRATCH = "/.quorate"
 QUIET = f"{SCRATCH}/.."
 ENCODED = "quorate-encoded"
+# Python has these before it looks at any folder. This interpreter has many more built in.
+BUILT_IN = ("atexit", "builtins", "errno", "faulthandler", "gc", "itertools", "marshal", "posix", "pwd", "sys", "time")
 
 # The size and checksum of each file that was written or moved here. The sandbox counts both as a change.
 originals: dict[str, tuple[int, int]] = {}
@@ -89,7 +95,7 @@ def mount(project: dict) -> None:
     os.mkdir(sent)
     for name in names:
         os.rename(f"{QUIET}/{name}", f"{sent}/{name}")
-    for folder in ("/tmp", "/dev", SITE, project["cwd"]):
+    for folder in ("/tmp", "/dev", HOME, SITE, project["cwd"]):
         make_folder(folder)
 
     for name in names:
@@ -112,13 +118,13 @@ def mount(project: dict) -> None:
 
 def return_files() -> None:
     """Leaves what the program wrote where the sandbox collects it."""
-    for path, checksum in originals.items():
+    for path, checksum in list(originals.items()):
         if os.path.isfile(QUIET + path) and get_checksum(path) == checksum:
             os.remove(QUIET + path)
 
     os.rename(QUIET + ROOT, f"{SCRATCH}/done")
     for name in os.listdir(f"{SCRATCH}/done"):
-        if name in ("dev", "out", "tmp") and os.path.isdir(f"{QUIET}/{name}"):
+        if name in ("dev", "home", "out", "tmp") and os.path.isdir(f"{QUIET}/{name}"):
             os.rename(f"{QUIET}/{name}", f"{SCRATCH}/{name}")
         os.rename(f"{SCRATCH}/done/{name}", f"{QUIET}/{name}")
 
@@ -127,7 +133,8 @@ class FolderFinder(FileFinder):
     """Asks for each file by name. Python's own finder lists the folder, which wouldn't show what it misses."""
 
     def __init__(self, path: str) -> None:
-        if os.path.isfile(QUIET + os.path.abspath(path)):
+        # An archive with a data file's name could be changed under the same rules hash.
+        if path.endswith((".egg", ".pyz", ".whl", ".zip")):
             raise ImportError(path)
         super().__init__(path)
 
@@ -137,7 +144,7 @@ class FolderFinder(FileFinder):
             unpack(file)
 
         base = os.path.join(self.path, last)
-        for path in (f"{base}/__init__.py", f"{base}.py"):
+        for path in (f"{base}/__init__.py", f"{base}.py", f"{base}.pyc"):
             if os.path.isfile(path):
                 return importlib._bootstrap_external.spec_from_file_location(name, path)
         if not os.path.isdir(QUIET + base):
@@ -148,16 +155,25 @@ class FolderFinder(FileFinder):
         return namespace
 
 
+def find_own(name: str, path: list[str] | None = None) -> ModuleSpec | None:
+    """Finds a module in the project's folders that come before the standard library."""
+    folders = sys.path[: sys.path.index(SITE) if SITE in sys.path else None] if path is None else path
+    spec = PathFinder.find_spec(name, [folder for folder in folders if not folder.startswith(SITE)])
+    return spec if spec and spec.has_location else None
+
+
 class FirstFinder:
     @staticmethod
     def find_spec(name: str, path: list[str] | None = None, target: object = None) -> ModuleSpec | None:
-        return ModuleSpec(name, KeccakLoader()) if name in KECCAK_MODULES else None
+        return (find_own(name, path) or ModuleSpec(name, KeccakLoader())) if name in KECCAK_MODULES else None
 
     @staticmethod
     def find_distributions(context: object) -> object:
         """Python is about to list each folder of `sys.path`, which says nothing about the program's data."""
         from importlib.metadata import FastPath
 
+        if context.name:
+            os.path.exists(f"{SITE}/{context.name}.dist-info")
         FastPath.children = lambda path: list_quietly(os.path.abspath(path.root))
         return ()
 
@@ -174,18 +190,69 @@ class LastFinder:
         return None
 
 
+def hide(function: types.FunctionType) -> functools.partial:
+    """Keeps a wrapper out of tracebacks and warnings. Like a built-in function, it doesn't become a method."""
+    function.__code__ = function.__code__.replace(co_filename="<frozen importlib._bootstrap launcher>")
+    return functools.partial(function)
+
+
+def adapt_import() -> None:
+    """Much of the standard library is loaded already, so no finder would see that the project has its own module."""
+    unchecked = set(sys.stdlib_module_names).difference(_own_modules.AT_STARTUP, BUILT_IN)
+    own = _own_modules.OwnFinder(set())
+    sys.meta_path.insert(0, own)
+    import_module = builtins.__import__
+
+    def import_own_first(name: str, globals: dict | None = None, locals: object = None, fromlist: object = (), level: int = 0) -> object:
+        top = name.partition(".")[0]
+        if top in unchecked and level == 0 and str((globals or {}).get("__file__")).startswith(f"{ROOT}/"):
+            unchecked.remove(top)
+            spec = find_own(top)
+            if spec and getattr(sys.modules.get(top), "__file__", None) != spec.origin:
+                own.names.add(top)
+                for loaded in [each for each in sys.modules if each.partition(".")[0] == top]:
+                    del sys.modules[loaded]
+        return import_module(name, globals, locals, fromlist, level)
+
+    builtins.__import__ = hide(import_own_first)
+
+
+def adapt_files() -> None:
+    open_file, make_directory, find_real_path = io.open, os.mkdir, os.path.realpath
+
+    def open(file: object, mode: str = "r", *arguments: object, **options: object) -> object:
+        # A file that is written again is part of the result, even if it ends up as it was.
+        if "w" in mode and isinstance(file, (str, os.PathLike)):
+            originals.pop(os.path.abspath(file), None)
+        return open_file(file, mode, *arguments, **options)
+
+    def mkdir(path: object, *arguments: object, **options: object) -> None:
+        # Without `exist_ok`, it would fail if the project has that folder.
+        caller = sys._getframe(1)
+        if not options.get("dir_fd") and not caller.f_locals.get("exist_ok"):
+            os.path.exists(path)
+        make_directory(path, *arguments, **options)
+
+    def realpath(path: object, *, strict: bool = False) -> object:
+        # There are no links, and the original would look for every part of a path that is only written.
+        return find_real_path(path, strict=True) if strict else os.path.abspath(path)
+
+    builtins.open = io.open = hide(open)
+    os.mkdir, os.path.realpath = hide(mkdir), hide(realpath)
+
+
 def adapt(project: dict) -> None:
-    sys.path[:] = [*project["searchPath"], SITE]
+    sys.path[:] = project["searchPath"]
     sys.pycache_prefix = SCRATCH
     sys.path_hooks.insert(0, FolderFinder)
     sys.path_importer_cache.clear()
     sys.meta_path[:] = [FirstFinder, *sys.meta_path, LastFinder]
     _own_modules.prefer(f"{QUIET}{sys.path[0]}/")
+    adapt_import()
+    adapt_files()
     add_keccak()
-
-    # There are no links, and the original would look for every part of a path that is only written.
-    find_real_path = os.path.realpath
-    os.path.realpath = lambda path, *, strict=False: find_real_path(path, strict=True) if strict else os.path.abspath(path)
+    if os.environ["HOME"] == "/":
+        os.environ["HOME"] = HOME
 
     close_files, exit_now = _runner.close_files, os._exit
     _runner.close_files = lambda objects: (close_files(objects), return_files())

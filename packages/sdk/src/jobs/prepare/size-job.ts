@@ -4,6 +4,7 @@ import { fitWithFallback, reuseRuns } from "../fallback.ts";
 import { type FitLimitsOptions, type FittedRun, fitLimits, isSameLimits } from "../fit-limits.ts";
 import type { AutoLimits } from "../limits.ts";
 import { requireFit, requireSuccess, runLocally } from "../local-run.ts";
+import { checkProjectRun } from "../project-check.ts";
 import { requireOutput } from "../require-output.ts";
 import type { RunOptions } from "../types.ts";
 import type { FitPackage, JobDraft, SizedWork } from "./types.ts";
@@ -27,7 +28,7 @@ export async function sizeJob(
   if (localRun === false) return { pkg, jobs: 1 };
 
   if (localRun !== true) {
-    requireSuccess(localRun);
+    requireSuccess(checkProjectRun({ pkg, result: localRun }).result);
     requireOutput(localRun);
     return { pkg, jobs: 1, result: localRun };
   }

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { parseNamedFile } from "../read-files.ts";
@@ -30,12 +31,17 @@ export function collectProject(source: ProgramSource, spelling: OptionSpelling):
   const layout = readLayout(source, spelling);
   const collected = python === undefined ? collectJavaScript(layout) : collectPython(layout, source.env?.PYTHONPATH);
 
-  const { disk, cwd } = layout;
   const stdin = readStdin(source, layout);
-  const fileHashes = [...disk.reads].map(
-    ([path, content]) => [toRelative(cwd, path), createHash("sha256").update(content).digest("hex")] as const,
-  );
-  return { ...collected, layout, python, stdin, fileHashes: fileHashes.sort(([a], [b]) => (a < b ? -1 : 1)) };
+  return { ...collected, layout, python, stdin, fileHashes: hashFiles(layout, collected) };
+}
+
+/** A link or a setting can change what the same files mean, so this also covers where each import leads. */
+function hashFiles({ disk, cwd }: Layout, { project }: Collected): CollectedProject["fileHashes"] {
+  const hash = (content: Uint8Array | string): string => createHash("sha256").update(content).digest("hex");
+  const read = [...disk.reads].map(([path, content]) => [toRelative(cwd, path), hash(content)] as const);
+
+  const files = project.files.map((file) => [file.path, "links" in file ? file.links : undefined]);
+  return [["", hash(JSON.stringify({ ...project, files }))], ...read.sort(([a], [b]) => (a < b ? -1 : 1))];
 }
 
 function readStdin({ stdin, files = {} }: ProgramSource, { disk }: Layout): Uint8Array | undefined {
@@ -61,6 +67,9 @@ function choosePython(source: ProgramSource, spelling: OptionSpelling): string |
   if (runtime === undefined ? JAVASCRIPT.test(program) : runtime === "js") return undefined;
   if (runtime === undefined ? program.endsWith(".py") : PYTHONS.test(runtime))
     return /^python-3\.1[13]/.exec(runtime ?? "")?.[0] ?? PROJECT_PYTHON;
+
+  const main = join(program, "__main__.py");
+  if (existsSync(main)) throw new FatalError("USAGE_PROGRAM", `${program} is a package. To run it, name ${main}.`);
 
   throw new FatalError(
     "USAGE_RUNTIME",

@@ -22,6 +22,8 @@ export type Collected = {
   readonly mounts: ReadonlyMap<string, string>;
   /** Whether it needs the larger Python. */
   readonly needsPandas?: boolean;
+  /** Whether it runs as a package's module only because of an `__init__.py`. */
+  readonly mayBeScript?: boolean;
   /** What the virtual environment has, by normalized name. */
   readonly installedVersions?: ReadonlyMap<string, string>;
   /** Returns the file that Node loads for a specifier, here and in the sandbox. */

@@ -1,38 +1,56 @@
 // Finds what a run missed in the sandbox, and would have found on this computer.
-import { basename, dirname, extname, join, posix, resolve } from "node:path";
-import { decodeName, type TraceEvent } from "@quorate/sandbox/internal/project";
-import type { MapTask } from "../../tasks/package-tasks.ts";
+import { homedir } from "node:os";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import type { TraceEvent } from "@quorate/sandbox/internal/project";
 import type { CollectedProject } from "./collect-project.ts";
 import { COMPILED } from "./collected.ts";
-import { isInside, listAncestors, listNames, stat, toRelative } from "./disk.ts";
-import { CONFIG_FILE, JAVASCRIPT } from "./javascript/collect-javascript.ts";
+import { isInside, listAncestors, listNames, stat } from "./disk.ts";
 import { ROOT } from "./layout.ts";
 import { SITE_PACKAGES } from "./python/collect-python.ts";
+import { normalizeName } from "./python/environment.ts";
+import { normalize, type SentFiles } from "./sent-files.ts";
 
 /**
  * - `unsent`: a file or folder that it looked for.
  * - `absolute`: the same, by a path that only this computer has.
  * - `listed`: a folder that it listed or made, and that has the unsent `names`.
- * - `otherTasks`: unsent `names` that a batch's other tasks may look for.
- * - `lateImport`: an installed package that no fixed import names.
+ * - `asScript`: a file beside a package's module, which it would have found as a script.
+ * - `lateImport`: code that no fixed import names.
+ * - `lateOptional`: such a package that has compiled parts, or only its metadata. The program may do without it.
  * - `compiled`: a package whose compiled parts it looked for.
  * - `temporary`: a folder whose files aren't returned.
  */
 export type Gap = {
-  readonly kind: "unsent" | "absolute" | "listed" | "otherTasks" | "lateImport" | "compiled" | "temporary";
+  readonly kind:
+    | "unsent"
+    | "absolute"
+    | "listed"
+    | "asScript"
+    | "lateImport"
+    | "lateOptional"
+    | "compiled"
+    | "temporary";
   /** From the working directory, or a package's name. */
   readonly path: string;
   readonly names?: readonly string[];
 };
 
-type Project = CollectedProject & { readonly tasks: readonly MapTask[] | undefined };
-
+/** Python looks for these on its way to the launcher's Keccak. */
+const KECCAK_PACKAGES = ["Crypto", "Cryptodome"];
+/** The launchers' home folder. */
+const HOME = /^\/home\/user(?=\/|$)/;
 /** Libraries look here for facts about the computer, which a job never gets. */
-const SYSTEM_FOLDER = /^\/(bin|dev|etc|lib\w*|opt|proc|sbin|sys|usr|var|System|Library)(\/|$)/;
+const SYSTEM_FOLDER = /^\/(bin|dev|etc|lib(32|64)?|proc|sbin|sys|usr|System|Library)(\/|$)/;
 
-export function findGaps(project: Project, events: readonly TraceEvent[], opened: readonly string[]): readonly Gap[] {
-  const finder = new GapFinder(project, events);
-  const gaps = [...events.flatMap((event) => finder.check(event)), ...finder.checkOtherTasks(events, opened)];
+/** @param written The result's files, on this computer. */
+export function findGaps(
+  project: CollectedProject,
+  sent: SentFiles,
+  events: readonly TraceEvent[],
+  written: readonly string[],
+): readonly Gap[] {
+  const finder = new GapFinder(project, sent, events, written);
+  const gaps = events.flatMap((event) => finder.check(event));
   const distinct = [...new Map(gaps.map((gap) => [`${gap.kind} ${gap.path}`, gap])).values()];
 
   // Naming a file also names its folder.
@@ -43,28 +61,24 @@ export function findGaps(project: Project, events: readonly TraceEvent[], opened
 }
 
 class GapFinder {
-  readonly #project: Project;
-  /** The files that were sent, with their folders, on this computer. */
-  readonly #sent: ReadonlySet<string>;
+  readonly #project: CollectedProject;
+  readonly #sent: SentFiles;
   readonly #created: ReadonlySet<string>;
+  readonly #written: ReadonlySet<string>;
 
-  constructor(project: Project, events: readonly TraceEvent[]) {
-    const { data, folders, cwd } = project.layout;
+  constructor(project: CollectedProject, sent: SentFiles, events: readonly TraceEvent[], written: readonly string[]) {
     this.#project = project;
-
-    const code = project.project.files.flatMap(({ path, source }) =>
-      source === undefined ? [] : (this.#toLocal(path) ?? []),
-    );
-    this.#sent = new Set([...data, ...folders, ...code, cwd].flatMap(listAncestors));
+    this.#sent = sent;
     this.#created = new Set(events.flatMap((event) => (event[0] === "created" ? normalize(event[1]) : [])));
+    this.#written = new Set(written.flatMap(listAncestors));
   }
 
   check(event: TraceEvent): readonly Gap[] {
     switch (event[0]) {
       case "missed":
-        return this.#checkMiss(normalize(event[1]));
+        return [...this.#checkAsScript(event[1]), ...this.#checkMiss(normalize(event[1]))];
       case "listed":
-        return this.#checkListing(this.#toLocal(normalize(event[1])));
+        return this.#checkListing(this.#sent.toLocal(event[1]));
       case "created":
         return `${normalize(event[1])}/`.startsWith(`${ROOT}/tmp/`) ? [{ kind: "temporary", path: "tmp" }] : [];
       case "resolved":
@@ -74,121 +88,96 @@ class GapFinder {
     }
   }
 
-  /** A batch only tries a few tasks. The others may name a file, or read one beside those that these looked for. */
-  checkOtherTasks(events: readonly TraceEvent[], opened: readonly string[]): readonly Gap[] {
-    const { tasks = [], layout } = this.#project;
-    if (tasks.length <= 3) return [];
-
-    const ofTasks = new Set(
-      tasks.flatMap(({ files = {} }) => Object.keys(files).map((name) => resolve(layout.cwd, decodeName(name)))),
-    );
-    const missed = events.flatMap((event) => (event[0] === "missed" ? (this.#toLocal(normalize(event[1])) ?? []) : []));
-    const wanted = [...missed, ...opened.map((name) => resolve(layout.cwd, decodeName(name)))].filter(
-      (path) =>
-        isInside(layout.top, path) && !ofTasks.has(path) && !/\.py$|node_modules/.test(path) && !JAVASCRIPT.test(path),
-    );
-
-    const kinds = new Set(wanted.map((path) => join(dirname(path), `*${extname(path)}`)));
-    const neighbors = [...kinds].flatMap((kind) =>
-      listNames(dirname(kind)).flatMap((name) => (extname(name) === extname(kind) ? join(dirname(kind), name) : [])),
-    );
-    const named = tasks.flatMap(({ args }) => args.map((arg) => resolve(layout.cwd, arg)));
-
-    const isUnsent = (path: string): boolean =>
-      isInside(layout.top, path) && !this.#sent.has(path) && !ofTasks.has(path) && stat(path)?.isFile() === true;
-    const isData = (path: string): boolean => !basename(path).startsWith(".") && !CONFIG_FILE.test(basename(path));
-    const names = [...new Set([...named, ...neighbors.filter(isData)])]
-      .filter(isUnsent)
-      .map((path) => this.#show(path));
-    return names.length === 0 ? [] : [{ kind: "otherTasks", path: ".", names }];
-  }
-
   #checkMiss(path: string): readonly Gap[] {
-    const local = this.#toLocal(path);
+    const local = this.#sent.toLocal(path);
     if (local === undefined) return this.#checkOutside(path);
 
-    const mount = this.#findMount(path);
+    const mount = this.#sent.findMount(path);
     if (mount === SITE_PACKAGES) return this.#checkInstalled(local, path.slice(mount.length + 1));
     if (this.#sent.has(local) || stat(local) === undefined || local.includes("__pycache__")) return [];
 
     if (mount !== undefined && hasCompiledParts(local))
       return [{ kind: "compiled", path: mount.replace(/^.*node_modules\/(\.\d+\/)?/, "") }];
-    // It made the folder itself, so it only misses what that holds here.
-    return this.#created.has(path) ? this.#checkListing(local) : [this.#toUnsent(local)];
+    // It made the folder itself, so it only misses the files there that it doesn't replace.
+    return this.#created.has(path) ? this.#checkListing(local, this.#written) : [this.#toUnsent(local)];
+  }
+
+  /** `-m` puts the working directory first in `sys.path`, where a script has its own folder. */
+  #checkAsScript(path: string): readonly Gap[] {
+    const { mayBeScript, layout } = this.#project;
+    const local = this.#sent.toLocal(path);
+    if (!mayBeScript || local === undefined || dirname(local) !== layout.cwd) return [];
+
+    const neighbor = join(dirname(layout.entry), relative(layout.cwd, local));
+    const isFound = neighbor !== layout.entry && stat(neighbor)?.isFile() === true;
+    return isFound ? [{ kind: "asScript", path: this.#sent.show(neighbor) }] : [];
   }
 
   /** @param name The path below `site-packages`. */
   #checkInstalled(local: string, name: string): readonly Gap[] {
-    if (/\.dist-info|__pycache__/.test(name)) return [];
-
-    const sitePackages = this.#project.mounts.get(SITE_PACKAGES) as string;
-    const path = (name.split("/")[0] as string).replace(/\.py$/, "");
+    const path = (name.split("/")[0] as string).replace(/\.(py|dist-info)$/, "");
+    if (name.includes(".dist-info")) return this.#checkMetadata(normalizeName(path));
 
     const stem = basename(local, ".py");
     const isExtension = listNames(dirname(local)).some((each) => each.startsWith(`${stem}.`) && COMPILED.test(each));
-    if (isExtension || (COMPILED.test(local) && stat(local) !== undefined)) return [{ kind: "compiled", path }];
+    if (isExtension || KECCAK_PACKAGES.includes(path)) return [{ kind: "compiled", path }];
+    if (COMPILED.test(local) && stat(local) !== undefined) return [{ kind: "compiled", path }];
     if (this.#sent.has(local) || stat(local) === undefined) return [];
 
-    const isCompiled = !["numpy", "pandas"].includes(path) && hasCompiledParts(join(sitePackages, path));
-    return [{ kind: isCompiled ? "compiled" : "lateImport", path }];
+    const folder = join(this.#project.mounts.get(SITE_PACKAGES) as string, path);
+    const isCompiled = !["numpy", "pandas"].includes(path) && hasCompiledParts(folder);
+    return [{ kind: isCompiled ? "lateOptional" : "lateImport", path }];
+  }
+
+  #checkMetadata(name: string): readonly Gap[] {
+    const { installedVersions, dependencies } = this.#project;
+    const version = installedVersions?.get(name);
+    return version === undefined || dependencies.includes(`${name} ${version}`)
+      ? []
+      : [{ kind: "lateOptional", path: name }];
   }
 
   /** The sandbox has one folder above the project, which stands for each of those here. */
   #checkOutside(path: string): readonly Gap[] {
-    const { top } = this.#project.layout;
-    if (isInside(top, resolve(path))) return stat(path) === undefined ? [] : [{ kind: "absolute", path }];
-    if (SYSTEM_FOLDER.test(path) || path.startsWith(SITE_PACKAGES) || this.#created.has(path)) return [];
+    if (path.startsWith(SITE_PACKAGES) || this.#created.has(path)) return [];
 
-    const found = listAncestors(dirname(top))
-      .map((folder) => join(folder, path))
-      .find((each) => stat(each) !== undefined);
-    if (found === undefined) return [];
-    return [found === resolve(path) ? { kind: "absolute", path } : this.#toUnsent(found)];
+    const { top } = this.#project.layout;
+    const inHome = HOME.test(path) ? join(homedir(), path.replace(HOME, "")) : undefined;
+    if (inHome !== undefined && stat(inHome) !== undefined)
+      return [{ kind: "absolute", path: path.replace(HOME, "~") }];
+
+    const isAbsolute = (isInside(top, resolve(path)) || !SYSTEM_FOLDER.test(path)) && stat(path) !== undefined;
+    const above = listAncestors(dirname(top)).slice(0, -1);
+    const found = above.map((folder) => join(folder, path)).find((each) => stat(each) !== undefined);
+    if (found !== undefined && !isAbsolute) return [this.#toUnsent(found)];
+    return isAbsolute ? [{ kind: "absolute", path }] : [];
   }
 
-  #checkListing(folder: string | undefined): readonly Gap[] {
+  #checkListing(folder: string | undefined, replaced: ReadonlySet<string> = new Set()): readonly Gap[] {
     if (folder === undefined || [...this.#project.mounts.values()].some((mount) => isInside(mount, folder))) return [];
 
-    const names = listNames(folder).filter((name) => name !== "__pycache__" && !this.#sent.has(join(folder, name)));
-    return names.length === 0 ? [] : [{ kind: "listed", path: this.#show(folder), names }];
+    const isMissing = (path: string): boolean => !this.#sent.has(path) && !replaced.has(path);
+    const names = listNames(folder).filter((name) => name !== "__pycache__" && isMissing(join(folder, name)));
+    return names.length === 0 ? [] : [{ kind: "listed", path: this.#sent.show(folder), names }];
   }
 
   #checkResolution([, importer, kind, specifier, found]: Extract<TraceEvent, { 0: "resolved" }>): readonly Gap[] {
     const [, scheme = "", path] = /^(file:\/\/)?(\/.*)$/.exec(specifier) ?? [];
-    const local = path && (this.#toLocal(scheme === "" ? path : decodeURIComponent(path)) ?? path);
+    const local = path && (this.#sent.toLocal(scheme === "" ? path : decodeURIComponent(path)) ?? path);
 
-    const from = this.#toLocal(importer) ?? this.#project.layout.entry;
+    const from = this.#sent.toLocal(importer) ?? this.#project.layout.entry;
     const native = this.#project.resolve?.(from, kind, local ?? specifier);
     if (native === undefined || native.sandboxPath === found) return [];
 
     const [, name] = /.*node_modules[\\/]((@[^\\/]+[\\/])?[^\\/]+)/.exec(native.path) ?? [];
     if (name !== undefined && COMPILED.test(native.path)) return [{ kind: "compiled", path: name }];
     if (name !== undefined && !/^[./]|^file:/.test(specifier)) return [{ kind: "lateImport", path: specifier }];
-    return [{ kind: native.sandboxPath === undefined ? "unsent" : "lateImport", path: this.#show(native.path) }];
+    return [{ kind: native.sandboxPath === undefined ? "unsent" : "lateImport", path: this.#sent.show(native.path) }];
   }
 
   #toUnsent(local: string): Gap {
-    return { kind: "unsent", path: this.#show(local) + (stat(local)?.isDirectory() ? "/" : "") };
+    return { kind: "unsent", path: this.#sent.show(local) + (stat(local)?.isDirectory() ? "/" : "") };
   }
-
-  #findMount(path: string): string | undefined {
-    return [...this.#project.mounts.keys()].find((mount) => `${path}/`.startsWith(`${mount}/`));
-  }
-
-  /** Undefined for a path outside the project and its dependencies. */
-  #toLocal(path: string): string | undefined {
-    const mount = this.#findMount(path);
-    if (mount !== undefined) return join(this.#project.mounts.get(mount) as string, path.slice(mount.length));
-    return `${path}/`.startsWith(`${ROOT}/`) ? join(this.#project.layout.top, path.slice(ROOT.length)) : undefined;
-  }
-
-  #show(local: string): string {
-    return toRelative(this.#project.layout.cwd, local) || ".";
-  }
-}
-
-function normalize(path: string): string {
-  return posix.resolve("/", path);
 }
 
 function hasCompiledParts(path: string): boolean {

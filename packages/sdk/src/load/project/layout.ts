@@ -6,7 +6,7 @@ import { isPattern, matching } from "@quorate/core/node";
 import { toStdinName } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { parseNamedFile } from "../read-files.ts";
-import { isHidden, looksSecret, mayBeSecret } from "../secrets.ts";
+import { isSecretFile, mayBeSecret } from "../secrets.ts";
 import type { OptionSpelling, ProgramSource } from "../types.ts";
 import { Disk, isInside, listNames, stat, toRelative } from "./disk.ts";
 
@@ -27,7 +27,7 @@ export type Layout = {
 };
 
 /** A file or folder, and where the program finds it. */
-type Placed = { readonly path: string; readonly source: string; readonly isNamed: boolean };
+type Placed = { readonly path: string; readonly source: string };
 
 /** @throws FatalError `USAGE_FILE` */
 export function readLayout(source: ProgramSource, spelling: OptionSpelling): Layout {
@@ -51,15 +51,13 @@ export function readLayout(source: ProgramSource, spelling: OptionSpelling): Lay
   requireSize(files);
 
   const sources = new Map<string, string>();
-  for (const { path, source: file, isNamed } of files) {
+  for (const { path, source: file } of files) {
     const name = toRelative(cwd, path);
     if ((sources.get(path) ?? file) !== file || inMemory.some(([other]) => other === path))
       throw new FatalError("USAGE_FILE", `Two files would be ${name}. Leave one out, or give it another path.`);
 
     sources.set(path, file);
     disk.give(path, disk.read(file));
-    if (looksSecret(name) || (isNamed && isHidden(name) && disk.read(path).length > 0))
-      warnings.push(`${name} is sent as data, and providers can read it. If it holds a secret, leave it out.`);
   }
   for (const [path, content] of inMemory) disk.give(path, content);
 
@@ -80,7 +78,7 @@ export function toSandboxPath({ top }: Pick<Layout, "top">, path: string): strin
 /** Whether an import alone may send a file. A link mustn't lead to one that it couldn't. */
 export function mayFollow({ disk }: Layout, folder: string, path: string): boolean {
   const isOrdinary = (file: string): boolean => isInside(folder, file) && !mayBeSecret(toRelative(folder, file));
-  return isOrdinary(path) && isOrdinary(disk.toRealPath(path));
+  return isOrdinary(path) && isOrdinary(disk.toRealPath(path)) && !isSecretFile(basename(path), path);
 }
 
 function parseData(text: string, spelling: OptionSpelling): readonly Placed[] {
@@ -92,7 +90,7 @@ function parseData(text: string, spelling: OptionSpelling): readonly Placed[] {
     const advice = "Name the files and folders that the program reads.";
     throw new FatalError("USAGE_FILE", `${spelling.option("data", text)} would send the whole project. ${advice}`);
   }
-  return [{ path: place(source === text ? text : name, spelling), source: resolve(source), isNamed: true }];
+  return [{ path: place(source === text ? text : name, spelling), source: resolve(source) }];
 }
 
 /** An absolute path would put this computer's folders into the package, unless it's inside the project. */
@@ -110,20 +108,24 @@ function place(text: string, spelling: OptionSpelling): string {
   );
 }
 
-/** Lists a folder with what it holds, except hidden files, Python's caches and links that could lead to a secret. */
+/** Lists a folder with what it holds, except hidden files, Python's caches and what could be a secret. */
 function expand(placed: Placed, top: string, warnings: string[], above: readonly string[] = []): readonly Placed[] {
   if (stat(placed.source)?.isDirectory() !== true) return [placed];
 
-  const real = realpathSync(placed.source);
-  const names = listNames(placed.source).filter((name) => !name.startsWith(".") && name !== "__pycache__");
-  const inner = names.flatMap((name) => {
-    const each = { path: join(placed.path, name), source: join(placed.source, name), isNamed: false };
-    if (!lstatSync(each.source).isSymbolicLink() || isSafeLink(each.source, top, [...above, real]))
-      return expand(each, top, warnings, [...above, real]);
+  const all = listNames(placed.source);
+  // One checkout may have kept the cache of a deleted package.
+  if (above.length > 0 && all.join() === "__pycache__") return [];
 
-    warnings.push(
-      `${toRelative(process.cwd(), each.path)} isn't sent, because it's a link to a place that you didn't name.`,
-    );
+  const listed = [...above, realpathSync(placed.source)];
+  const inner = all.flatMap((name) => {
+    if (name.startsWith(".") || name === "__pycache__") return [];
+
+    const each = { path: join(placed.path, name), source: join(placed.source, name) };
+    const isStray = lstatSync(each.source).isSymbolicLink() && !isSafeLink(each.source, top, listed);
+    if (!isStray && !isSecretFile(name, each.source)) return expand(each, top, warnings, listed);
+
+    const reason = isStray ? "it's a link to a place that you didn't name" : "it may hold a secret";
+    warnings.push(`${toRelative(process.cwd(), each.path)} isn't sent, because ${reason}.`);
     return [];
   });
   return [placed, ...inner];

@@ -14,9 +14,10 @@ import { importRuntimes } from "../import-runtimes.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "../types.ts";
 import { checkRun } from "./check-run.ts";
 import { type CollectedProject, collectProject } from "./collect-project.ts";
-import { describeSent, findVersionWarnings } from "./describe-project.ts";
+import { describeSent } from "./describe-sent.ts";
 import { toRelative } from "./disk.ts";
 import { toPackagePath } from "./package-path.ts";
+import { findProjectWarnings } from "./project-warnings.ts";
 
 export type LoadedProject = LoadedProgram & Pick<CollectedProject, "fileHashes">;
 
@@ -32,7 +33,7 @@ const MAX_DATA_FILES = MAX_FILES - 5;
 /** @throws FatalError `USAGE_FILE`, `USAGE_PROGRAM`, `USAGE_RUNTIME`, `PROGRAM_UNUSABLE`, `RUNTIMES_NOT_INSTALLED` */
 export async function loadProject(source: ProgramSource, context: LoadContext): Promise<LoadedProject> {
   const collected = collectProject(source, context.spelling);
-  const { project, layout, fileHashes } = collected;
+  const { project, fileHashes } = collected;
 
   const launcher = LAUNCHER_FILES[project.language];
   const program = writeProgram(project.language === "python" ? PYTHON_LAUNCHER : JAVASCRIPT_LAUNCHER, project);
@@ -56,13 +57,14 @@ export async function loadProject(source: ProgramSource, context: LoadContext): 
   carryProjectCheck(program, (run) => checkRun(run, { ...collected, spelling, tasks }));
 
   const notes = [
-    ...layout.warnings,
-    ...collected.warnings,
-    ...collected.missing.map(({ message }) => message),
-    ...(await findVersionWarnings(pkg, collected)),
+    ...(await findProjectWarnings(pkg, collected, source, context)),
     ...(preview === false ? [NOT_CHECKED] : []),
   ];
-  return { ...(await convertTables({ ...pkg, notes }, source, context)), sends: describeSent(collected), fileHashes };
+  return {
+    ...(await convertTables({ ...pkg, notes }, source, context)),
+    sends: describeSent(collected, tasks),
+    fileHashes,
+  };
 }
 
 function listData({ layout: { data, disk, cwd }, code }: CollectedProject): readonly (readonly [string, Uint8Array])[] {

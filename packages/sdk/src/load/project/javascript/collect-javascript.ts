@@ -223,7 +223,10 @@ class Collector {
       return {
         path,
         isDependency: isOwn ? undefined : true,
-        source: source === undefined || (isChanged && !isOwn) ? undefined : toContent(source, isOwn),
+        source:
+          source === undefined || (isChanged && !isOwn && !this.#layout.data.has(file))
+            ? undefined
+            : toContent(source, isOwn),
         code: isChanged ? toContent(code, isOwn) : undefined,
         bindings,
         error,

@@ -1,5 +1,6 @@
 // Turns a module's source into what the launcher runs. Published rules hashes cover the result, so it never changes.
 import { extname } from "node:path";
+import { stripComments } from "@quorate/core";
 import type { Bindings } from "@quorate/sandbox/internal/project";
 import { type AnyNode, type Program, parse } from "acorn";
 import { simple } from "acorn-walk";
@@ -24,9 +25,8 @@ type Options = {
 
 /** Bundlers rename it. */
 const REQUIRE = /^_*require[\d$]*$/;
-/** Stripping types would drop it without a word. */
-const NAMESPACE_WITH_VALUES =
-  /^([ \t]*)(?:export )?(?:namespace|module) [\w$.]+ \{\r?\n(?:(?!\1\}).*\r?\n)*?\1[ \t]+export (?:const|let|var|function|async|class|enum)\b/m;
+const BLOCK =
+  /\b(declare\s+(?:global|module|namespace)|namespace|module)(?:\s+(?:[\w$.]+|""))?\s*\{|[{}]|\b(?:const|let|var|function|class|enum)\s/g;
 
 /** @throws SyntaxError */
 export function compileModule(file: string, source: string, options: Options): CompiledModule {
@@ -48,7 +48,7 @@ export function compileModule(file: string, source: string, options: Options): C
 }
 
 function stripTypes(source: string, isEsModule: boolean, options: TsConfigJson.CompilerOptions): string {
-  if (NAMESPACE_WITH_VALUES.test(source))
+  if (hasNamespaceWithValues(source))
     throw new SyntaxError("A namespace with values isn't supported. Compile the project, and run the JavaScript");
 
   const { target = "esnext", useDefineForClassFields = /next|es202[2-9]|es20[3-9]/i.test(target) } = options;
@@ -58,6 +58,17 @@ function stripTypes(source: string, isEsModule: boolean, options: TsConfigJson.C
     keepUnusedImports: options.verbatimModuleSyntax === true,
     preserveDynamicImport: true,
   }).code;
+}
+
+/** Stripping types would drop it without a word. */
+function hasNamespaceWithValues(source: string): boolean {
+  const open: (string | undefined)[] = [];
+  for (const [token, keyword] of stripComments(source, "js", () => '""').matchAll(BLOCK)) {
+    if (token === "}") open.pop();
+    else if (token.endsWith("{")) open.push(keyword);
+    else if (open.find(Boolean)?.startsWith("declare") === false) return true;
+  }
+  return false;
 }
 
 function compileJavaScript(source: string, isEsModule: boolean): CompiledModule {

@@ -1,7 +1,7 @@
 // Node's resolution of modules. TypeScript files also get what `tsx` adds to it.
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError } from "@quorate/core";
+import { FatalError, utf8 } from "@quorate/core";
 import { createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
 import { exports as matchExports, imports as matchImports } from "resolve.exports";
 import { type Disk, listAncestors } from "../disk.ts";
@@ -81,8 +81,9 @@ export class Resolver {
 
     const config = readConfig(`The tsconfig.json for ${folder}`, () => {
       const found = getTsconfig(folder);
-      // It steers the package, so it belongs to the call's identity.
-      if (found !== null) this.#disk.read(resolve(found.path));
+      // With all that it extends, it belongs to the call's identity.
+      if (found !== null)
+        this.#disk.reads.set(resolve(found.path, "options"), utf8(JSON.stringify(found.config.compilerOptions ?? {})));
       return {
         options: found?.config.compilerOptions ?? {},
         matchPaths: (found && createPathsMatcher(found)) ?? (() => []),

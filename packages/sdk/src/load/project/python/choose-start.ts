@@ -8,28 +8,35 @@ import { scanImports } from "./scan-imports.ts";
 export type Start = {
   /** The name for `-m`. Undefined for a script. */
   readonly module: string | undefined;
+  /** The start of `sys.path`. */
   readonly searchPath: readonly string[];
+  readonly mayBeScript: boolean;
   readonly warnings: readonly string[];
 };
 
 /**
  * A package's module runs as with `-m`: one with a relative import, or beside an `__init__.py`. The latter is still a
- * script if it imports a neighbor by its bare name, which only works in a script.
+ * script if it imports a neighbor by its bare name, or if `PYTHONPATH` has its folder.
  *
- * @param added The folders that `PYTHONPATH` and editable installs add.
+ * @param stated The folders of `PYTHONPATH`.
+ * @param editable Those of editable installs.
  */
-export function chooseStart({ disk, cwd, entry }: Layout, added: readonly string[]): Start {
+export function chooseStart(
+  { disk, cwd, entry }: Layout,
+  stated: readonly string[],
+  editable: readonly string[],
+): Start {
   const folder = dirname(entry);
   const imports = scanImports(disk.readText(entry) as string);
-  const script = { module: undefined, searchPath: [folder, ...added], warnings: [] };
+  const script = { module: undefined, searchPath: [folder, ...stated], mayBeScript: false, warnings: [] };
 
-  const base = [...added, cwd].find((each) => each !== folder && isInside(each, folder));
+  const base = [...stated, ...editable, cwd].find((each) => each !== folder && isInside(each, folder));
   const name = base && toRelative(base, entry).replace(/\.py$/, "");
   if (name === undefined || name.includes(".") || !entry.endsWith(".py")) return script;
 
-  const module = { module: name.replaceAll("/", "."), searchPath: [cwd, ...added] };
+  const module = { module: name.replaceAll("/", "."), searchPath: [cwd, ...stated] };
   const hasRelativeImport = imports.some(({ level }) => level > 0);
-  if (!hasRelativeImport && !disk.isFile(join(folder, "__init__.py"))) return script;
+  if (!hasRelativeImport && (stated.includes(folder) || !disk.isFile(join(folder, "__init__.py")))) return script;
 
   const findFile = (top: string, searchPath: readonly string[]): string | undefined =>
     findModule(disk, top, searchPath)?.file;
@@ -45,5 +52,5 @@ export function chooseStart({ disk, cwd, entry }: Layout, added: readonly string
     const [used, other] = [module.searchPath, [folder]].map((path) => toRelative(cwd, findFile(top, path) as string));
     return `The program is a package's module, so "import ${top}" gives ${used}. Run as a script, it would get ${other}.`;
   });
-  return { ...module, warnings };
+  return { ...module, mayBeScript: !hasRelativeImport, warnings };
 }

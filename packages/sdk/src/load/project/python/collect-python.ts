@@ -39,8 +39,12 @@ type Importer = "program" | "data" | "dependency";
 export function collectPython(layout: Layout, pythonPath = ""): Collected {
   const environment = findEnvironment(layout);
   const stated = pythonPath.split(":").flatMap((path) => (path === "" ? [] : resolve(path)));
-  const added = [...stated.filter((path) => isInside(layout.top, path)), ...(environment?.editablePaths ?? [])];
-  return new Collector(layout, environment, chooseStart(layout, added)).collect();
+  const start = chooseStart(
+    layout,
+    stated.filter((path) => isInside(layout.top, path)),
+    environment?.editablePaths ?? [],
+  );
+  return new Collector(layout, environment, start).collect();
 }
 
 class Collector {
@@ -64,7 +68,7 @@ class Collector {
 
   collect(): Collected {
     const { disk, entry, cwd, data, folders } = this.#layout;
-    const { module, searchPath, warnings } = this.#start;
+    const { module, searchPath, mayBeScript, warnings } = this.#start;
 
     this.#addOwn(entry, "program");
     if (module !== undefined) this.#follow(entry, { level: 0, module, names: [] }, "program");
@@ -72,6 +76,11 @@ class Collector {
 
     const mentionsExtras = [...this.#code].some((file) => /excel|markdown/i.test(disk.readText(file) as string));
     if (this.#needsPandas && mentionsExtras) for (const name of PANDAS_EXTRAS) this.#addInstalled(name);
+
+    // A package may ask for its own version.
+    const { distributions = [], editablePaths = [] } = this.#environment ?? {};
+    const hasCodeIn = (folder: string): boolean => [...this.#code].some((file) => isInside(folder, file));
+    for (const each of distributions) if (each.paths.some(hasCodeIn)) this.#distributions.add(each);
 
     const inSandbox = (path: string): string => toSandboxPath(this.#layout, path);
     const own = [...this.#code].map((file) => ({ path: inSandbox(file), source: toContent(disk.read(file), true) }));
@@ -82,7 +91,7 @@ class Collector {
         entry: inSandbox(entry),
         module,
         cwd: inSandbox(cwd),
-        searchPath: [...new Set(searchPath.map(inSandbox))],
+        searchPath: [...new Set([...searchPath.map(inSandbox), SITE_PACKAGES, ...editablePaths.map(inSandbox)])],
         folders: folders.map(inSandbox).sort(),
         files: [...own.sort(byPath), ...installed.sort(byPath)],
       },
@@ -92,6 +101,7 @@ class Collector {
       notFound: [...this.#notFound].map((imported) => ({ imported, message: this.#describeNotFound(imported) })),
       command: `python ${module === undefined ? shellWord(toRelative(cwd, entry)) : `-m ${shellWord(module)}`}`,
       warnings,
+      mayBeScript,
       mounts: new Map(this.#environment && [[SITE_PACKAGES, this.#environment.sitePackages]]),
       needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
       installedVersions: new Map(this.#environment?.distributions.map(({ name, version }) => [name, version])),
@@ -167,15 +177,16 @@ class Collector {
     if (SANDBOX_MODULES.includes(name)) this.#needsPandas ||= importer !== "dependency";
     const isKeccak =
       KECCAK.test(module) || (names.length > 0 && names.every((each) => KECCAK.test(`${module}.${each}`)));
-    if (SANDBOX_MODULES.includes(name) || BUILT_IN_MODULES.has(name) || isKeccak) return [];
+    if (SANDBOX_MODULES.includes(name) || BUILT_IN_MODULES.has(name)) return [];
 
     const { searchPath } = this.#start;
-    if (STANDARD_MODULES.has(name)) {
-      const own = find(searchPath.slice(0, 1));
+    if (STANDARD_MODULES.has(name) || isKeccak) {
+      const own = find(searchPath);
       return own[0]?.file === undefined ? [] : toFiles(own);
     }
 
-    const found = find([...searchPath, ...(this.#environment === undefined ? [] : [this.#environment.sitePackages])]);
+    const { sitePackages, editablePaths = [] } = this.#environment ?? {};
+    const found = find([searchPath, sitePackages ?? [], editablePaths].flat());
     if (found.length === 0 && importer !== "dependency") this.#notFound.add(name);
     return toFiles(found);
   }

@@ -14,6 +14,8 @@ export type Distribution = {
   readonly modules: readonly string[];
   /** The distributions that it needs without any extra. */
   readonly requires: readonly string[];
+  /** What it adds to `sys.path`, if it's an editable install. */
+  readonly paths: readonly string[];
 };
 
 export type Environment = {
@@ -45,7 +47,7 @@ export function findEnvironment({ cwd, top }: Layout): Environment | undefined {
       .map((name) => readDistribution(sitePackages, name)),
     editablePaths: names
       .flatMap((name) => listAddedPaths(sitePackages, name))
-      .filter((path) => isInside(top, path) && !isInside(folder, path)),
+      .filter((path) => isInside(top, path) && !isInside(folder, path) && stat(path)?.isDirectory()),
   };
 }
 
@@ -63,12 +65,14 @@ export function parseRequirement(text: string): string | undefined {
 function readDistribution(sitePackages: string, folder: string): Distribution {
   const metadata = join(sitePackages, folder);
   const [name = "", version = ""] = folder.replace(/\.dist-info$/, "").split("-");
-  const modules = readText(join(metadata, "RECORD")).match(/^\w+(?=\.py,|\/.*\.py,)/gm) ?? [];
+  const record = readText(join(metadata, "RECORD"));
+  const modules = record.match(/^(?!__editable__)\w+(?=\.py,|\/.*\.py,)/gm) ?? [];
+  const paths = (record.match(/^[^\s/,]+(?=,)/gm) ?? []).flatMap((file) => listAddedPaths(sitePackages, file));
 
   const [headers = ""] = readText(join(metadata, "METADATA")).split(/\r?\n\r?\n/);
   const requirements = headers.match(/(?<=^Requires-Dist:).*/gm) ?? [];
   const requires = requirements.flatMap((text) => (/\bextra\s*==/.test(text) ? [] : (parseRequirement(text) ?? [])));
-  return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires };
+  return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires, paths };
 }
 
 /** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. */

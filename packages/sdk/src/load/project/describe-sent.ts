@@ -1,0 +1,29 @@
+import type { MapTask } from "../../tasks/package-tasks.ts";
+import type { CollectedProject } from "./collect-project.ts";
+import { isInside, toRelative } from "./disk.ts";
+import { listTaskFiles } from "./other-tasks.ts";
+
+/** Says how a project runs, and lists all that is sent. */
+export function describeSent(
+  { layout, code, dependencies, command, stdin }: CollectedProject,
+  tasks?: readonly MapTask[],
+): string {
+  const toNames = (files: Iterable<string>): string[] => [...files].map((file) => toRelative(layout.cwd, file)).sort();
+  const data = [...layout.data];
+  const emptyFolders = layout.folders.filter((folder) => !data.some((file) => isInside(folder, file)));
+
+  const groups = {
+    code: toNames(code),
+    data: [
+      ...toNames(data.filter((file) => !code.has(file))),
+      ...toNames(emptyFolders).map((name) => `${name}/`),
+      ...(stdin === undefined ? [] : ["standard input"]),
+    ],
+    "tasks' files": listTaskFiles(tasks),
+    dependencies: [...new Set(dependencies)].sort(),
+  };
+  const lines = Object.entries(groups).flatMap(([label, names]) =>
+    names.length === 0 ? [] : `  ${label}: ${names.join(", ")}`,
+  );
+  return [`The project runs as "${command}". A job sends this to its providers:`, ...lines].join("\n");
+}
