@@ -1,11 +1,17 @@
 import { type Package, programHashOf } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
+import { readProject } from "@quorate/sandbox/internal/project";
 import type { CertificateShows } from "@quorate/sdk";
 import { canShowBallots, hasOriginalHash, isPlainReading, readTableRecord } from "@quorate/sdk/internal";
 
-/** What a certificate reveals about a job's table, or can't prove of it. */
-export function findTableWarning(pkg: Package, shows: Exclude<CertificateShows, "result">): string | undefined {
+/** What a certificate reveals about a project's files or a job's table, or can't prove of it. */
+export function findDisclosureWarning(pkg: Package, shows: Exclude<CertificateShows, "result">): string | undefined {
   if (shows === "program") {
+    const own = readProject(pkg)?.project.files.filter(({ isDependency }) => !isDependency);
+    const names = own?.map(({ path }) => path.replace("/project/", ""));
+    if (names !== undefined)
+      return `The program includes these files, so this certificate shows them: ${names.join(", ")}`;
+
     const isMapped = readTableRecord(pkg)?.tables.some(({ choices }) => !isPlainReading(choices));
     return isMapped
       ? "This certificate hides how the table was read. If you announced a mapping or table options, readers need --show everything."

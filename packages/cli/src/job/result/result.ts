@@ -10,7 +10,7 @@ import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { isLocal, type Network } from "../../state/config.ts";
 import { detail, shortId } from "../run/progress.ts";
 import { proposeShows } from "./certificate-prompt.ts";
-import { findTableWarning } from "./certificate-warnings.ts";
+import { findDisclosureWarning } from "./certificate-warnings.ts";
 import { describeFiles, type PackageSource, print } from "./print-result.ts";
 import { type OutOptions, requireWritableFile, saveResult } from "./save-result.ts";
 
@@ -96,7 +96,7 @@ export async function certify(
   const certificate = await requester.certify(jobId, { shows, title, evidence, signal });
   const text = encodeCertificate(certificate);
 
-  const warning = shows !== "result" && findTableWarning(await requester.fetchPackage(jobId, { signal }), shows);
+  const warning = shows !== "result" && findDisclosureWarning(await requester.fetchPackage(jobId, { signal }), shows);
   if (warning) output.warn(warning);
 
   if (!evidence) output.step(NO_EVIDENCE_NOTE);
