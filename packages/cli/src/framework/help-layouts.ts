@@ -13,7 +13,7 @@ const LIMITS = "wall-time memory output fuel";
 const RPC = "rpc-batch rpc-rate rpc-blocks confirmations max-fee agreement";
 
 const jobGroups = {
-  "Program and data": "runtime data arg set mapping column where stdin env origin origin-rpc",
+  "Program and data": "project runtime data arg set mapping column where stdin env origin origin-rpc",
   Tasks: "each each-file per-job check resume retry",
   Providers:
     "seats quorum spares shadows welcome-newcomers accept-probation offers second-panel no-second-panel two-first",
