@@ -8,9 +8,8 @@ import { readSqlColumns } from "./columns.ts";
 function warn(query: string, cells: readonly string[]): string {
   const table = `who,cost,n\n${cells.map((cell, n) => `p${n},${cell},4\n`).join("")}`;
   const files = new Map(Object.entries({ "q.sql": utf8(query), "t.csv": utf8(table) }));
-  return findScriptWarnings({ manifest: { program: "q.sql", args: [], env: {} }, files } as unknown as Package).join(
-    "\n",
-  );
+  const manifest = { engine: { name: "wasi" }, program: "q.sql", args: [], env: {} };
+  return findScriptWarnings({ manifest, files } as unknown as Package).join("\n");
 }
 
 const SORT = "SELECT who FROM t ORDER BY cost";
