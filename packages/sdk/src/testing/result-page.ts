@@ -1,7 +1,13 @@
 import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
+import { build, type Plugin } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import type { CheckCertificateOptions } from "../certificates/check-certificate.ts";
+
+/** As in the shipped script. The `external` option would also leave out the package's subpaths. */
+const withoutSandbox: Plugin = {
+  name: "without-sandbox",
+  setup: ({ onResolve }) => onResolve({ filter: /^@quorate\/sandbox$/ }, () => ({ external: true })),
+};
 
 let script: Promise<string> | undefined;
 
@@ -12,7 +18,7 @@ async function bundleScript(): Promise<string> {
     write: false,
     platform: "browser",
     format: "iife",
-    external: ["@quorate/sandbox"],
+    plugins: [withoutSandbox],
   });
   return outputFiles[0]?.text ?? "";
 }
