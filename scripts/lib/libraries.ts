@@ -1,6 +1,6 @@
 // The libraries inside the package `quorate`: what is `@quorate/sdk/node` on its own is `quorate/sdk/node` there.
 // See docs/decisions/clients.md (0070).
-import { cpSync, existsSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
 import { addLicenseAndScript, compiledEntry, compileImports, compilePackage, writeFiles } from "./emit.ts";
 import { collectInterfaces } from "./interfaces.ts";
@@ -40,6 +40,10 @@ const UNUSED_FILE = /\.map$|\.test\.js$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|cop
  * and zod's entry points all take their types from its `.d.cts` files.
  */
 const UNUSED_PATH = /[\\/](node_modules|zod[\\/]v3|fflate[\\/]umd|node_modules[\\/]zod[\\/].*\.d\.ts)$/;
+/** The libraries' declarations don't lead to these. */
+const UNUSED_TYPES = /node_modules[\\/](@hpke[\\/].*script|@jridgewell|@noble|fflate|sucrase)[\\/].*\.d\.[cm]?ts$/;
+/** Only sucrase's command line and its `require` hook load these. */
+const SUCRASE_TOOLS = ["commander", "mz", "pirates", "tinyglobby"];
 
 /**
  * Adds libraries and the Solidity interfaces to the package in a folder, and names them in its package.json.
@@ -111,12 +115,21 @@ function copyDependencies(target: string, names: readonly string[]): void {
   folders.add(findInstalled("pg-cloudflare", root));
   for (const folder of folders)
     for (const name of Object.keys(readManifest(folder).dependencies ?? {}))
-      if (!NOT_COPIED.test(name)) folders.add(findInstalled(name, folder));
+      if (!NOT_COPIED.test(name) && !(basename(folder) === "sucrase" && SUCRASE_TOOLS.includes(name)))
+        folders.add(findInstalled(name, folder));
   for (const folder of [...folders].filter((each) => !own.includes(each))) {
     const path = relative(root, folder).replace(/^packages[\\/]/, "");
-    const filter = (file: string): boolean => !UNUSED_FILE.test(basename(file)) && !UNUSED_PATH.test(file);
+    const filter = (file: string): boolean =>
+      !UNUSED_FILE.test(basename(file)) && !UNUSED_PATH.test(file) && !UNUSED_TYPES.test(file);
     cpSync(folder, join(target, "packages", path), { recursive: true, filter });
   }
+  removeModuleBuild(join(target, "packages", "node_modules", "sucrase"));
+}
+
+/** Node loads sucrase's CommonJS build, and without a `module` field, so do bundlers. */
+function removeModuleBuild(folder: string): void {
+  rmSync(join(folder, "dist", "esm"), { recursive: true });
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ ...readManifest(folder), module: undefined }));
 }
 
 /** The folder of a dependency, found as Node finds it. */
