@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { Package } from "@quorate/core";
 import { carryFallback, isPython, type LoadedFallback } from "../../jobs/fallback.ts";
+import { convertTables } from "../../load/convert-tables.ts";
 import { loadFallback } from "../../load/package-files.ts";
 import { previewOwn } from "../../load/preview.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types.ts";
@@ -68,17 +69,6 @@ function getLayout({ manifest }: Package, paths: LocalLayout["paths"], { local =
 
 function withNotes(pkg: LoadedProgram, notes: readonly string[]): LoadedProgram {
   return notes.length === 0 ? pkg : { ...pkg, notes: [...notes, ...(pkg.notes ?? [])] };
-}
-
-async function convertTables(
-  pkg: Package,
-  { table = {} }: ProgramSource,
-  context: LoadContext,
-): Promise<LoadedProgram> {
-  if (Object.values(table).every((value) => value === undefined)) return pkg;
-
-  const { withConvertedCopies } = await import("../../load/own-tables.ts");
-  return await withConvertedCopies(pkg, table, context);
 }
 
 async function tryConverted(

@@ -10,6 +10,7 @@ import {
 import { resolveLimits } from "../../jobs/limits.ts";
 import { carryProjectCheck, NOT_CHECKED } from "../../jobs/project-check.ts";
 import { cacheFolder } from "../cache-folder.ts";
+import { convertTables } from "../convert-tables.ts";
 import { importRuntimes } from "../import-runtimes.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "../types.ts";
 import { checkRun } from "./check-run.ts";
@@ -93,15 +94,4 @@ async function loadInterpreter({ runtime: stated }: ProgramSource, { python, nee
   const hasPandas = needsPandas === true || stated?.endsWith("-pandas") === true;
   const runtime = await runtimes.loadRuntime(python.replace("-3.11", "") + (hasPandas ? "-pandas" : ""), cacheFolder());
   return { runtime, apply: (pkg: Package): Package => runtimes.interpretedBy(runtime, pkg) };
-}
-
-async function convertTables(
-  pkg: LoadedProgram,
-  { table = {} }: ProgramSource,
-  context: LoadContext,
-): Promise<LoadedProgram> {
-  if (Object.values(table).every((value) => value === undefined)) return pkg;
-
-  const { withConvertedCopies } = await import("../own-tables.ts");
-  return await withConvertedCopies(pkg, table, context);
 }
