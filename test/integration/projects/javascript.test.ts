@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
+import { keccak256 } from "viem";
 import { enterProject, type Files, preview, runNode } from "./project-folder.ts";
 
 /** The first file is the program. */
@@ -183,4 +185,20 @@ test("a computed specifier loads what was sent, and stops if Node would load som
   assert.match(await refuse("./rules/flat", "rules/flat.json"), /looks for rules\/flat\.js,/);
   assert.match(await refuse("dep"), /loads dep by a computed name/);
   assert.match(await refuse("./list.txt", "list.txt"), /loads list\.txt by a computed name/);
+});
+
+test("the guide's recipe gives a library the sandbox's Keccak, and only if it's imported", async (t) => {
+  const guide = readFileSync(new URL("../../../docs/use/projects.md", import.meta.url), "utf8");
+  const use = 'import { hash } from "tree"; console.log(hash(Uint8Array.of(1)).toString("hex"));';
+  enterProject(t, {
+    "fast-keccak.cjs": /### Faster Keccak.*?```js\n(.*?)```/s.exec(guide)?.[1] ?? assert.fail("no recipe"),
+    "fast.mjs": `import "./fast-keccak.cjs"; ${use}`,
+    "plain.mjs": use,
+    "node_modules/tree/index.js": 'exports.hash = require("ethereum-cryptography/keccak").keccak256;',
+    "node_modules/ethereum-cryptography/keccak.js": 'exports.keccak256 = () => "own";',
+  });
+
+  assert.equal((await preview({ program: "fast.mjs" })).text, `${keccak256("0x01").slice(2)}\n`);
+  assert.equal((await preview({ program: "plain.mjs" })).text, "own\n");
+  assert.equal(runNode("fast.mjs").text, "own\n");
 });
