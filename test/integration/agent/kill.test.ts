@@ -143,10 +143,10 @@ class Victim implements AsyncDisposable {
   /** Waits until the journal has a step. */
   async reached(step: string, timeoutMs = 120_000): Promise<void> {
     const failure = this.#watching.then(() => assert.fail("the victim is disposed"));
-    await Promise.race([
-      failure,
-      until(() => this.seen.includes(step), { timeoutMs, what: `step ${step}; log:\n${this.log.slice(-2000)}` }),
-    ]);
+    const arrival = until(() => this.seen.includes(step), { timeoutMs, what: `step ${step}` }).catch((error) =>
+      assert.fail(`${error.message}. The agent's log ends with:\n${this.log.slice(-2000)}`),
+    );
+    await Promise.race([failure, arrival]);
   }
 
   /** Waits until it was killed at each of its steps. */
@@ -315,8 +315,10 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       await market.relays.publish(await signEnvelope(draft, account, market.domain));
     }
 
-    await market.anvil.rpc("anvil_mine", 1_100, 1);
+    // A gap is more than 1,024 final blocks. Up to 150 more aren't final, depending on how fast the setup was mined.
+    await market.anvil.rpc("anvil_mine", 1_024 + 150 + 10, 1);
     node.change({ keepsLogs: 100, prunesSilently: true });
+    await victim.reached("job-checked");
 
     const { settled } = await market.settled(job.jobId, 180_000);
     assert.deepEqual(
