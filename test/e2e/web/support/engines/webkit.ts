@@ -6,9 +6,10 @@ import { createHome, type Driver, startProgram, TIMEOUT_MS, waitForOutput } from
 export async function startWebKit(resources: AsyncDisposableStack, proxyPort: number): Promise<Driver> {
   const server = await startServer(resources);
 
-  const address = `127.0.0.1:${proxyPort}`;
+  // The browser reads past the end of the `proxy` capability's `noProxy` list, and sometimes crashes on what it finds.
+  const proxy = [`--proxy=http://127.0.0.1:${proxyPort}`, "--ignore-host=localhost", "--ignore-host=127.0.0.1"];
   const alwaysMatch = {
-    proxy: { proxyType: "manual", httpProxy: address, sslProxy: address, noProxy: ["localhost", "127.0.0.1"] },
+    "webkitgtk:browserOptions": { args: ["--automation", ...proxy] },
     timeouts: { script: TIMEOUT_MS, pageLoad: TIMEOUT_MS },
   };
   const { sessionId } = await send<{ sessionId: string }>(`${server}/session`, { capabilities: { alwaysMatch } });
