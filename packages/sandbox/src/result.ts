@@ -19,13 +19,13 @@ export type Usage = {
 };
 
 /** Limits to enforce where they're higher than the package's. */
-export type Room = Partial<Omit<RunLimits, "wallTimeMs">>;
+export type Headroom = Partial<Omit<RunLimits, "wallTimeMs">>;
 
 /**
- * What a run with {@link Room} needed, or the enforced limit where that wasn't enough. If it's all within the package's
- * own limits, the result is the one that providers get.
+ * What a run with {@link Headroom} needed, or the enforced limit where that wasn't enough. If it's all within the
+ * package's own limits, the result is the one that providers get.
  */
-export type Needs = Required<Room> & {
+export type Needs = Required<Headroom> & {
   /** Whether a package that states these limits may run differently, for example with other random numbers. */
   readonly dependsOnLimits: boolean;
 };
@@ -39,7 +39,7 @@ export type RunResult =
       readonly kind: "ok";
       /** Everything the program wrote to standard output. */
       readonly output: Uint8Array;
-      /** Only for a run with `room`. */
+      /** Only for a run with `headroom`. */
       readonly needs?: Needs;
       readonly usage: Usage;
       /** The end of standard error, for the requester's own diagnosis; not part of the result. */
@@ -56,7 +56,7 @@ export type RunResult =
   | {
       readonly kind: "failed";
       readonly cause: FailureCause;
-      /** Only for a run with `room`. */
+      /** Only for a run with `headroom`. */
       readonly needs?: Needs;
       /** The program's exit code, or 0 if it didn't exit. */
       readonly exitCode: number;
@@ -82,5 +82,5 @@ export type RunOptions = {
   /** Aborts before the run begins and between its stages; a running program is stopped by ending its process. */
   readonly signal?: AbortSignal;
   /** For previews: lets the program go past its limits, and adds `needs` to the result. Never vote with it. */
-  readonly room?: Room | undefined;
+  readonly headroom?: Headroom | undefined;
 };

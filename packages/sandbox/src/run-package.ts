@@ -1,6 +1,6 @@
 import { FailureCause, type Package, ReportCode } from "@quorate/core";
 import { type EngineInput, type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
-import { withRoom } from "./internal/room.ts";
+import { withHeadroom } from "./internal/headroom.ts";
 import { runEngine } from "./internal/run-engine.ts";
 import type { RunOptions, RunResult, Usage } from "./result.ts";
 
@@ -11,7 +11,7 @@ import type { RunOptions, RunResult, Usage } from "./result.ts";
  * @param pkg From `decodePackage`.
  */
 export function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
-  return runInProcess(withRoom(pkg, options.room), options);
+  return runInProcess(withHeadroom(pkg, options.headroom), options);
 }
 
 /** {@link runPackage} with the engine's own options. */

@@ -165,7 +165,7 @@ async function runWithAutoLimits(
   fit: FitPackage = (onRaise) =>
     fitWithFallback({ manifest, files }, { autoLimits, fallback, isBatch: false }, (given, auto) =>
       fitLimits(given, auto, {
-        run: (pkg, room) => reuseRuns(fallback, () => run(pkg, signal, undefined, room))(pkg),
+        run: (pkg, headroom) => reuseRuns(fallback, () => run(pkg, signal, undefined, headroom))(pkg),
         onRaise,
       }),
     ),

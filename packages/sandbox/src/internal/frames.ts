@@ -1,6 +1,6 @@
 import type { Manifest } from "@quorate/core";
 import type { EngineResult } from "./engine.ts";
-import type { PackageWithRoom } from "./room.ts";
+import type { PackageWithHeadroom } from "./headroom.ts";
 import type { ModuleWithImage } from "./wasm/memory-image.ts";
 
 /**
@@ -63,7 +63,7 @@ type ProgramNotes = {
 
 /** Encodes the child's input. */
 export function encodeInput(
-  { manifest, files, statedLimits, traces }: PackageWithRoom,
+  { manifest, files, statedLimits, traces }: PackageWithHeadroom,
   { metered, keeps = false }: ProgramNotes = {},
 ): Uint8Array[] {
   const entries = [...files];
@@ -74,7 +74,7 @@ export function encodeInput(
 }
 
 /** Decodes the output of {@link encodeInput}. The parent is trusted. */
-export function decodeInput(bytes: Uint8Array): PackageWithRoom & ProgramNotes {
+export function decodeInput(bytes: Uint8Array): PackageWithHeadroom & ProgramNotes {
   const { header, body } = split(bytes);
   type Header = { manifest: Manifest; files: [string, number][] } & ProgramNotes;
   const { files, ...rest } = header as Header;

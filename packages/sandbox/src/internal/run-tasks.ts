@@ -1,5 +1,5 @@
 import type { Manifest } from "@quorate/core";
-import type { Needs, Room } from "../result.ts";
+import type { Headroom, Needs } from "../result.ts";
 import { ARCHIVE_END_BYTES, createArchive, type Entry, entryBytes } from "./archive.ts";
 import { DIAGNOSTICS_BYTES, type EngineInput, type EngineResult, type EngineUsage, NO_USAGE } from "./engine.ts";
 
@@ -57,7 +57,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
 
 /** The lowest limits whose shares are enough for every task: the inverse of {@link getTaskLimits}. */
 function combineNeeds(needs: readonly Needs[], count: number): Needs {
-  const most = (name: keyof Room): number => Math.max(0, ...needs.map((each) => each[name]));
+  const most = (name: keyof Headroom): number => Math.max(0, ...needs.map((each) => each[name]));
   return {
     fuel: most("fuel") * count,
     memoryBytes: most("memoryBytes"),

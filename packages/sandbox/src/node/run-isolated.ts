@@ -18,8 +18,8 @@ import {
   PREFIX_BYTES,
   READY,
 } from "../internal/frames.ts";
-import { type PackageWithRoom, withRoom } from "../internal/room.ts";
-import type { Room, RunResult } from "../result.ts";
+import { type PackageWithHeadroom, withHeadroom } from "../internal/headroom.ts";
+import type { Headroom, RunResult } from "../result.ts";
 import { publishResult } from "../run-package.ts";
 import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
@@ -40,7 +40,7 @@ export type IsolatedRunOptions = {
   /** This host's limits. A package that exceeds them gets a report without running. */
   readonly limits?: Partial<HostLimits>;
   /** For previews, as in `runPackage`. It counts toward this host's limits. */
-  readonly room?: Room | undefined;
+  readonly headroom?: Headroom | undefined;
   /** For previews: gives a project's result its `trace`. No fuel pays for that work, so don't set it for a job. */
   readonly trace?: boolean | undefined;
   /** Cache folder for shared programs, such as interpreters. Only this user may have write access. */
@@ -99,7 +99,7 @@ export async function runInChild(
   const { isolation, signal, clock = systemClock } = options;
   signal?.throwIfAborted();
   const stated = pkg instanceof Uint8Array ? decodePackage(pkg) : pkg;
-  const decoded = { ...withRoom(stated, options.room), traces: options.trace };
+  const decoded = { ...withHeadroom(stated, options.headroom), traces: options.trace };
   const startedAt = clock.now();
   const report = (code: ReportCode, detail: string): RunResult => ({
     kind: "report",
@@ -211,7 +211,7 @@ type Ending =
 /** One child process, from start to exit. */
 class ChildRun {
   readonly #child: Child;
-  readonly #pkg: PackageWithRoom;
+  readonly #pkg: PackageWithHeadroom;
   readonly #takes: Restrictions;
   readonly #onStart: (() => void) | undefined;
   readonly #chunks: Uint8Array[] = [];
@@ -231,7 +231,7 @@ class ChildRun {
 
   constructor(
     child: Child,
-    pkg: PackageWithRoom,
+    pkg: PackageWithHeadroom,
     {
       takes,
       metered,

@@ -1,7 +1,7 @@
 import { open } from "node:fs/promises";
 import type { Package } from "@quorate/core";
 import { encodeMetered } from "../internal/frames.ts";
-import { type PackageWithRoom, withRoom } from "../internal/room.ts";
+import { type PackageWithHeadroom, withHeadroom } from "../internal/headroom.ts";
 import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
 import type { RunOptions, RunResult } from "../result.ts";
 import { runInProcess } from "../run-package.ts";
@@ -16,9 +16,9 @@ import { checkFile, findShared, type SharedProgram } from "./program-cache.ts";
 export async function runPackageCached(
   given: Package,
   keep: string | undefined,
-  { room }: Pick<RunOptions, "room"> = {},
+  { headroom }: Pick<RunOptions, "headroom"> = {},
 ): Promise<RunResult> {
-  const pkg = withRoom(given, room);
+  const pkg = withHeadroom(given, headroom);
   const shared = keep === undefined ? undefined : findShared(keep, pkg);
   if (shared === undefined) return await runInProcess(pkg);
 
@@ -26,7 +26,7 @@ export async function runPackageCached(
 }
 
 /** Returns undefined unless an intact cache file has the program. */
-async function runFromCache(pkg: PackageWithRoom, shared: SharedProgram): Promise<RunResult | undefined> {
+async function runFromCache(pkg: PackageWithHeadroom, shared: SharedProgram): Promise<RunResult | undefined> {
   const file = await open(shared.path).catch(() => undefined);
   if (file === undefined) return undefined;
 
@@ -40,7 +40,7 @@ async function runFromCache(pkg: PackageWithRoom, shared: SharedProgram): Promis
   }
 }
 
-async function runAndCache(pkg: PackageWithRoom, shared: SharedProgram): Promise<RunResult> {
+async function runAndCache(pkg: PackageWithHeadroom, shared: SharedProgram): Promise<RunResult> {
   let writing: Promise<void> | undefined;
   const onMetered = (program: Uint8Array): void => {
     writing ??= shared.keep(Buffer.concat(encodeMetered(extractMemoryImage(program))));

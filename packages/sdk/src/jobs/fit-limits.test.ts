@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Engine, FailureCause, fuelFor, type Package, ReportCode, type RunLimits } from "@quorate/core";
 import { newestEngine, type RunOptions, type RunResult, runPackage } from "@quorate/sandbox";
-import type { Room } from "../programs/preview-package.ts";
+import type { Headroom } from "../programs/preview-package.ts";
 import { fitLimits } from "./fit-limits.ts";
 import { getAutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";
 import { sizeBatch } from "./prepare/size-batch.ts";
@@ -45,26 +45,26 @@ async function fit(engine: Engine, program: Program, given: LimitOptions = {}) {
 }
 
 /**
- * Like {@link fit}, with a runner that knows `room`.
+ * Like {@link fit}, with a runner that knows `headroom`.
  *
  * @param needs - A function if they depend on the seed.
  * @param program - Default: it fails with less than it needs.
  */
-async function fitWithRoom(
-  needs: Room | ((seed: RunLimits) => Room),
+async function fitWithHeadroom(
+  needs: Headroom | ((seed: RunLimits) => Headroom),
   { given = {}, program }: { readonly given?: LimitOptions; readonly program?: Program } = {},
 ) {
   const limits = resolveLimits(given);
   const runs: RunLimits[] = [];
-  const run = async ({ manifest }: Package, room?: Room): Promise<RunResult> => {
+  const run = async ({ manifest }: Package, headroom?: Headroom): Promise<RunResult> => {
     runs.push(manifest.limits);
     const dependsOnLimits = typeof needs === "function";
     const needed = dependsOnLimits ? needs(manifest.limits) : needs;
-    const enforced = { ...manifest.limits, ...room };
+    const enforced = { ...manifest.limits, ...headroom };
     const result = (program ?? needing(needed))(enforced);
-    if (room === undefined || result.kind === "report") return result;
+    if (headroom === undefined || result.kind === "report") return result;
 
-    const used = (name: keyof Room): number => Math.min(needed[name] ?? 1, enforced[name]);
+    const used = (name: keyof Headroom): number => Math.min(needed[name] ?? 1, enforced[name]);
     const amounts = { fuel: used("fuel"), memoryBytes: used("memoryBytes"), outputBytes: used("outputBytes") };
     return { ...result, needs: { ...amounts, dependsOnLimits } };
   };
@@ -75,18 +75,18 @@ async function fitWithRoom(
 
 const HEAVY = { fuel: 400e9, memoryBytes: 600 * MIB, outputBytes: 21 * MIB };
 
-test("with room, one run finds the limits that the steps lead to", async () => {
+test("with headroom, one run finds the limits that the steps lead to", async () => {
   for (const needs of [DEFAULTS, HEAVY, { outputBytes: 16 * MIB }, { outputBytes: 16 * MIB + 1 }]) {
     const { wallTimeMs: _, ...amounts } = { ...DEFAULTS, ...needs };
-    const { limits, kind, runs } = await fitWithRoom(amounts);
+    const { limits, kind, runs } = await fitWithHeadroom(amounts);
     assert.deepEqual([limits, kind, runs.length], [(await fit(WASI, needing(amounts))).limits, "ok", 1]);
   }
 });
 
 test("a program with random numbers runs a second time only if its limits rise, and then with those", async () => {
-  assert.equal((await fitWithRoom(() => ({}))).runs.length, 1);
+  assert.equal((await fitWithHeadroom(() => ({}))).runs.length, 1);
 
-  const { limits, runs } = await fitWithRoom((seed) => ({ ...HEAVY, fuel: HEAVY.fuel + seed.outputBytes }));
+  const { limits, runs } = await fitWithHeadroom((seed) => ({ ...HEAVY, fuel: HEAVY.fuel + seed.outputBytes }));
   assert.deepEqual([limits, runs.slice(1)], [(await fit(WASI, needing(HEAVY))).limits, [limits]]);
 });
 
@@ -96,18 +96,18 @@ test("no step is skipped if the needs vary with the seed", async () => {
     [16 * MIB, 10 * MIB],
     [64 * MIB, 20 * MIB],
   ]);
-  const { limits } = await fitWithRoom((seed) => ({ outputBytes: sizes.get(seed.outputBytes) ?? 0 }));
+  const { limits } = await fitWithHeadroom((seed) => ({ outputBytes: sizes.get(seed.outputBytes) ?? 0 }));
   assert.equal(limits.outputBytes, 16 * MIB);
 });
 
 test("a runaway program reaches the top step only once", async () => {
-  const endless = await fitWithRoom(() => ({ fuel: Infinity }));
+  const endless = await fitWithHeadroom(() => ({ fuel: Infinity }));
   assert.deepEqual([endless.kind, endless.limits.fuel, endless.runs.length], ["failed", 1_000e9, 1]);
 
-  const slow = await fitWithRoom({}, { program: needing({ wallTimeMs: Infinity }) });
+  const slow = await fitWithHeadroom({}, { program: needing({ wallTimeMs: Infinity }) });
   assert.deepEqual([slow.kind, slow.runs.length], ["report", 1]);
 
-  const greedy = await fitWithRoom(() => ({ memoryBytes: Infinity }));
+  const greedy = await fitWithHeadroom(() => ({ memoryBytes: Infinity }));
   assert.deepEqual(
     [greedy.kind, greedy.limits.memoryBytes, greedy.runs.map(({ memoryBytes }) => memoryBytes / MIB)],
     ["failed", 2_048 * MIB, [256, 256, 512, 1_024]],
@@ -120,7 +120,7 @@ test("a program that only gives a result by catching a refused allocation keeps 
 
   for (const withMore of [coping, crashing]) {
     const program: Program = ({ memoryBytes }) => (memoryBytes < 1_024 * MIB ? coping : withMore);
-    const { limits, kind } = await fitWithRoom({ memoryBytes: 2_048 * MIB }, { program });
+    const { limits, kind } = await fitWithHeadroom({ memoryBytes: 2_048 * MIB }, { program });
     assert.deepEqual([limits, kind], [DEFAULTS, "ok"]);
   }
 });
@@ -130,16 +130,16 @@ test("a result with another seed is never kept, even if the program copes only a
   const program: Program = (limits) =>
     limits.memoryBytes < 2_048 * MIB ? needing({ memoryBytes: Infinity })(limits) : coping;
 
-  const { limits, runs } = await fitWithRoom(() => ({ memoryBytes: Infinity }), { program });
+  const { limits, runs } = await fitWithHeadroom(() => ({ memoryBytes: Infinity }), { program });
   assert.deepEqual([limits.memoryBytes, runs.at(-1)?.memoryBytes], [2_048 * MIB, 2_048 * MIB]);
 });
 
-test("a machine that can't give the room runs the program without it", async () => {
+test("a machine that can't give the headroom runs the program without it", async () => {
   const fine = needing({})(DEFAULTS);
   const program: Program = ({ memoryBytes }) =>
     memoryBytes > 1_024 * MIB ? { kind: "report", code: ReportCode.HostFailure, detail: "", usage: fine.usage } : fine;
 
-  const { limits, kind } = await fitWithRoom({}, { program });
+  const { limits, kind } = await fitWithHeadroom({}, { program });
   assert.deepEqual([limits, kind], [DEFAULTS, "ok"]);
 });
 
@@ -252,7 +252,7 @@ test("a job isn't paid for with guessed limits when this machine gives up above 
 
 test("a job isn't paid for with the default memory when it ran out of time with more", async () => {
   const run = async ({ manifest: { limits } }: Package, options?: RunOptions): Promise<RunResult> => {
-    const { memoryBytes } = { ...limits, ...options?.room };
+    const { memoryBytes } = { ...limits, ...options?.headroom };
     const wallTimeMs = memoryBytes < 600 * MIB ? 1 : Infinity;
     return needing({ memoryBytes: 600 * MIB, wallTimeMs })({ ...limits, memoryBytes });
   };

@@ -1,10 +1,10 @@
 // A program can observe its limits: they seed its random numbers, and an allocation can fail. So a result only counts
-// for limits with which the program runs the same way. The first run has room up to the top steps, and says what it
+// for limits with which the program runs the same way. The first run has headroom up to the top steps, and says what it
 // needed. If that doesn't settle it, the limits rise one step at a time.
 import { FailureCause, fuelFor, MAX_OUTPUT_BYTES, type Package, ReportCode, type RunLimits } from "@quorate/core";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
-import type { Room } from "../programs/preview-package.ts";
+import type { Headroom } from "../programs/preview-package.ts";
 import type { AutoLimits } from "./limits.ts";
 
 const MIB = 2 ** 20;
@@ -29,9 +29,9 @@ const SPREAD_FACTOR = 10;
 
 type Needs = NonNullable<Extract<RunResult, { kind: "ok" }>["needs"]>;
 
-/** The limits that a run with room pointed to, and how the program ends with them. */
+/** The limits that a run with headroom pointed to, and how the program ends with them. */
 type Shortcut = FittedRun & {
-  /** False if the result is from the run with room, although the program may see the difference. */
+  /** False if the result is from the run with headroom, although the program may see the difference. */
   readonly isExact: boolean;
   /** Whether the lower steps needn't be tried. */
   readonly skipsSteps: boolean;
@@ -47,8 +47,8 @@ export type FittedRun = {
 
 /** Options of {@link fitLimits}. */
 export type FitLimitsOptions = {
-  /** If it ignores `room`, each step takes a run. */
-  readonly run: (pkg: Package, room?: Room) => Promise<RunResult>;
+  /** If it ignores `headroom`, each step takes a run. */
+  readonly run: (pkg: Package, headroom?: Headroom) => Promise<RunResult>;
   /** Called before the program runs again with higher limits. */
   readonly onRaise?: ((limits: RunLimits) => void) | undefined;
   /** Default: {@link findExceededLimit}. */
@@ -59,7 +59,7 @@ export type FitLimitsOptions = {
 export async function fitLimits(pkg: Package, auto: AutoLimits, options: FitLimitsOptions): Promise<FittedRun> {
   const { run, onRaise, findExceeded = findExceededLimit } = options;
   let current = pkg;
-  let room = getRoom(pkg, auto);
+  let headroom = getHeadroom(pkg, auto);
   let known: Shortcut | undefined;
   let firstResult: FittedRun | undefined;
 
@@ -67,10 +67,10 @@ export async function fitLimits(pkg: Package, auto: AutoLimits, options: FitLimi
     // An inexact result may end the search, but mustn't be the one that is kept.
     const isUsable = known?.isExact || known?.result.kind !== "ok" || firstResult !== undefined;
     const isAtKnown = known !== undefined && isSameRun(known.pkg, current, auto);
-    let result = (isUsable && isAtKnown && known?.result) || (await run(liftHidden(current, auto), room));
+    let result = (isUsable && isAtKnown && known?.result) || (await run(liftHidden(current, auto), headroom));
 
-    if (room !== undefined && mayHaveUsedRoom(current, auto, result)) {
-      room = undefined;
+    if (headroom !== undefined && mayHaveUsedHeadroom(current, auto, result)) {
+      headroom = undefined;
       known = await findShortcut(current, auto, result, { run, onRaise, findExceeded });
       if (!known?.skipsSteps) continue;
       ({ pkg: current, result } = known);
@@ -129,8 +129,8 @@ function hasSteadyNeeds(pkg: Package, auto: AutoLimits, first: Needs, second: Ne
   });
 }
 
-/** Whether a run with room may have ended differently without it. */
-function mayHaveUsedRoom(pkg: Package, auto: AutoLimits, result: RunResult): boolean {
+/** Whether a run with headroom may have ended differently without it. */
+function mayHaveUsedHeadroom(pkg: Package, auto: AutoLimits, result: RunResult): boolean {
   // A report doesn't say what was used. But an endless loop isn't waited for twice.
   if (result.kind === "report") return result.code !== ReportCode.WallTime;
 
@@ -166,19 +166,19 @@ function isSameRun(one: Package, other: Package, auto: AutoLimits): boolean {
 }
 
 /** The automatic limits that a program can see, and that can end its run. */
-function listVisible({ manifest: { engine, tasks } }: Package, auto: AutoLimits): readonly (keyof Room)[] {
+function listVisible({ manifest: { engine, tasks } }: Package, auto: AutoLimits): readonly (keyof Headroom)[] {
   const isFuelVisible = dependsOnFuelLimit(engine) && tasks === undefined;
   const names = ["memoryBytes", "outputBytes", ...(isFuelVisible ? (["fuel"] as const) : [])] as const;
   return names.filter((name) => name in auto);
 }
 
 /** The top steps of those limits, if there are any. */
-function getRoom(pkg: Package, auto: AutoLimits): Room | undefined {
+function getHeadroom(pkg: Package, auto: AutoLimits): Headroom | undefined {
   const names = listVisible(pkg, auto);
   return names.length === 0 ? undefined : Object.fromEntries(names.map((name) => [name, getTopStep(name)]));
 }
 
-/** Raises those limits as far as a run with room needed. */
+/** Raises those limits as far as a run with headroom needed. */
 function coverNeeds(pkg: Package, auto: AutoLimits, needs: Needs): Package {
   let { limits } = pkg.manifest;
   for (const name of listVisible(pkg, auto)) limits = raise(limits, name, needs[name]);

@@ -2,8 +2,8 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { Package } from "@quorate/core";
 import { runPackageCached } from "@quorate/sandbox/node";
-import type { Room } from "../programs/preview-package.ts";
+import type { Headroom } from "../programs/preview-package.ts";
 import { cacheFolder } from "./cache-folder.ts";
 
-const { pkg, room } = workerData as { readonly pkg: Package; readonly room?: Room };
-parentPort?.postMessage(await runPackageCached(pkg, cacheFolder(), { room }));
+const { pkg, headroom } = workerData as { readonly pkg: Package; readonly headroom?: Headroom };
+parentPort?.postMessage(await runPackageCached(pkg, cacheFolder(), { headroom }));

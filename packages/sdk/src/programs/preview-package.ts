@@ -2,9 +2,9 @@ import type { Package } from "@quorate/core";
 import type { RunOptions, RunResult } from "@quorate/sandbox";
 
 /** The higher limits that a preview lets a program use. */
-export type Room = NonNullable<RunOptions["room"]>;
+export type Headroom = NonNullable<RunOptions["headroom"]>;
 
-/** A function like the sandbox's `runPackage`. If it passes `room` on, a preview finds its limits in fewer runs. */
+/** A function like the sandbox's `runPackage`. If it passes `headroom` on, a preview finds its limits in fewer runs. */
 export type PackageRunner = (pkg: Package, options?: RunOptions) => Promise<RunResult>;
 
 /**
@@ -22,10 +22,10 @@ export async function previewPackage(
   options: {
     readonly signal?: AbortSignal | undefined;
     readonly run?: PackageRunner | undefined;
-    readonly room?: Room | undefined;
+    readonly headroom?: Headroom | undefined;
   } = {},
 ): Promise<RunResult> {
   const run: PackageRunner = options.run ?? (await import("@quorate/sandbox")).runPackage;
-  const { signal, room } = options;
-  return run(pkg, { ...(signal && { signal }), ...(room && { room }) });
+  const { signal, headroom } = options;
+  return run(pkg, { ...(signal && { signal }), ...(headroom && { headroom }) });
 }

@@ -7,9 +7,9 @@ import type { RunTask } from "./run.ts";
 /** Interpreters that are compiled, with the memory that they were compiled for. */
 const compiled = new Set<string>();
 
-serveTask<RunTask, RunResult>(async ({ pkg, room }, onStart) => {
+serveTask<RunTask, RunResult>(async ({ pkg, headroom }, onStart) => {
   const whole = await interpreted(pkg);
-  const memoryBytes = Math.max(whole.manifest.limits.memoryBytes, room?.memoryBytes ?? 0);
+  const memoryBytes = Math.max(whole.manifest.limits.memoryBytes, headroom?.memoryBytes ?? 0);
   const interpreter = `${whole.manifest.program} ${memoryBytes}`;
   if (!pkg.files.has(whole.manifest.program) && !compiled.has(interpreter)) {
     // Without fuel, it's only compiled. What is measured from then on is the program's own time.
@@ -21,5 +21,5 @@ serveTask<RunTask, RunResult>(async ({ pkg, room }, onStart) => {
     compiled.add(interpreter);
   }
   onStart();
-  return await previewPackage(whole, { room });
+  return await previewPackage(whole, { headroom });
 });

@@ -44,7 +44,7 @@ export type Interpreter = {
   /** Whether the program was denied memory beyond its limit. */
   growthRefused(): boolean;
   /** The heap size that the program last asked for, if its stated limit would have refused that. */
-  requestedInRoom(): number | undefined;
+  requestedInHeadroom(): number | undefined;
   /** Installs the host call handlers. */
   serve(calls: HostCalls): void;
   /** Charges fuel for host work. */
@@ -116,7 +116,7 @@ type Loader = (options: {
  * are those for host calls, because the binding would let the program catch host errors.
  *
  * @param isEarlier Whether to use legacy fuel counting.
- * @param statedBytes In a run with room, the maximum that a provider would have.
+ * @param statedBytes In a run with headroom, the maximum that a provider would have.
  */
 export async function startInterpreter(
   maxMemoryBytes: number,
@@ -125,11 +125,11 @@ export async function startInterpreter(
 ): Promise<Interpreter> {
   const maximum = Math.min(Math.floor(maxMemoryBytes / PAGE_BYTES), QUICKJS_MAX_PAGES);
   const statedPages = Math.min(Math.floor(statedBytes / PAGE_BYTES), maximum);
-  const hasRoom = statedPages < maximum;
+  const hasHeadroom = statedPages < maximum;
   const memory = new WebAssembly.Memory({ initial: QUICKJS_INITIAL_PAGES, maximum });
   const module = await compileInterpreter(isEarlier);
   let growthRefused = false;
-  let requestedInRoom: number | undefined;
+  let requestedInHeadroom: number | undefined;
   let calls: HostCalls | undefined;
   const served = (): HostCalls => {
     if (calls === undefined) throw new HostFailed("the interpreter calls before it is served");
@@ -165,15 +165,15 @@ export async function startInterpreter(
       k: (size: number) => {
         const current = memory.buffer.byteLength;
         let expected = grownSize(size >>> 0, current, statedPages);
-        if (expected === undefined && hasRoom) {
-          requestedInRoom = size >>> 0;
-          expected = grownSizeInRoom(requestedInRoom, current, maximum);
+        if (expected === undefined && hasHeadroom) {
+          requestedInHeadroom = size >>> 0;
+          expected = grownSizeInHeadroom(requestedInHeadroom, current, maximum);
         }
         if (expected === undefined) {
           growthRefused = true;
           return 0;
         }
-        if (hasRoom) setNextGrowth(memory, (expected - current) / PAGE_BYTES);
+        if (hasHeadroom) setNextGrowth(memory, (expected - current) / PAGE_BYTES);
         if (!grow(size) || memory.buffer.byteLength !== expected) throw new HostFailed("out of memory");
         return 1;
       },
@@ -233,7 +233,7 @@ export async function startInterpreter(
     fuel,
     rejections: new RejectionTracker(instance.exports[TABLE_EXPORT] as WebAssembly.Table),
     growthRefused: () => growthRefused,
-    requestedInRoom: () => requestedInRoom,
+    requestedInHeadroom: () => requestedInHeadroom,
     serve: (given) => {
       calls = given;
     },
@@ -269,7 +269,7 @@ function grownSize(requested: number, current: number, maximumPages: number): nu
 }
 
 /** Beyond the stated limit, memory only grows by 1% extra, so that the last request is close to the program's need. */
-function grownSizeInRoom(requested: number, current: number, maximumPages: number): number | undefined {
+function grownSizeInHeadroom(requested: number, current: number, maximumPages: number): number | undefined {
   if (requested > maximumPages * PAGE_BYTES) return undefined;
   return Math.min(maximumPages, Math.ceil(Math.max(requested, 1.01 * current) / PAGE_BYTES)) * PAGE_BYTES;
 }

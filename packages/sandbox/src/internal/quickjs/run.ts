@@ -10,10 +10,10 @@ import {
   PAGE_BYTES,
 } from "../engine.ts";
 import { hasCompatLayer, hasStreams, isBare, isEarlier, isLikeNode } from "../engines.ts";
+import { withNeeds } from "../headroom.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
-import { withNeeds } from "../room.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
 import { type CompiledProgram, warmUp } from "../warm-up.ts";
 import { ConsoleLog } from "./console-log.ts";
@@ -98,7 +98,7 @@ async function execute(input: EngineInput, source: Uint8Array, seed: Uint8Array,
     memoryBytes: getNeededMemory(input, interpreter),
     outputBytes: run.peakFileBytes(),
     // How the heap grows depends on its maximum.
-    dependsOnLimits: !isLikeNode(manifest.engine) || interpreter.requestedInRoom() !== undefined,
+    dependsOnLimits: !isLikeNode(manifest.engine) || interpreter.requestedInHeadroom() !== undefined,
   });
 }
 
@@ -112,7 +112,7 @@ function getNeededMemory(input: EngineInput, interpreter: Interpreter): number {
   if (interpreter.growthRefused()) return enforced;
 
   const stated = getStatedManifest(input);
-  const requested = interpreter.requestedInRoom();
+  const requested = interpreter.requestedInHeadroom();
   if (requested === undefined) return stated.limits.memoryBytes;
 
   const missing = requested - splitMemoryLimit(stated).memoryBytes;

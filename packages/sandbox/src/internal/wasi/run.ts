@@ -10,9 +10,9 @@ import {
   PAGE_BYTES,
 } from "../engine.ts";
 import { hasNumpyKernel, isBare, isEarlier } from "../engines.ts";
+import { withNeeds } from "../headroom.ts";
 import { hashProgram, randomSeed } from "../random.ts";
 import { buildResult } from "../result.ts";
-import { withNeeds } from "../room.ts";
 import { FuelExhausted, HostFailed, OutputExceeded, ProgramExit } from "../stops.ts";
 import { type CompiledProgram, warmUp } from "../warm-up.ts";
 import { ModuleRejected } from "../wasm/bytes.ts";

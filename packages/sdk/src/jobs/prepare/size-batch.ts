@@ -74,8 +74,8 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
-  const run: FitLimitsOptions["run"] = async (raised, room) => {
-    const runTrial = reuseRuns(fallback, (trial) => runLocally(client, trial, signal, room));
+  const run: FitLimitsOptions["run"] = async (raised, headroom) => {
+    const runTrial = reuseRuns(fallback, (trial) => runLocally(client, trial, signal, headroom));
     return withNeedsPerTask(await runTrial(buildTrialPackage(raised, sample)), sample.length);
   };
   const fitted = await fitWithFallback(pkg, { autoLimits: raisable, fallback, isBatch: true }, (given, auto) =>

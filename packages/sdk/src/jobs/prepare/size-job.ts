@@ -33,9 +33,9 @@ export async function sizeJob(
     return { pkg, jobs: 1, result: localRun };
   }
 
-  const findLimits = (hasRoom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
-    const run: FitLimitsOptions["run"] = (raised, room) =>
-      reuseRuns(fallback, () => runLocally(client, raised, signal, hasRoom ? room : undefined))(raised);
+  const findLimits = (hasHeadroom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
+    const run: FitLimitsOptions["run"] = (raised, headroom) =>
+      reuseRuns(fallback, () => runLocally(client, raised, signal, hasHeadroom ? headroom : undefined))(raised);
     return fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
       fitLimits(given, auto, { run, onRaise }),
     );
@@ -60,6 +60,6 @@ export async function sizeJob(
 /** Whether a job would be paid for after a timeout, which doesn't show if the program had gone past other limits. */
 function mayHideNeeds(pkg: Package, auto: AutoLimits, { pkg: sized, result }: FittedRun): boolean {
   const hasTimedOut = result.kind === "report" && result.code === ReportCode.WallTime;
-  const hadRoom = "memoryBytes" in auto || "outputBytes" in auto;
-  return hasTimedOut && hadRoom && isSameLimits(pkg.manifest.limits, sized.manifest.limits);
+  const hadHeadroom = "memoryBytes" in auto || "outputBytes" in auto;
+  return hasTimedOut && hadHeadroom && isSameLimits(pkg.manifest.limits, sized.manifest.limits);
 }

@@ -23,7 +23,7 @@ export default function NeededLimits({
     const stop = new AbortController();
     const { signal } = stop;
     fitLimits(withPython(pkg), pkg.manifest.limits, {
-      run: (raised, room) => runInWorker(raised, { signal, room }),
+      run: (raised, headroom) => runInWorker(raised, { signal, headroom }),
     }).then(
       ({ pkg: sized, result }) => {
         if (signal.aborted) return;

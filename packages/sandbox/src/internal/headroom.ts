@@ -1,25 +1,25 @@
 // A preview can let a program go past its limits, to see in one run what it needs. Up to those limits, the program runs
-// exactly as it does at a provider. Only the caller of a run can give it room, never a package.
+// exactly as it does at a provider. Only the caller of a run can give it headroom, never a package.
 import type { Package } from "@quorate/core";
-import type { Needs, Room } from "../result.ts";
+import type { Headroom, Needs } from "../result.ts";
 import type { EngineInput, EngineResult } from "./engine.ts";
 
 /** A package whose manifest has the limits to enforce. */
-export type PackageWithRoom = Package & Pick<EngineInput, "statedLimits" | "traces">;
+export type PackageWithHeadroom = Package & Pick<EngineInput, "statedLimits" | "traces">;
 
-/** Raises a package's limits to `room`, and keeps its own as `statedLimits`. */
-export function withRoom({ manifest, files }: Package, room: Room | undefined): PackageWithRoom {
-  if (room === undefined) return { manifest, files };
+/** Raises a package's limits to `headroom`, and keeps its own as `statedLimits`. */
+export function withHeadroom({ manifest, files }: Package, headroom: Headroom | undefined): PackageWithHeadroom {
+  if (headroom === undefined) return { manifest, files };
 
   const limits = { ...manifest.limits };
   for (const name of ["fuel", "memoryBytes", "outputBytes"] as const) {
-    limits[name] = Math.max(limits[name], room[name] ?? 0);
+    limits[name] = Math.max(limits[name], headroom[name] ?? 0);
   }
   return { manifest: { ...manifest, limits }, files, statedLimits: manifest.limits };
 }
 
 /**
- * Adds `needs` to the result of a run that was given room.
+ * Adds `needs` to the result of a run that was given headroom.
  *
  * @param peak What the result's usage doesn't show.
  */

@@ -8,7 +8,7 @@ import { command, quickjsPackage, wasiPackage } from "../testing/build.ts";
 import { PAGE_BYTES } from "./engine.ts";
 
 const MIB = 2 ** 20;
-const room = { fuel: 2_000_000_000, memoryBytes: 128 * MIB, outputBytes: 2 * MIB };
+const headroom = { fuel: 2_000_000_000, memoryBytes: 128 * MIB, outputBytes: 2 * MIB };
 
 const RANDOM = command(
   "(drop (call $random (i32.const 16) (i32.const 8))) (call $write (i32.const 16) (i32.const 8))",
@@ -37,9 +37,9 @@ function getAnswer(result: RunResult): object {
   return { ...result, needs: undefined, usage: { fuel, memoryBytes, outputBytes } };
 }
 
-/** Asserts that a run with room names the lowest value of a limit that gives its answer. */
-async function assertLowest(pkg: Package, name: keyof typeof room): Promise<void> {
-  const measured = await runPackage(withLimits(pkg, { [name]: 1 }), { room });
+/** Asserts that a run with headroom names the lowest value of a limit that gives its answer. */
+async function assertLowest(pkg: Package, name: keyof typeof headroom): Promise<void> {
+  const measured = await runPackage(withLimits(pkg, { [name]: 1 }), { headroom });
   const needs = getNeeds(measured);
   const runWith = async (limit: number) => getAnswer(await runPackage(withLimits(pkg, { [name]: limit })));
 
@@ -48,22 +48,22 @@ async function assertLowest(pkg: Package, name: keyof typeof room): Promise<void
   assert.notDeepEqual(await runWith(needs[name] - 1), getAnswer(measured));
 }
 
-test("room doesn't change the random numbers of a program or its tasks, which depend on their own limits", async () => {
+test("headroom doesn't change the random numbers of a program or its tasks", async () => {
   for (const pkg of [wasiPackage(RANDOM), wasiPackage(RANDOM, { tasks: [{ args: [] }, { args: [] }] })]) {
-    const measured = await runPackage(pkg, { room });
+    const measured = await runPackage(pkg, { headroom });
 
     assert.deepEqual(getAnswer(measured), getAnswer(await runPackage(pkg)));
     assert.equal(getNeeds(measured).dependsOnLimits, true);
   }
 });
 
-test("an isolated process gets room from its caller, and never from the package", async () => {
+test("an isolated process gets headroom from its caller, and never from the package", async () => {
   const pkg = wasiPackage(RANDOM, { limits: { outputBytes: 1 } });
-  const measured = await runIsolated(pkg, { isolation: "process", room });
-  const inProcess = await runPackage(pkg, { room });
+  const measured = await runIsolated(pkg, { isolation: "process", headroom });
+  const inProcess = await runPackage(pkg, { headroom });
   assert.deepEqual([getAnswer(measured), getNeeds(measured)], [getAnswer(inProcess), getNeeds(inProcess)]);
 
-  const extras = { room, statedLimits: pkg.manifest.limits };
+  const extras = { headroom, statedLimits: pkg.manifest.limits };
   const asking = { ...pkg, ...extras, manifest: { ...pkg.manifest, ...extras } };
   const result = await runIsolated(asking, { isolation: "process" });
   assert.ok(result.kind === "failed");
@@ -102,7 +102,7 @@ test("JavaScript gets a provider's heap and stack, as long as its own limit is e
     console.log(depth, ${allocate(18)}.length);`,
     { limits: { memoryBytes: 26 * MIB } },
   );
-  const measured = await runIsolated(pkg, { isolation: "process", room });
+  const measured = await runIsolated(pkg, { isolation: "process", headroom });
   const { memoryBytes, dependsOnLimits } = getNeeds(measured);
 
   assert.deepEqual(getAnswer(measured), getAnswer(await runIsolated(pkg, { isolation: "process" })));
@@ -111,20 +111,20 @@ test("JavaScript gets a provider's heap and stack, as long as its own limit is e
 
 test("beyond its own limit, JavaScript's memory need is a close lower bound", async () => {
   const pkg = quickjsPackage(allocate(50), { limits: { memoryBytes: 26 * MIB } });
-  const measured = await runPackage(pkg, { room });
+  const measured = await runPackage(pkg, { headroom });
   const { memoryBytes, dependsOnLimits } = getNeeds(measured);
 
   assert.ok(dependsOnLimits && memoryBytes > 0.99 * measured.usage.memoryBytes);
   assert.equal((await runPackage(withLimits(pkg, { memoryBytes }))).kind, "failed");
 });
 
-test("a program that the room isn't enough for needs all of it", async () => {
-  const catching = await runPackage(wasiPackage(command("(drop (memory.grow (i32.const 9999)))")), { room });
-  assert.equal(getNeeds(catching).memoryBytes, room.memoryBytes);
+test("a program that the headroom isn't enough for needs all of it", async () => {
+  const catching = await runPackage(wasiPackage(command("(drop (memory.grow (i32.const 9999)))")), { headroom });
+  assert.equal(getNeeds(catching).memoryBytes, headroom.memoryBytes);
 
   const endless = await runPackage(
     wasiPackage(command("(loop (call $write (i32.const 0) (i32.const 60000)) (br 0))")),
-    { room },
+    { headroom },
   );
-  assert.equal(getNeeds(endless).outputBytes, room.outputBytes);
+  assert.equal(getNeeds(endless).outputBytes, headroom.outputBytes);
 });
