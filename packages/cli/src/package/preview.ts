@@ -165,7 +165,7 @@ async function runWithAutoLimits(
   fit: FitPackage = (onRaise) =>
     fitWithFallback({ manifest, files }, { autoLimits, fallback, isBatch: false }, (given, auto) =>
       fitLimits(given, auto, {
-        run: (pkg, headroom) => reuseRuns(fallback, () => run(pkg, signal, undefined, headroom))(pkg),
+        run: reuseRuns(fallback, (pkg, headroom) => run(pkg, signal, undefined, headroom)),
         onRaise,
       }),
     ),

@@ -65,7 +65,7 @@ export function fitWithFallback(
 
 /** Skips the runs that the loader has made already. */
 export function reuseRuns(fallback: Fallback | undefined, run: FitLimitsOptions["run"]): FitLimitsOptions["run"] {
-  return async (pkg) => fallback?.recall?.(pkg) ?? (await run(pkg));
+  return async (pkg, headroom) => fallback?.recall?.(pkg) ?? (await run(pkg, headroom));
 }
 
 /** Whether a preview may have moved a run to this package's interpreter. */

@@ -74,10 +74,9 @@ async function tryTasks(
   // Tasks share a job's time, so slow ones mean fewer per job.
   const { fuel: _fuel, wallTimeMs: _time, ...raisable } = autoLimits;
 
-  const run: FitLimitsOptions["run"] = async (raised, headroom) => {
-    const runTrial = reuseRuns(fallback, (trial) => runLocally(client, trial, signal, headroom));
-    return withNeedsPerTask(await runTrial(buildTrialPackage(raised, sample)), sample.length);
-  };
+  const runTrial = reuseRuns(fallback, (trial, headroom) => runLocally(client, trial, signal, headroom));
+  const run: FitLimitsOptions["run"] = async (raised, headroom) =>
+    withNeedsPerTask(await runTrial(buildTrialPackage(raised, sample), headroom), sample.length);
   const fitted = await fitWithFallback(pkg, { autoLimits: raisable, fallback, isBatch: true }, (given, auto) =>
     fitLimits(given, auto, { run, findExceeded: findExceededByTasks }),
   );

@@ -34,8 +34,9 @@ export async function sizeJob(
   }
 
   const findLimits = (hasHeadroom: boolean, onRaise?: FitLimitsOptions["onRaise"]): Promise<FittedRun> => {
-    const run: FitLimitsOptions["run"] = (raised, headroom) =>
-      reuseRuns(fallback, () => runLocally(client, raised, signal, hasHeadroom ? headroom : undefined))(raised);
+    const run = reuseRuns(fallback, (raised, headroom) =>
+      runLocally(client, raised, signal, hasHeadroom ? headroom : undefined),
+    );
     return fitWithFallback(pkg, { autoLimits, fallback, isBatch: false }, (given, auto) =>
       fitLimits(given, auto, { run, onRaise }),
     );
