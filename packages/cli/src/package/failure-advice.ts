@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { normalize, relative } from "node:path";
 import { isSafeFileName, isSpacedFileName, type Package, shellWord } from "@quorate/core";
 import { isFolder, toPackageName } from "@quorate/core/node";
-import { explainScriptError, runtimes } from "@quorate/runtimes";
+import { explainScriptError } from "@quorate/runtimes";
+import { readProject } from "@quorate/sandbox/internal/project";
 import { adviseProject, findMissingFile, mayBeSecret, nameInPackage } from "@quorate/sdk/internal/node";
 import { FLAG_SPELLING } from "./package-options.ts";
 
@@ -38,7 +39,7 @@ function explainCause(pkg: Package, diagnostics: string): string {
   const [, module] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(diagnostics) ?? [];
   const versions = explainVersions(pkg, diagnostics);
   // A project's loader explains what is missing.
-  if (isProject(pkg)) return `${findAlternative(module) ?? ""}${versions}`;
+  if (readProject(pkg) !== undefined) return `${findAlternative(module) ?? ""}${versions}`;
 
   const own = module === undefined ? undefined : findOwnModule(module);
   const alternative = own === undefined ? findAlternative(module) : undefined;
@@ -49,12 +50,6 @@ function explainCause(pkg: Package, diagnostics: string): string {
 
   const missing = module === undefined ? explainMissingFile(diagnostics) : explainMissingModule(module, diagnostics);
   return `${missing}${versions}`;
-}
-
-function isProject({ manifest: { program, args } }: Package): boolean {
-  const isScriptOf = (runtime: (typeof runtimes)[number]): boolean =>
-    runtime.program === program && args[runtime.args.length] === "quorate-project.py";
-  return program === "quorate-project.js" || runtimes.some(isScriptOf);
 }
 
 function explainStackOverflow(diagnostics: string): string {

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { ownFiles, type Package } from "@quorate/core";
-import { decodeName, LAUNCHER_FILES } from "@quorate/sandbox/internal/project";
+import { decodeName, readProject } from "@quorate/sandbox/internal/project";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling } from "./types.ts";
 
@@ -19,7 +19,7 @@ export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOUR
   const finds = manifest.engine.name === "quickjs" || manifest.program.startsWith("sqlite-") ? "finds" : "may find";
   const own = ownFiles(pkg);
   // A project brings its own libraries.
-  const isProject = own.some((name) => Object.values<string>(LAUNCHER_FILES).includes(name));
+  const isProject = readProject(pkg) !== undefined;
   const readsWorkbooks = isProject || own.some((name) => /(^|\/)openpyxl/.test(name));
   return own.flatMap((name) => {
     if (WORKBOOK.test(name) && !readsWorkbooks)
