@@ -34,7 +34,10 @@ export function parseNamedFile(text: string): { name: string; path: string } {
 }
 
 /** Checks the sizes before reading, so that a disk image passed by mistake doesn't exhaust memory. */
-export function requirePackageSize(paths: readonly string[], inMemory: ReadonlyMap<string, Uint8Array>): void {
+export function requirePackageSize(
+  paths: readonly string[],
+  inMemory: ReadonlyMap<string, Uint8Array> = new Map(),
+): void {
   const sizes = [
     ...paths.map((path) => ({ name: path, bytes: getFileSize(path) })),
     ...[...inMemory].map(([name, { length }]) => ({ name, bytes: length })),

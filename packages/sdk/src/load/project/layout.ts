@@ -1,11 +1,11 @@
 // What a call names: the program and its data, each at its own path.
 import { lstatSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
-import { FatalError, MAX_PACKAGE_BYTES, shellWord } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core";
 import { isPattern, matching } from "@quorate/core/node";
 import { toStdinName } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../../internal/encode-files.ts";
-import { parseNamedFile } from "../read-files.ts";
+import { parseNamedFile, requirePackageSize } from "../read-files.ts";
 import { isSecretFile, mayBeSecret } from "../secrets.ts";
 import type { OptionSpelling, ProgramSource } from "../types.ts";
 import { Disk, isInside, listNames, stat, toRelative } from "./disk.ts";
@@ -48,7 +48,7 @@ export function readLayout(source: ProgramSource, spelling: OptionSpelling): Lay
   const placed = named.flatMap((each) => expand(each, top, warnings));
   const isFolder = (each: Placed): boolean => stat(each.source)?.isDirectory() === true;
   const files = placed.filter((each) => !isFolder(each));
-  requireSize(files);
+  requirePackageSize([...new Set(files.map(({ source }) => toRelative(process.cwd(), source)))]);
 
   const sources = new Map<string, string>();
   for (const { path, source: file } of files) {
@@ -138,18 +138,4 @@ function isSafeLink(link: string, top: string, above: readonly string[]): boolea
   const target = realpathSync(link);
   const isLoop = above.some((folder) => isInside(target, folder));
   return isInside(top, target) && !mayBeSecret(toRelative(top, target)) && !isLoop;
-}
-
-/** Checks the sizes before reading, so that a disk image in a folder doesn't exhaust memory. */
-function requireSize(files: readonly Placed[]): void {
-  const sizes = [...new Set(files.map(({ source }) => source))].map((path) => ({ path, size: stat(path)?.size ?? 0 }));
-  const total = sizes.reduce((sum, { size }) => sum + size, 0);
-  if (total <= MAX_PACKAGE_BYTES) return;
-
-  const largest = sizes.reduce((one, other) => (other.size > one.size ? other : one));
-  throw new FatalError(
-    "USAGE_FILE",
-    `The data has ${total.toLocaleString("en")} bytes, and a job holds at most ${MAX_PACKAGE_BYTES.toLocaleString("en")}. ` +
-      `The largest file is ${toRelative(process.cwd(), largest.path)}. Name only the files that the program reads.`,
-  );
 }
