@@ -1,7 +1,8 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { type Package, stripComments } from "@quorate/core";
-import { isFolder } from "@quorate/core/node";
+import { listAncestors } from "../../load/project/disk.ts";
+import { findEnvironment } from "../../load/project/python/environment.ts";
 import { mayBeSecret } from "../../load/secrets.ts";
 import { SOURCE_SPELLING } from "../../load/spelling.ts";
 import type { OptionSpelling } from "../../load/types.ts";
@@ -52,7 +53,11 @@ function explainImport(diagnostics: string, folder: string, root: string): strin
   if ([folder, root].some(isIn))
     return `${name} is in your project, but the program doesn't find it. To send what the script imports,`;
 
-  if (!(python === undefined ? listNodeModules(folder) : listSitePackages(root)).some(isIn)) return undefined;
+  const installed =
+    python === undefined
+      ? listAncestors(folder).map((above) => join(above, "node_modules"))
+      : [findEnvironment({ cwd: root, top: root })?.sitePackages ?? []].flat();
+  if (!installed.some(isIn)) return undefined;
   return `${name} is installed in your project, but the program doesn't get it. Unless it needs compiled code or a network,`;
 }
 
@@ -74,16 +79,4 @@ function explainVariable(diagnostics: string, source: string, isBundle: boolean)
   const assignment = new RegExp(String.raw`(?<![\w$.])${name.replaceAll("$", "\\$")}(\s*=(?![=>])| (in|of) )`);
   if (isModule || !assignment.test(code)) return undefined;
   return `Scripts run in strict mode, so ${name} has to be declared. To run CommonJS as Node does,`;
-}
-
-function listNodeModules(folder: string): readonly string[] {
-  return [join(folder, "node_modules"), ...(folder === dirname(folder) ? [] : listNodeModules(dirname(folder)))];
-}
-
-/** Windows has no folder for Python's version. */
-function listSitePackages(root: string): readonly string[] {
-  return [".venv", "venv", "env"].flatMap((environment) => {
-    const lib = join(root, environment, "lib");
-    return isFolder(lib) ? ["", ...readdirSync(lib)].map((version) => join(lib, version, "site-packages")) : [];
-  });
 }

@@ -23,6 +23,7 @@ const FILES = [
   "in/2026/x.csv",
   "y.csv",
   "node_modules/six/index.js",
+  ".venv/pyvenv.cfg",
   ".venv/lib/python3.13/site-packages/yaml/__init__.py",
 ];
 

@@ -27,7 +27,7 @@ export type Environment = {
 };
 
 /** The active environment, or else the nearest `.venv`, `venv` or `env`, up to the repository's root. */
-export function findEnvironment({ cwd, top }: Layout): Environment | undefined {
+export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Environment | undefined {
   // biome-ignore lint/plugin: it says which `python` the caller's shell runs.
   const active = process.env.VIRTUAL_ENV;
   const repository = listAncestors(cwd).find((folder) => stat(join(folder, ".git")) !== undefined);
