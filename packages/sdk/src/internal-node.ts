@@ -23,7 +23,7 @@ export { openConnection } from "./legacy/open-connection.ts";
 export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { hashSource } from "./load/hash-source.ts";
-export { loadFallback } from "./load/package-files.ts";
+export { loadFallback } from "./load/load-fallback.ts";
 export { toPackagePath } from "./load/project/package-path.ts";
 export { expandData, nameInPackage, parseNamedFile, readInput } from "./load/read-files.ts";
 export { findRunWarnings, withFileLines } from "./load/run-warnings.ts";

@@ -8,10 +8,10 @@ import { getAutoLimits } from "../jobs/limits.ts";
 import { runLocally } from "../jobs/local-run.ts";
 import { loadReleasedPackages } from "../legacy/released-packages.ts";
 import { hashSource } from "../load/hash-source.ts";
+import { loadFallback } from "../load/load-fallback.ts";
 import { loadProgram } from "../load/load-program.ts";
-import { findSandboxWarnings, loadFallback } from "../load/package-files.ts";
 import type { LoadContext, LoadedProgram } from "../load/types.ts";
-import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
+import { findGarbledTexts, findSandboxWarnings, findUnsetValues } from "../load/warnings.ts";
 import type { LoadedWork, WithFrontEnd } from "./front-end.ts";
 import type { BatchRequest, JobRequest, TableReading } from "./job-request.ts";
 

@@ -1,13 +1,19 @@
 import { isUtf8 } from "node:buffer";
 import { ownFiles, type Package } from "@quorate/core";
 import { decodeName, readProject } from "@quorate/sandbox/internal/project";
+import { importRuntimes } from "./import-runtimes.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
-import type { OptionSpelling } from "./types.ts";
+import type { LoadedProgram, OptionSpelling } from "./types.ts";
 
 /** Extensions of files that programs read as text. */
 export const TEXT: RegExp = /\.(csv|tsv|txt|jsonl?|xml|md|html?|ya?ml)$/i;
 /** Extensions of workbooks. */
 export const WORKBOOK: RegExp = /\.(xlsx|ods)$/i;
+
+/** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
+export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {
+  return (await importRuntimes())?.cautionsOf(pkg) ?? [];
+}
 
 /**
  * Warns about files that a program may misread. Most programs assume UTF-8, which spreadsheets often don't write, and

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { Package } from "@quorate/core";
 import { carryFallback, isPython, type LoadedFallback } from "../../jobs/fallback.ts";
 import { convertTables } from "../../load/convert-tables.ts";
-import { loadFallback } from "../../load/package-files.ts";
+import { loadFallback } from "../../load/load-fallback.ts";
 import { previewOwn } from "../../load/preview.ts";
 import type { LoadContext, LoadedProgram, ProgramSource } from "../../load/types.ts";
 import { WORKBOOK } from "../../load/warnings.ts";

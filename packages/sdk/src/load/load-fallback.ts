@@ -3,12 +3,7 @@ import { getCarriedFallback, type LoadedFallback } from "../jobs/fallback.ts";
 import { cacheFolder } from "./cache-folder.ts";
 import { importRuntimes } from "./import-runtimes.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
-import type { LoadedProgram, OptionSpelling, ProgramSource } from "./types.ts";
-
-/** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
-export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {
-  return (await importRuntimes())?.cautionsOf(pkg) ?? [];
-}
+import type { OptionSpelling, ProgramSource } from "./types.ts";
 
 /** The other interpreter that a preview tries, for a script that chooses none by `runtime` or its header. */
 export async function loadFallback(
