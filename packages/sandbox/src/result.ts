@@ -65,6 +65,7 @@ export type RunResult =
       /** What a project looked for, in a form that may change. Never part of a vote. */
       readonly trace?: readonly string[];
       readonly usage: Usage;
+      /** The end of standard error, or of a project's standard output if it exited without writing an error. */
       readonly diagnostics: string;
     }
   | {

@@ -99,6 +99,15 @@ test("a program ends with Node's exit code", async (t) => {
     assert.equal((await preview({ program })).exitCode, runNode(program).exitCode, program);
 });
 
+test("a program that fails with nothing on standard error is explained by its output", async (t) => {
+  enterProject(t, {
+    "prints.js": "console.log('no list'); process.exit(1);",
+    "complains.js": "console.log('row 1'); console.error('no list'); process.exit(1);",
+  });
+
+  for (const program of ["prints.js", "complains.js"]) assert.equal((await preview({ program })).errors, "no list\n");
+});
+
 test("the result has the log, standard output and the written files at their paths", async (t) => {
   const code = `const fs = require("fs"); console.log(1); process.stdout.write(fs.readFileSync(0));
     fs.writeFileSync(__dirname + "/../out/a.txt", "a"); fs.writeFileSync("/tmp/b", "b"); process.exit();`;

@@ -237,3 +237,11 @@ for size in (0, 135, 136, 137, 300):
   const { text, warnings } = await preview({ program: "a.py" });
   assert.deepEqual({ text, warnings }, { text: expected.join(""), warnings: "" });
 });
+
+test("a script that fails with nothing on standard error is explained by its output", async (t) => {
+  enterProject(t, { "prints.py": "print('no list')\nraise SystemExit(1)" });
+
+  const { exitCode, errors } = await preview({ program: "prints.py" });
+
+  assert.deepEqual({ exitCode, errors }, { exitCode: 1, errors: "no list\n" });
+});

@@ -1,3 +1,4 @@
+import { DIAGNOSTICS_BYTES, type EngineInput } from "./engine.ts";
 import { OutputExceeded } from "./stops.ts";
 
 /** Collects a program's output, up to a limit in bytes. */
@@ -79,4 +80,10 @@ export class TailBuffer {
     ordered.set(this.#bytes.subarray(0, start), size - start);
     return new TextDecoder().decode(ordered);
   }
+}
+
+/** Explains a nonzero exit code. A traced project with nothing on standard error may have printed its reason. */
+export function getExitDiagnostics({ onTrace }: EngineInput, stderr: string, stdout: OutputBuffer): string {
+  if (onTrace === undefined || stderr.trim() !== "") return stderr;
+  return new TextDecoder().decode(stdout.bytes().subarray(-DIAGNOSTICS_BYTES));
 }

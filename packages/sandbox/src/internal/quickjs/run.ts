@@ -11,7 +11,7 @@ import {
 } from "../engine.ts";
 import { hasCompatLayer, hasStreams, isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { withNeeds } from "../headroom.ts";
-import { OutputBuffer, TailBuffer } from "../output.ts";
+import { getExitDiagnostics, OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
@@ -173,7 +173,10 @@ class Run {
       }
       cause = "OutputExceeded";
     }
-    return { kind: "failed", cause, exitCode: cause === "NonZeroExit" ? exitCode : 0, usage, diagnostics };
+    if (cause !== "NonZeroExit") return { kind: "failed", cause, exitCode: 0, usage, diagnostics };
+
+    const reason = getExitDiagnostics(this.#input, diagnostics, this.#output);
+    return { kind: "failed", cause, exitCode, usage, diagnostics: reason };
   }
 
   /** The output and files of a successful run, or its log if it has neither. */

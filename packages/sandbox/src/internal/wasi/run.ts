@@ -11,6 +11,7 @@ import {
 } from "../engine.ts";
 import { hasNumpyKernel, isBare, isEarlier } from "../engines.ts";
 import { withNeeds } from "../headroom.ts";
+import { getExitDiagnostics } from "../output.ts";
 import { hashProgram, randomSeed } from "../random.ts";
 import { buildResult } from "../result.ts";
 import { FuelExhausted, HostFailed, OutputExceeded, ProgramExit } from "../stops.ts";
@@ -211,8 +212,11 @@ async function execute(
     const memoryBytes = wasRefused ? limits.memoryBytes : Math.max(peakBytes, result.usage.memoryBytes);
     return withNeeds(input, result, { memoryBytes, outputBytes: 0, dependsOnLimits: host.hasUsedRandom });
   };
-  const ended = (cause: Extract<EngineResult, { kind: "failed" }>["cause"], exitCode = 0): EngineResult =>
-    measured({ kind: "failed", cause, exitCode, usage: usage(), diagnostics: host.diagnostics.text() });
+  const ended = (cause: Extract<EngineResult, { kind: "failed" }>["cause"], exitCode = 0): EngineResult => {
+    const stderr = host.diagnostics.text();
+    const diagnostics = cause === "NonZeroExit" ? getExitDiagnostics(input, stderr, host.output) : stderr;
+    return measured({ kind: "failed", cause, exitCode, usage: usage(), diagnostics });
+  };
   let exitCode = 0;
   let trapped = false;
   try {
