@@ -123,7 +123,8 @@ test("data above the working directory keeps its place, and a file can be given 
 });
 
 test("a secret is sent only if it's named, and with a warning", async (t) => {
-  const secrets = { "in/.env": "planted", "in/deployerKey.json": "planted", "in/c.json": FILES["account.json"] };
+  const keys = { "in/c.json": FILES["account.json"], "in/d.asc": "-----BEGIN PGP PRIVATE KEY BLOCK-----" };
+  const secrets = { ...keys, "in/.env": "planted", "in/deployerKey.json": "planted" };
   const links = { "in/list.csv": { link: "../.env" }, "in/loop": { link: "." } };
   enterProject(t, { ...FILES, ...secrets, ...links, "a.js": "const DB_PASSWORD = 'hunter22';" });
 
@@ -137,7 +138,13 @@ test("a secret is sent only if it's named, and with a warning", async (t) => {
   assert.match(sends ?? "", /tasks' files: wallet\.json/);
 
   const listWarned = (text: string) => notes.filter((note) => note.includes(text)).map((note) => note.split(" ")[0]);
-  assert.deepEqual(listWarned("isn't sent"), ["in/c.json", "in/deployerKey.json", "in/list.csv", "in/loop"]);
+  assert.deepEqual(listWarned("isn't sent"), [
+    "in/c.json",
+    "in/d.asc",
+    "in/deployerKey.json",
+    "in/list.csv",
+    "in/loop",
+  ]);
   assert.deepEqual(listWarned("It's sent"), [".env", "a.js", "wallet.json"]);
 });
 

@@ -6,7 +6,7 @@ const SECRET_WORD =
   /\b(secrets?|credentials?|mnemonics?|keystore|passwords?|(priv(ate)?|api) ?keys?|service account)\b/;
 const SECRET_FILE =
   / (env|jks|key|pem|p12|pfx)$| env json$|^id (rsa|dsa|ecdsa|ed25519)$|(^wallet|keypair|\bkeys?) (json|txt)$/;
-const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
+const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----/;
 const ASSIGNED_SECRET = /(password|secret|mnemonic|(private|api)_?key)\w*["']?\s*[:=]\s*["'][^"'\n]{6,}["']/i;
 /** Keys and settings are small. */
 const MAX_SEARCHED_BYTES = 65_536;
