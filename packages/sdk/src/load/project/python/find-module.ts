@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { stripComments } from "@quorate/core";
 import type { Disk } from "../disk.ts";
 
 /** A module has a file, a namespace package has folders, and a regular package has both. */
@@ -26,5 +27,16 @@ export function findModules(
   if (first === undefined) return names.flatMap((name) => findModule(disk, name, searchPath) ?? []);
 
   const found = findModule(disk, first, searchPath);
-  return found === undefined ? [] : [found, ...findModules(disk, rest, names, found.folders)];
+  if (found === undefined) return [];
+
+  const submodules = rest.length > 0 ? names : names.filter((name) => !defines(disk, found, name));
+  return [found, ...findModules(disk, rest, submodules, found.folders)];
+}
+
+/** `from package import name` only loads a submodule if the package has no such attribute. */
+function defines(disk: Disk, { file, folders }: FoundModule, name: string): boolean {
+  if (file === undefined || folders.length === 0) return false;
+
+  const code = stripComments(disk.readText(file) as string, "py", () => "''");
+  return new RegExp(String.raw`^(${name} *(:[^=\n]+)?=(?!=)|(def|class) +${name}\b)`, "m").test(code);
 }
