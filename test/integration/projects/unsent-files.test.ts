@@ -157,13 +157,14 @@ test("only a preview asks an isolated run for its trace", async (t) => {
 });
 
 test("refuses what a project can't send or run", async (t) => {
-  const project = enterProject(t, { ...FILES, "a.js": "", "a.rb": "" });
+  const project = enterProject(t, { ...FILES, "a.js": "", "a.rb": "", "../c.js": "", "c.js": { link: "../c.js" } });
   const cases: readonly (readonly [Partial<Source>, string, RegExp])[] = [
     [{ data: "." }, "USAGE_FILE", /whole project/],
     [{ data: `${project}/../above.txt` }, "USAGE_FILE", /outside the project/],
     [{ data: ["list.txt", "list.txt=old.csv"] }, "USAGE_FILE", /Two files would be list\.txt/],
     [{ localFiles: false }, "USAGE_FILE", /reads local files/],
     [{ program: "b.js" }, "USAGE_FILE", /no file b\.js/],
+    [{ program: "c.js" }, "USAGE_FILE", /Name \.\.\/c\.js instead/],
     [{ program: "a.rb" }, "USAGE_RUNTIME", /a\.rb is none of them/],
     [{ settings: { seats: "1" } }, "USAGE_PROGRAM", /for ready programs/],
   ];

@@ -61,8 +61,12 @@ export function readLayout(source: ProgramSource, spelling: OptionSpelling): Lay
   }
   for (const [path, content] of inMemory) disk.give(path, content);
 
-  const realEntry = disk.toRealPath(typedEntry);
-  const entry = isInside(top, realEntry) ? realEntry : typedEntry;
+  // Python and Node both look for a script's neighbors where it really is.
+  const entry = disk.toRealPath(typedEntry);
+  if (!isInside(top, entry)) {
+    const target = toRelative(cwd, entry);
+    throw new FatalError("USAGE_FILE", `${source.program} is a link out of the project. Name ${target} instead.`);
+  }
   if (!disk.isFile(entry))
     throw new FatalError("USAGE_FILE", `There is no file ${source.program}. Name the script that you would run.`);
 
