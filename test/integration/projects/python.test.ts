@@ -248,3 +248,13 @@ test("a script that fails with nothing on standard error is explained by its out
 
   assert.deepEqual({ exitCode, errors }, { exitCode: 1, errors: "no list\n" });
 });
+
+test("PYTHONPATH can reach above the working directory", async (t) => {
+  const project = enterProject(t, {
+    "a.py": "try:\n  from overrides import RATE\nexcept ImportError:\n  RATE = 1\nprint(RATE)",
+    "../shared/overrides.py": "RATE = 2",
+  });
+
+  assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "../shared" } })).text, "2\n");
+  await assertCode(preview({ program: "a.py", env: { PYTHONPATH: `${project}/../shared` } }), "USAGE_FILE");
+});

@@ -28,8 +28,9 @@ const PYTHONS = /^python(-3\.1[13])?(-pandas)?$/;
 /** @throws FatalError `USAGE_FILE`, `USAGE_PROGRAM`, `USAGE_RUNTIME`, `PROGRAM_UNUSABLE` */
 export function collectProject(source: ProgramSource, spelling: OptionSpelling): CollectedProject {
   const python = choosePython(source, spelling);
-  const layout = readLayout(source, spelling);
-  const collected = python === undefined ? collectJavaScript(layout) : collectPython(layout, source.env?.PYTHONPATH);
+  const searched = python === undefined ? [] : (source.env?.PYTHONPATH?.split(":").filter(Boolean) ?? []);
+  const layout = readLayout(source, searched, spelling);
+  const collected = python === undefined ? collectJavaScript(layout) : collectPython(layout);
 
   const stdin = readStdin(source, layout);
   return { ...collected, layout, python, stdin, fileHashes: hashFiles(layout, collected) };

@@ -20,6 +20,8 @@ export type Layout = {
   /** The working directory, or the folder above it that the call reaches with `..`. */
   readonly top: string;
   readonly entry: string;
+  /** The folders of `PYTHONPATH`. */
+  readonly searchPath: readonly string[];
   readonly data: ReadonlySet<string>;
   /** The folders among the data, which may be empty. */
   readonly folders: readonly string[];
@@ -29,8 +31,11 @@ export type Layout = {
 /** A file or folder, and where the program finds it. */
 type Placed = { readonly path: string; readonly source: string };
 
-/** @throws FatalError `USAGE_FILE` */
-export function readLayout(source: ProgramSource, spelling: OptionSpelling): Layout {
+/**
+ * @param searched The folders of `PYTHONPATH`, as they were stated.
+ * @throws FatalError `USAGE_FILE`
+ */
+export function readLayout(source: ProgramSource, searched: readonly string[], spelling: OptionSpelling): Layout {
   const cwd = process.cwd();
   const disk = new Disk();
   const isOnlyStdin = (name: string): boolean => name === source.stdin && name === toStdinName(name);
@@ -39,9 +44,10 @@ export function readLayout(source: ProgramSource, spelling: OptionSpelling): Lay
     .map(([name, content]) => [place(name, spelling), content] as const);
   const named = [source.data ?? []].flat().flatMap((text) => parseData(text, spelling));
   const typedEntry = place(source.program, spelling);
+  const searchPath = searched.map((text) => place(text, spelling));
 
   let top = cwd;
-  for (const path of [typedEntry, ...named.map((each) => each.path), ...inMemory.map(([each]) => each)])
+  for (const path of [typedEntry, ...searchPath, ...named.map((each) => each.path), ...inMemory.map(([each]) => each)])
     while (!isInside(top, path)) top = dirname(top);
 
   const warnings: string[] = [];
@@ -71,7 +77,8 @@ export function readLayout(source: ProgramSource, spelling: OptionSpelling): Lay
     throw new FatalError("USAGE_FILE", `There is no file ${source.program}. Name the script that you would run.`);
 
   const data = new Set([...sources.keys(), ...inMemory.map(([path]) => path)].sort());
-  return { disk, cwd, top, entry, data, folders: placed.filter(isFolder).map(({ path }) => path), warnings };
+  const folders = placed.filter(isFolder).map(({ path }) => path);
+  return { disk, cwd, top, entry, searchPath, data, folders, warnings };
 }
 
 /** A project file's path in the sandbox. */
@@ -107,8 +114,8 @@ function place(text: string, spelling: OptionSpelling): string {
 
   throw new FatalError(
     "USAGE_FILE",
-    `${text} is outside the project, which is the working directory. Run this in the project's folder. ` +
-      `Data can also get a path in it: ${spelling.option("data", shellWord(`${basename(text)}=${text}`))}`,
+    `${text} is outside the project, which is the working directory. Run this in the project's folder, ` +
+      `or use a relative path. Data can also get a path in it: ${spelling.option("data", shellWord(`${basename(text)}=${text}`))}`,
   );
 }
 

@@ -18,14 +18,9 @@ export type Start = {
  * A package's module runs as with `-m`: one with a relative import, or beside an `__init__.py`. The latter is still a
  * script if it imports a neighbor by its bare name, or if `PYTHONPATH` has its folder.
  *
- * @param stated The folders of `PYTHONPATH`.
- * @param editable Those of editable installs.
+ * @param editable The folders of editable installs.
  */
-export function chooseStart(
-  { disk, cwd, entry }: Layout,
-  stated: readonly string[],
-  editable: readonly string[],
-): Start {
+export function chooseStart({ disk, cwd, entry, searchPath: stated }: Layout, editable: readonly string[]): Start {
   const folder = dirname(entry);
   const imports = scanImports(disk.readText(entry) as string);
   const script = { module: undefined, searchPath: [folder, ...stated], mayBeScript: false, warnings: [] };

@@ -1,4 +1,4 @@
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { shellWord } from "@quorate/core";
 import type { CodeFile } from "@quorate/sandbox/internal/project";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
@@ -33,17 +33,11 @@ type Importer = "program" | "data" | "dependency";
  * Collects a program, what it imports, and the code among its data. A dependency comes whole, without its compiled
  * parts and its tests.
  *
- * @param pythonPath The job's `PYTHONPATH`.
  * @throws FatalError `USAGE_FILE`
  */
-export function collectPython(layout: Layout, pythonPath = ""): Collected {
+export function collectPython(layout: Layout): Collected {
   const environment = findEnvironment(layout);
-  const stated = pythonPath.split(":").flatMap((path) => (path === "" ? [] : resolve(path)));
-  const start = chooseStart(
-    layout,
-    stated.filter((path) => isInside(layout.top, path)),
-    environment?.editablePaths ?? [],
-  );
+  const start = chooseStart(layout, environment?.editablePaths ?? []);
   return new Collector(layout, environment, start).collect();
 }
 
