@@ -13,6 +13,8 @@ export type Files = Readonly<Record<string, string | { readonly link: string }>>
 
 export type Source = Omit<ProgramSource, "project">;
 
+export const SITE_PACKAGES = ".venv/lib/python3.12/site-packages";
+
 const started = process.cwd();
 
 /** Writes a project into a new folder, and makes that the working directory until the test ends. */
@@ -81,6 +83,6 @@ export function installInVenv(name: string, files: Readonly<Record<string, strin
     // As pip writes it: with CRLF, and not starting with a package's file.
     [`${name}-1.0.dist-info/RECORD`]: ["../../../bin/tool", ...Object.keys(files), ""].join(",,\r\n"),
   };
-  const placed = Object.entries(all).map(([path, text]) => [`.venv/lib/python3.12/site-packages/${path}`, text]);
+  const placed = Object.entries(all).map(([path, text]) => [`${SITE_PACKAGES}/${path}`, text]);
   return { ".venv/pyvenv.cfg": "", ...Object.fromEntries(placed) };
 }

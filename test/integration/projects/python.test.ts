@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { keccak256, stringToHex } from "viem";
-import { enterProject, installInVenv, loadProject, preview, readSent, writeFiles } from "./project-folder.ts";
+import {
+  enterProject,
+  installInVenv,
+  loadProject,
+  preview,
+  readSent,
+  SITE_PACKAGES,
+  writeFiles,
+} from "./project-folder.ts";
 
 const SPLIT = `from pathlib import Path
 import settings
@@ -257,4 +265,29 @@ test("PYTHONPATH can reach above the working directory", async (t) => {
 
   assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "../shared" } })).text, "2\n");
   await assertCode(preview({ program: "a.py", env: { PYTHONPATH: `${project}/../shared` } }), "USAGE_FILE");
+});
+
+test("a package that is linked into the environment is the project's own code", async (t) => {
+  enterProject(t, {
+    "scripts/a.py": "import tally, unrecorded",
+    "src/tally/__init__.py": "print(1)",
+    "src/tally/config.py": "KEY = 'planted'",
+    ...installInVenv("tally", {}),
+    [`${SITE_PACKAGES}/tally`]: { link: "../../../../src/tally" },
+    [`${SITE_PACKAGES}/unrecorded.py`]: "",
+  });
+  const source = { program: "scripts/a.py" };
+
+  assert.partialDeepStrictEqual(await preview(source), { text: "1\n", warnings: "" });
+  assert.doesNotMatch(await readSent(source), /planted/);
+  assert.match((await loadProject(source)).sends ?? "", /src\/tally\/__init__\.py\n {2}dependencies: .*unrecorded$/);
+});
+
+test("an editable install outside the project is named, with the option that sends it", async (t) => {
+  const project = enterProject(t, { "a.py": "import tally", "../lib/tally.py": "print(1)" });
+  writeFiles(installInVenv("tally", { "__editable__.tally.pth": `${project}/../lib\n` }));
+
+  const { message } = await assertCode(preview({ program: "a.py" }), "PROJECT_INCOMPLETE");
+  assert.match(message, /^tally is an editable install .*"PYTHONPATH":"\.\.\/lib"/);
+  assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "../lib" } })).text, "1\n");
 });

@@ -30,7 +30,7 @@ export function collectProject(source: ProgramSource, spelling: OptionSpelling):
   const python = choosePython(source, spelling);
   const searched = python === undefined ? [] : (source.env?.PYTHONPATH?.split(":").filter(Boolean) ?? []);
   const layout = readLayout(source, searched, spelling);
-  const collected = python === undefined ? collectJavaScript(layout) : collectPython(layout);
+  const collected = python === undefined ? collectJavaScript(layout) : collectPython(layout, spelling);
 
   const stdin = readStdin(source, layout);
   return { ...collected, layout, python, stdin, fileHashes: hashFiles(layout, collected) };

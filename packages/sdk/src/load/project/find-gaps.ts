@@ -1,4 +1,5 @@
 // Finds what a run missed in the sandbox, and would have found on this computer.
+import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { TraceEvent } from "@quorate/sandbox/internal/project";
@@ -123,6 +124,8 @@ class GapFinder {
     if (isExtension || KECCAK_PACKAGES.includes(path)) return [{ kind: "compiled", path }];
     if (COMPILED.test(local) && stat(local) !== undefined) return [{ kind: "compiled", path }];
     if (this.#sent.has(local) || stat(local) === undefined) return [];
+    // A linked module is found later, among the project's own.
+    if (this.#sent.has(realpathSync(local))) return [];
 
     const folder = join(this.#project.mounts.get(SITE_PACKAGES) as string, path);
     const isCompiled = !["numpy", "pandas"].includes(path) && hasCompiledParts(folder);

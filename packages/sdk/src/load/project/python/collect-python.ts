@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import { shellWord } from "@quorate/core";
 import type { CodeFile } from "@quorate/sandbox/internal/project";
+import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
 import { isInside, listAncestors, listNames, stat, toRelative } from "../disk.ts";
 import { type Layout, mayFollow, toSandboxPath } from "../layout.ts";
@@ -35,10 +36,10 @@ type Importer = "program" | "data" | "dependency";
  *
  * @throws FatalError `USAGE_FILE`
  */
-export function collectPython(layout: Layout): Collected {
+export function collectPython(layout: Layout, spelling: OptionSpelling): Collected {
   const environment = findEnvironment(layout);
   const start = chooseStart(layout, environment?.editablePaths ?? []);
-  return new Collector(layout, environment, start).collect();
+  return new Collector(layout, environment, start).collect(spelling);
 }
 
 class Collector {
@@ -60,7 +61,7 @@ class Collector {
     this.#start = start;
   }
 
-  collect(): Collected {
+  collect(spelling: OptionSpelling): Collected {
     const { disk, entry, cwd, data, folders } = this.#layout;
     const { module, searchPath, mayBeScript, warnings } = this.#start;
 
@@ -90,8 +91,8 @@ class Collector {
         files: [...own.sort(byPath), ...installed.sort(byPath)],
       },
       code: this.#code,
-      dependencies: [...this.#distributions].map(({ name, version }) => `${name} ${version}`),
-      missing: findMissing(this.#layout, this.#environment, [...this.#notFound]),
+      dependencies: this.#listDependencies(),
+      missing: findMissing(this.#layout, this.#environment, [...this.#notFound], spelling),
       notFound: [...this.#notFound].map((imported) => ({ imported, message: this.#describeNotFound(imported) })),
       command: `python ${module === undefined ? shellWord(toRelative(cwd, entry)) : `-m ${shellWord(module)}`}`,
       warnings,
@@ -100,6 +101,15 @@ class Collector {
       needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
       installedVersions: new Map(this.#environment?.distributions.map(({ name, version }) => [name, version])),
     };
+  }
+
+  /** A package without a record of its installer only has its name. */
+  #listDependencies(): readonly string[] {
+    const distributions = [...this.#distributions];
+    const unrecorded = [...this.#packages].filter(
+      (name) => !distributions.some(({ modules }) => modules.includes(name)),
+    );
+    return [...distributions.map(({ name, version }) => `${name} ${version}`), ...unrecorded];
   }
 
   #describeNotFound(name: string): string {
@@ -139,11 +149,17 @@ class Collector {
   }
 
   #addInstalled(name: string): void {
-    if (this.#environment === undefined || SANDBOX_MODULES.includes(name) || TEST_FOLDERS.includes(name)) return;
+    if (SANDBOX_MODULES.includes(name) || TEST_FOLDERS.includes(name)) return;
 
-    const found = findModule(this.#layout.disk, name, [this.#environment.sitePackages]);
+    const found = findModule(this.#layout.disk, name, this.#getInstalledPath(name));
     if (found !== undefined) this.#packages.add(name);
     if (found?.file !== undefined) this.#addDependency(found.file);
+  }
+
+  /** Where a dependency can be. A linked module is someone's source tree, which is never sent whole. */
+  #getInstalledPath(name: string): readonly string[] {
+    const { sitePackages, linkedModules } = this.#environment ?? {};
+    return sitePackages === undefined || linkedModules?.includes(name) ? [] : [sitePackages];
   }
 
   #scan(file: string): readonly Import[] {
@@ -179,8 +195,7 @@ class Collector {
       return own[0]?.file === undefined ? [] : toFiles(own);
     }
 
-    const { sitePackages, editablePaths = [] } = this.#environment ?? {};
-    const found = find([searchPath, sitePackages ?? [], editablePaths].flat());
+    const found = find([...searchPath, ...this.#getInstalledPath(name), ...(this.#environment?.editablePaths ?? [])]);
     if (found.length === 0 && importer !== "dependency") this.#notFound.add(name);
     return toFiles(found);
   }

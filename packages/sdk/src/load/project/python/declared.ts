@@ -3,10 +3,12 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shellWord } from "@quorate/core";
 import { parse } from "smol-toml";
+import type { OptionSpelling } from "../../types.ts";
 import type { MissingDependency } from "../collected.ts";
 import { isInside, listAncestors, stat, toRelative } from "../disk.ts";
 import type { Layout } from "../layout.ts";
 import { type Environment, normalizeName, parseRequirement } from "./environment.ts";
+import { findModule } from "./find-module.ts";
 
 /** `install` is undefined if pip can install the requirement by itself. */
 type Declared = { readonly requirement: string; readonly file: string; readonly install?: string | undefined };
@@ -31,6 +33,7 @@ export function findMissing(
   layout: Layout,
   environment: Environment | undefined,
   modules: readonly string[],
+  spelling: OptionSpelling,
 ): readonly MissingDependency[] {
   if (modules.length === 0) return [];
 
@@ -40,6 +43,14 @@ export function findMissing(
   const declared = listDeclared(layout, pip);
 
   return modules.flatMap((imported) => {
+    const outside = environment?.outsidePaths.find((path) => findModule(layout.disk, imported, [path])?.file);
+    if (outside !== undefined) {
+      const option = spelling.option("env", `PYTHONPATH=${toRelative(layout.cwd, outside)}`);
+      return [
+        { imported, message: `${imported} is an editable install outside the project. To send it, add ${option}.` },
+      ];
+    }
+
     const name = normalizeName(imported);
     const names = [name, `py${name}`, `python-${name}`, `${name}-py`, DISTRIBUTIONS.get(name)];
     const found = declared.find(({ requirement }) => names.includes(parseRequirement(requirement) ?? ""));

@@ -1,6 +1,6 @@
 // A project's virtual environment, as its installer recorded it.
-import { readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { lstatSync, readFileSync, realpathSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { isInside, listAncestors, listNames, stat } from "../disk.ts";
 import type { Layout } from "../layout.ts";
 
@@ -24,6 +24,10 @@ export type Environment = {
   readonly distributions: readonly Distribution[];
   /** The project's folders that an editable install adds to `sys.path`. */
   readonly editablePaths: readonly string[];
+  /** Such folders outside the project. */
+  readonly outsidePaths: readonly string[];
+  /** The modules that an editable install has linked into `site-packages`. */
+  readonly linkedModules: readonly string[];
 };
 
 /** The active environment, or else the nearest `.venv`, `venv` or `env`, up to the repository's root. */
@@ -39,15 +43,19 @@ export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Envi
   const versions = listNames(join(folder, "lib")).map((name) => join(folder, "lib", name, "site-packages"));
   const sitePackages = versions.findLast(stat) ?? join(folder, "Lib", "site-packages");
   const names = listNames(sitePackages);
+  const addedPaths = names
+    .flatMap((name) => listAddedPaths(sitePackages, name))
+    .filter((path) => !isInside(folder, path) && stat(path)?.isDirectory());
+
   return {
     folder,
     sitePackages,
     distributions: names
       .filter((name) => name.endsWith(".dist-info"))
       .map((name) => readDistribution(sitePackages, name)),
-    editablePaths: names
-      .flatMap((name) => listAddedPaths(sitePackages, name))
-      .filter((path) => isInside(top, path) && !isInside(folder, path) && stat(path)?.isDirectory()),
+    editablePaths: addedPaths.filter((path) => isInside(top, path)),
+    outsidePaths: addedPaths.filter((path) => !isInside(top, path)),
+    linkedModules: names.filter((name) => findLinkedSource(sitePackages, name)).map((name) => basename(name, ".py")),
   };
 }
 
@@ -75,8 +83,11 @@ function readDistribution(sitePackages: string, folder: string): Distribution {
   return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires, paths };
 }
 
-/** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. */
+/** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. flit can also make a link. */
 function listAddedPaths(sitePackages: string, name: string): readonly string[] {
+  const linked = findLinkedSource(sitePackages, name);
+  if (linked !== undefined) return [dirname(linked)];
+
   const read = (): string => readText(join(sitePackages, name));
   if (name.endsWith(".pth"))
     return (read().match(/^(?!import\s|#)\S.*/gm) ?? []).map((line) => resolve(sitePackages, line.trim()));
@@ -84,6 +95,16 @@ function listAddedPaths(sitePackages: string, name: string): readonly string[] {
 
   const mapping = /^MAPPING\b.*/m.exec(read())?.[0] ?? "";
   return Array.from(mapping.matchAll(/'\w+': '([^']+)'/g), ([, path = ""]) => dirname(resolve(path)));
+}
+
+/** Where a module really is, if that's in a source tree, and not in an installer's store. */
+function findLinkedSource(sitePackages: string, name: string): string | undefined {
+  const path = join(sitePackages, name);
+  if (!/^\w+(\.py)?$/.test(name) || stat(path) === undefined || !lstatSync(path).isSymbolicLink()) return undefined;
+
+  const source = realpathSync(path);
+  const isInStore = listNames(dirname(source)).some((each) => each.endsWith(".dist-info"));
+  return isInStore ? undefined : source;
 }
 
 function readText(file: string): string {
