@@ -291,3 +291,13 @@ test("an editable install outside the project is named, with the option that sen
   assert.match(message, /^tally is an editable install .*"PYTHONPATH":"\.\.\/lib"/);
   assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "../lib" } })).text, "1\n");
 });
+
+test("a linked module that asks for its real folder gets a warning", async (t) => {
+  enterProject(t, {
+    "round/a.py": "import holders",
+    "round/holders.py": { link: "../shared/holders.py" },
+    "shared/holders.py": "import pathlib\npathlib.Path(__file__).resolve()",
+  });
+
+  assert.match((await preview({ program: "round/a.py" })).warnings, /^round\/holders\.py is a link/);
+});

@@ -6,11 +6,13 @@ import { importRuntimes } from "../import-runtimes.ts";
 import { holdsSecret, isHidden, looksSecret } from "../secrets.ts";
 import type { LoadContext, ProgramSource } from "../types.ts";
 import type { CollectedProject } from "./collect-project.ts";
+import { MAY_DIFFER } from "./describe-gaps.ts";
 import { toRelative } from "./disk.ts";
 
 const VARIABLE = /\b(?:environ(?:\.get)?|getenv|process\.env)(?:\.|[[(]\s*["'`])([A-Za-z_]\w*)/g;
 /** An interpreter reads these itself. */
 const SEARCH_VARIABLES = { python: "PYTHONPATH", javascript: "NODE_PATH" };
+const REAL_PATH = /\b(resolve|realpath|readlink)\(/;
 const STANDARD_INPUT = /\b(sys|process)\.stdin\b|(?<![.\w])input\(|\breadFileSync\(\s*0\b|\/dev\/stdin/;
 
 export async function findProjectWarnings(
@@ -22,6 +24,7 @@ export async function findProjectWarnings(
   return [
     ...project.layout.warnings,
     ...findSecrets(project, context),
+    ...findLinkedModules(project),
     ...project.warnings,
     ...project.missing.map(({ message }) => message),
     ...findLostInputs(project, source, context),
@@ -45,6 +48,16 @@ function findSecrets(
   return [...new Map([...shared, ...ofTasks])]
     .filter(isSuspect)
     .map(([name]) => `${name} may hold a secret. It's sent, and providers can read it.`);
+}
+
+/** Node runs a module where it really is. Python runs it at the link, whose target the sandbox doesn't know. */
+function findLinkedModules({ layout: { disk, cwd }, code }: CollectedProject): readonly string[] {
+  return [...code]
+    .filter((file) => disk.toRealPath(file) !== file && REAL_PATH.test(disk.readText(file) as string))
+    .map(
+      (file) =>
+        `${toRelative(cwd, file)} is a link, and is sent as a copy, so it can't find its real folder. ${MAY_DIFFER}`,
+    );
 }
 
 /** What a shell gives a program, and a job doesn't. */
