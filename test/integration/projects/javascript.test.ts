@@ -211,3 +211,16 @@ test("the guide's recipe gives a library the sandbox's Keccak, and only if it's 
   assert.equal((await preview({ program: "plain.mjs" })).text, "own\n");
   assert.equal(runNode("fast.mjs").text, "own\n");
 });
+
+test("a dependency that lists its own folder gets a warning", async (t) => {
+  enterProject(t, {
+    "a.js": 'require("deny");',
+    "node_modules/deny/index.js": 'require("fs").readdirSync(__dirname);',
+    "node_modules/deny/list.txt": "",
+  });
+
+  assert.match(
+    (await preview({ program: "a.js" })).warnings,
+    /^The program looks into node_modules\/deny\/, .* list\.txt/,
+  );
+});

@@ -40,6 +40,16 @@ const CASES: readonly (readonly [python: string, javascript: string, told: RegEx
     /^The program looks into results\/, .* old\.csv/,
   ],
   ["os.listdir('in')", "fs.readdirSync('in')", /^The program looks into in\/, where it doesn't find b\.csv\./],
+  [
+    "os.listdir(os.path.abspath('..'))",
+    "fs.readdirSync('..')",
+    /^The program looks into \.\.\/, where it doesn't find above\.txt and lib\./,
+  ],
+  [
+    "os.listdir(os.path.expanduser('~'))",
+    "fs.readdirSync(require('os').homedir())",
+    /^The program looks into .* doesn't find above\.txt and lib\./,
+  ],
   ["os.path.exists('.env')", "fs.existsSync('.env')", /^The program looks for \.env, which is hidden(?!.*data)/],
   [
     "os.path.exists('secrets.json')",

@@ -15,6 +15,7 @@ export class PathTracer {
   readonly #descriptors: DescriptorTable;
   readonly #onTrace: (event: string) => void;
   readonly #folders = new WeakMap<Descriptor, string>();
+  #hasLaunched = false;
 
   constructor(guest: Guest, descriptors: DescriptorTable, onTrace: (event: string) => void) {
     this.#guest = guest;
@@ -40,7 +41,9 @@ export class PathTracer {
   }
 
   #send(event: TraceEvent & { readonly 1: string }): void {
-    if (!event[1].startsWith(QUIET)) this.#onTrace(JSON.stringify(event));
+    // Until the launcher makes its folder, only the interpreter has looked around.
+    if (!this.#hasLaunched) this.#hasLaunched = `${event[1]}/` === QUIET;
+    else if (!event[1].startsWith(QUIET)) this.#onTrace(JSON.stringify(event));
   }
 
   #findFolder(fd: number): string {

@@ -79,7 +79,7 @@ class GapFinder {
       case "missed":
         return [...this.#checkAsScript(event[1]), ...this.#checkMiss(normalize(event[1]))];
       case "listed":
-        return this.#checkListing(this.#sent.toLocal(event[1]));
+        return this.#checkListed(normalize(event[1]));
       case "created":
         return `${normalize(event[1])}/`.startsWith(`${ROOT}/tmp/`) ? [{ kind: "temporary", path: "tmp" }] : [];
       case "resolved":
@@ -156,9 +156,18 @@ class GapFinder {
     return isAbsolute ? [{ kind: "absolute", path }] : [];
   }
 
-  #checkListing(folder: string | undefined, replaced: ReadonlySet<string> = new Set()): readonly Gap[] {
-    if (folder === undefined || [...this.#project.mounts.values()].some((mount) => isInside(mount, folder))) return [];
+  #checkListed(path: string): readonly Gap[] {
+    // Python's packages are sent whole.
+    if (`${path}/`.startsWith(`${SITE_PACKAGES}/`)) return [];
 
+    const local = this.#sent.toLocal(path);
+    if (local !== undefined) return this.#checkListing(local);
+    if (path === "/") return this.#checkListing(dirname(this.#project.layout.top));
+    if (SYSTEM_FOLDER.test(path)) return [];
+    return this.#checkListing(HOME.test(path) ? join(homedir(), path.replace(HOME, "")) : path);
+  }
+
+  #checkListing(folder: string, replaced: ReadonlySet<string> = new Set()): readonly Gap[] {
     const isMissing = (path: string): boolean => !this.#sent.has(path) && !replaced.has(path);
     const names = listNames(folder).filter((name) => name !== "__pycache__" && isMissing(join(folder, name)));
     return names.length === 0 ? [] : [{ kind: "listed", path: this.#sent.show(folder), names }];
