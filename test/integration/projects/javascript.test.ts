@@ -224,3 +224,18 @@ test("a dependency that lists its own folder gets a warning", async (t) => {
     /^The program looks into node_modules\/deny\/, .* list\.txt/,
   );
 });
+
+test("a dependency's data file stops the run, and is found once it's sent, wherever pnpm has put it", async (t) => {
+  const folder = "node_modules/.pnpm/deny@1/node_modules/deny";
+  enterProject(t, {
+    "a.js": 'console.log(require("deny"));',
+    "node_modules/deny": { link: ".pnpm/deny@1/node_modules/deny" },
+    [`${folder}/index.js`]: 'module.exports = require("fs").existsSync(__dirname + "/list.txt");',
+    [`${folder}/list.txt`]: "",
+  });
+
+  const { details } = await assertCode(preview({ program: "a.js" }), "PROJECT_INCOMPLETE");
+  assert.equal(details?.files, `${folder}/list.txt`);
+  for (const data of [`${folder}/list.txt`, "node_modules/deny/list.txt"])
+    assert.partialDeepStrictEqual(await preview({ program: "a.js", data }), { text: "true\n", warnings: "" });
+});

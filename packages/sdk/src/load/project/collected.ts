@@ -20,6 +20,8 @@ export type Collected = {
   readonly warnings: readonly string[];
   /** Where the dependencies are on this computer, by their folder in the sandbox. */
   readonly mounts: ReadonlyMap<string, string>;
+  /** The data files that belong to a dependency, by the path in the project at which it looks for them. */
+  readonly dataCopies?: ReadonlyMap<string, string>;
   /** Whether it needs the larger Python. */
   readonly needsPandas?: boolean;
   /** Whether it runs as a package's module only because of an `__init__.py`. */

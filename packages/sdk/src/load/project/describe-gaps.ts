@@ -11,7 +11,9 @@ const LOAD_ERROR = /(Attribute|Import|ModuleNotFound|OS)Error|native|addon|bindi
 
 /** Whether it ends the run. A hidden file only warns. */
 export function isStop({ kind, path }: Gap): boolean {
-  return kind === "lateImport" || ((kind === "unsent" || kind === "absolute") && !isHidden(path));
+  // pnpm keeps all packages in a hidden folder.
+  const name = path.replace(/.*node_modules\//, "");
+  return kind === "lateImport" || ((kind === "unsent" || kind === "absolute") && !isHidden(name));
 }
 
 /** Explains the gaps that end a run. No sentence advises sending a secret. */

@@ -68,8 +68,14 @@ export async function loadProject(source: ProgramSource, context: LoadContext): 
   };
 }
 
-function listData({ layout: { data, disk, cwd }, code }: CollectedProject): readonly (readonly [string, Uint8Array])[] {
-  const files = [...data].filter((file) => !code.has(file));
+function listData({
+  layout,
+  code,
+  dataCopies = new Map(),
+}: CollectedProject): readonly (readonly [string, Uint8Array])[] {
+  const { data, disk, cwd } = layout;
+  const sources = new Map([...dataCopies, ...[...data].map((file) => [file, file] as const)]);
+  const files = [...sources].filter(([, source]) => !code.has(source));
   if (files.length > MAX_DATA_FILES) {
     const advice = "Name only those that the program reads, or put them in an archive.";
     throw new FatalError(
@@ -77,7 +83,7 @@ function listData({ layout: { data, disk, cwd }, code }: CollectedProject): read
       `The data has ${files.length} files, and a project can have ${MAX_DATA_FILES}. ${advice}`,
     );
   }
-  return files.map((file) => [toPackagePath(toRelative(cwd, file)), disk.read(file)]);
+  return files.map(([path, source]) => [toPackagePath(toRelative(cwd, path)), disk.read(source)]);
 }
 
 async function loadInterpreter({ runtime: stated }: ProgramSource, { python, needsPandas }: CollectedProject) {

@@ -76,6 +76,7 @@ class Collector {
       notFound: [],
       command: `${TYPESCRIPT.test(entry) ? "tsx" : "node"} ${shellWord(toRelative(cwd, entry))}`,
       warnings: [],
+      dataCopies: this.#listDataCopies(),
       mounts: new Map([...this.#packages].map(([folder, mount]) => [mount, folder])),
       resolve: (importer, kind, specifier) => {
         const path = this.#resolver.resolve(importer, kind, specifier);
@@ -194,6 +195,13 @@ class Collector {
       this.#packages.set(folder, `${ROOT}/node_modules/${copies === 0 ? "" : `.${copies + 1}/`}${name}`);
     }
     return [this.#packages.get(folder), toRelative(folder, file)].filter(Boolean).join("/");
+  }
+
+  /** A dependency looks for its data where the sandbox has it, which needn't be where the installer has put it. */
+  #listDataCopies(): ReadonlyMap<string, string> {
+    const { data, top } = this.#layout;
+    const inPackages = [...data].filter((file) => this.#packages.has(this.#findPackage(file) ?? ""));
+    return new Map(inPackages.map((file) => [join(top, this.#locate(file).slice(ROOT.length)), file]));
   }
 
   #getInstalledName(folder: string): string {
