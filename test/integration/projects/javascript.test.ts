@@ -118,7 +118,7 @@ test("the result has the log, standard output and the written files at their pat
   assert.deepEqual(result.files, { "out/a.txt": "a" });
 });
 
-test("TypeScript follows its tsconfig.json", async (t) => {
+test("TypeScript follows the working directory's tsconfig.json", async (t) => {
   enterProject(t, {
     "tsconfig.json": '{ "extends": "./base.json" /* comment */ }',
     "base.json": '{ "compilerOptions": { "target": "es5", "paths": { "@lib/*": ["./lib/*"] } } }',
@@ -126,6 +126,7 @@ test("TypeScript follows its tsconfig.json", async (t) => {
       import type { Missing } from "missing"; console.log(Kind.B, new Box(2), path.basename(__filename));`,
     "lib/kind/index.ts":
       "namespace T { export type A = { a: 1 } } declare global { var b: 1 } export enum Kind { A, B }",
+    "lib/tsconfig.json": '{ "compilerOptions": { "target": "esnext" } }',
     "lib/box.ts": "export default class Box { unset?: string; constructor(readonly size: number) {} }",
     "b.ts": "namespace Rates { export const tax = 1; } console.log(typeof Rates);",
   });

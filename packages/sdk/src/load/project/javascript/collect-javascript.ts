@@ -39,7 +39,7 @@ class Collector {
 
   constructor(layout: Layout) {
     this.#layout = layout;
-    this.#resolver = new Resolver(layout.disk);
+    this.#resolver = new Resolver(layout.disk, layout.cwd);
   }
 
   collect(): Collected {
@@ -127,7 +127,7 @@ class Collector {
     const source = this.#layout.disk.readText(file) as string;
     const options = {
       type: this.#resolver.findScope(dirname(file))?.manifest.type,
-      typescript: TYPESCRIPT.test(file) ? this.#resolver.findTypeScriptConfig(dirname(file)).options : {},
+      typescript: TYPESCRIPT.test(file) ? this.#resolver.readTypeScriptConfig().getOptions(file) : {},
     };
 
     let compiled: CompiledModule;

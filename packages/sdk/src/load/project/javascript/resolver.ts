@@ -2,7 +2,7 @@
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FatalError, utf8 } from "@quorate/core";
-import { createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
+import { createFilesMatcher, createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
 import { exports as matchExports, imports as matchImports } from "resolve.exports";
 import { type Disk, listAncestors } from "../disk.ts";
 
@@ -22,7 +22,8 @@ export type Manifest = {
 type Scope = { readonly folder: string; readonly manifest: Manifest };
 
 type TypeScriptConfig = {
-  readonly options: TsConfigJson.CompilerOptions;
+  /** None for a file that it doesn't include. */
+  readonly getOptions: (file: string) => TsConfigJson.CompilerOptions;
   readonly matchPaths: (specifier: string) => readonly string[];
 };
 
@@ -37,11 +38,13 @@ export class Resolver {
   /** The names of packages that `node_modules` links to, by their real folder. */
   readonly linkedPackages: Map<string, string> = new Map();
   readonly #disk: Disk;
+  readonly #cwd: string;
   readonly #manifests = new Map<string, Manifest | undefined>();
-  readonly #configs = new Map<string, TypeScriptConfig>();
+  #config: TypeScriptConfig | undefined;
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, cwd: string) {
     this.#disk = disk;
+    this.#cwd = cwd;
   }
 
   /** Returns the real path of the file that a specifier names, or the name of one of Node's modules. */
@@ -74,23 +77,25 @@ export class Resolver {
     return this.#manifests.get(folder);
   }
 
-  /** @throws FatalError `USAGE_FILE` */
-  findTypeScriptConfig(folder: string): TypeScriptConfig {
-    const known = this.#configs.get(folder);
-    if (known !== undefined) return known;
+  /**
+   * As with `tsx`, the working directory's `tsconfig.json` counts, and no other.
+   *
+   * @throws FatalError `USAGE_FILE`
+   */
+  readTypeScriptConfig(): TypeScriptConfig {
+    this.#config ??= readConfig("The project's tsconfig.json", (): TypeScriptConfig => {
+      const found = getTsconfig(this.#cwd);
+      if (found === null) return { getOptions: () => ({}), matchPaths: () => [] };
 
-    const config = readConfig(`The tsconfig.json for ${folder}`, () => {
-      const found = getTsconfig(folder);
       // With all that it extends, it belongs to the call's identity.
-      if (found !== null)
-        this.#disk.reads.set(resolve(found.path, "options"), utf8(JSON.stringify(found.config.compilerOptions ?? {})));
+      this.#disk.reads.set(resolve(found.path, "options"), utf8(JSON.stringify(found.config)));
+      const matchFile = createFilesMatcher(found);
       return {
-        options: found?.config.compilerOptions ?? {},
-        matchPaths: (found && createPathsMatcher(found)) ?? (() => []),
+        getOptions: (file) => matchFile(file)?.compilerOptions ?? {},
+        matchPaths: createPathsMatcher(found) ?? (() => []),
       };
     });
-    this.#configs.set(folder, config);
-    return config;
+    return this.#config;
   }
 
   #find(folder: string, specifier: string, request: Request): string | undefined {
@@ -102,7 +107,8 @@ export class Resolver {
       return this.#findPath(resolve(folder, isUrl ? decodeUrl(specifier) : specifier), request, namesFolder(specifier));
     }
 
-    const aliases = request.isTypeScript ? this.findTypeScriptConfig(folder).matchPaths(specifier) : [];
+    const hasAliases = request.isTypeScript && !/[\\/]node_modules[\\/]/.test(folder);
+    const aliases = hasAliases ? this.readTypeScriptConfig().matchPaths(specifier) : [];
     const aliased = aliases.map((path) => this.#findPath(resolve(path), request)).find((path) => path !== undefined);
     if (aliased !== undefined) return aliased;
 
