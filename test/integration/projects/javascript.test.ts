@@ -129,10 +129,12 @@ test("TypeScript follows the working directory's tsconfig.json", async (t) => {
     "lib/tsconfig.json": '{ "compilerOptions": { "target": "esnext" } }',
     "lib/box.ts": "export default class Box { unset?: string; constructor(readonly size: number) {} }",
     "b.ts": "namespace Rates { export const tax = 1; } console.log(typeof Rates);",
+    "c.ts": 'try { require("./b"); } catch {}',
   });
 
   assert.equal((await preview({ program: "a.ts" })).text, "1 Box { size: 2 } a.ts\n");
   assert.match((await assertCode(preview({ program: "b.ts" }), "PROGRAM_UNUSABLE")).message, /b\.ts .*namespace/);
+  assert.match((await preview({ program: "c.ts" })).warnings, /^b\.ts can't run: .*namespace/);
 });
 
 test("a module that the sandbox lacks throws when it's used, and a caught use warns", async (t) => {

@@ -34,6 +34,9 @@ export type Collected = {
 
 type Resolved = { readonly path: string; readonly sandboxPath: string | undefined };
 
+/** Ends each warning of something that the sandbox lacks. */
+export const MAY_DIFFER = "The result may differ from a run in the project's folder.";
+
 /** Files that only run on one kind of computer. */
 export const COMPILED: RegExp = /\.(node|so(\.\d+)*|pyd|dylib|dll|a|lib|exe|pyc)$/;
 

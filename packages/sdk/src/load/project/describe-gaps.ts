@@ -2,9 +2,8 @@ import { dirname } from "node:path/posix";
 import { shellWord } from "@quorate/core";
 import { isHidden, isSecretFile } from "../secrets.ts";
 import type { OptionSpelling } from "../types.ts";
+import { MAY_DIFFER } from "./collected.ts";
 import type { Gap } from "./find-gaps.ts";
-
-export const MAY_DIFFER = "The result may differ from a run in the project's folder.";
 
 const MAX_NAMES = 10;
 const LOAD_ERROR = /(Attribute|Import|ModuleNotFound|OS)Error|native|addon|binding/i;

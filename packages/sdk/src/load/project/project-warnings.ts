@@ -6,7 +6,7 @@ import { importRuntimes } from "../import-runtimes.ts";
 import { holdsSecret, isHidden, looksSecret } from "../secrets.ts";
 import type { LoadContext, ProgramSource } from "../types.ts";
 import type { CollectedProject } from "./collect-project.ts";
-import { MAY_DIFFER } from "./describe-gaps.ts";
+import { MAY_DIFFER } from "./collected.ts";
 import { toRelative } from "./disk.ts";
 
 const VARIABLE = /\b(?:environ(?:\.get)?|getenv|process\.env)(?:\.|[[(]\s*["'`])([A-Za-z_]\w*)/g;

@@ -1,7 +1,7 @@
 import { basename, dirname, join } from "node:path";
 import { FatalError, shellWord } from "@quorate/core";
 import { isNodeModule, type JavaScriptFile } from "@quorate/sandbox/internal/project";
-import { byPath, COMPILED, type Collected, type MissingDependency, toContent } from "../collected.ts";
+import { byPath, COMPILED, type Collected, MAY_DIFFER, type MissingDependency, toContent } from "../collected.ts";
 import { isInside, listAncestors, toRelative } from "../disk.ts";
 import { type Layout, mayFollow, ROOT, toSandboxPath } from "../layout.ts";
 import { type CompiledModule, compileModule } from "./compile.ts";
@@ -48,6 +48,11 @@ class Collector {
     const { error } = this.#modules.get(entry) as Module;
     if (error !== undefined) throw new FatalError("PROGRAM_UNUSABLE", `${error}. Nothing was requested or paid.`);
 
+    // The program may catch such an error, and go on without the module.
+    const warnings = [...this.#modules].flatMap(([file, module]) =>
+      module.error === undefined || this.#findPackage(file) !== undefined ? [] : `${module.error}. ${MAY_DIFFER}`,
+    );
+
     this.#addAll(
       [...data].filter((file) => JAVASCRIPT.test(file) || CONFIG_FILE.test(basename(file))),
       false,
@@ -75,7 +80,7 @@ class Collector {
       missing: [...this.#missing.values()],
       notFound: [],
       command: `${TYPESCRIPT.test(entry) ? "tsx" : "node"} ${shellWord(toRelative(cwd, entry))}`,
-      warnings: [],
+      warnings,
       dataCopies: this.#listDataCopies(),
       mounts: new Map([...this.#packages].map(([folder, mount]) => [mount, folder])),
       resolve: (importer, kind, specifier) => {
