@@ -100,6 +100,23 @@ test("no step is skipped if the needs vary with the seed", async () => {
   assert.equal(limits.outputBytes, 16 * MIB);
 });
 
+test("no step is skipped if the output varies with the seed, and the next one takes two runs", async () => {
+  const fitRandom = (getSize: (seed: RunLimits) => number) => {
+    let draws = 0;
+    let outputBytes = 0;
+    const needs = (seed: RunLimits): Headroom => {
+      outputBytes = getSize(seed);
+      return { outputBytes };
+    };
+    const program: Program = (limits) => ({ ...needing({ outputBytes })(limits), output: Uint8Array.of(++draws) });
+    return fitWithHeadroom(needs, { program });
+  };
+
+  const alikeByChance = await fitRandom((seed) => (seed.outputBytes === 16 * MIB ? MIB : 17 * MIB));
+  assert.equal(alikeByChance.limits.outputBytes, 16 * MIB);
+  assert.equal((await fitRandom(() => 5 * MIB)).runs.length, 2);
+});
+
 test("a runaway program reaches the top step only once", async () => {
   const endless = await fitWithHeadroom(() => ({ fuel: Infinity }));
   assert.deepEqual([endless.kind, endless.limits.fuel, endless.runs.length], ["failed", 1_000e9, 1]);

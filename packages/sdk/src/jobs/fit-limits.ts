@@ -1,7 +1,15 @@
 // A program can observe its limits: they seed its random numbers, and an allocation can fail. So a result only counts
 // for limits with which the program runs the same way. The first run has headroom up to the top steps, and says what it
 // needed. If that doesn't settle it, the limits rise one step at a time.
-import { FailureCause, fuelFor, MAX_OUTPUT_BYTES, type Package, ReportCode, type RunLimits } from "@quorate/core";
+import {
+  equalBytes,
+  FailureCause,
+  fuelFor,
+  MAX_OUTPUT_BYTES,
+  type Package,
+  ReportCode,
+  type RunLimits,
+} from "@quorate/core";
 import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
 import type { Headroom } from "../programs/preview-package.ts";
@@ -114,8 +122,26 @@ async function findShortcut(
 
   onRaise?.(coverUsage(sized, auto, first).manifest.limits);
   const second = await run(liftHidden(sized, auto), {});
-  const isSteady = second.kind === "report" || hasSteadyNeeds(pkg, auto, needs, second.needs ?? needs);
+  const isSteady =
+    second.kind === "report" ||
+    isNextStep(pkg, auto, sized) ||
+    (hasSameOutput(first, second) && hasSteadyNeeds(pkg, auto, needs, second.needs ?? needs));
   return { pkg: sized, result: second, isExact: true, skipsSteps: isSteady && !mayCopeBelow };
+}
+
+/** Whether only one limit has risen, and by one step, so that nothing lies in between. */
+function isNextStep(pkg: Package, auto: AutoLimits, sized: Package): boolean {
+  const { limits } = pkg.manifest;
+  return listVisible(pkg, auto).some((name) =>
+    isSameLimits(raise(limits, name, limits[name] + 1), sized.manifest.limits),
+  );
+}
+
+/** If two seeds give different outputs, their needs may be alike by chance. */
+function hasSameOutput(first: RunResult, second: RunResult): boolean {
+  return first.kind === "ok" && second.kind === "ok"
+    ? equalBytes(first.output, second.output)
+    : first.kind === second.kind;
 }
 
 /** Whether the needs with two seeds are so alike that the seeds of the steps in between won't lead elsewhere. */
