@@ -301,3 +301,15 @@ test("a linked module that asks for its real folder gets a warning", async (t) =
 
   assert.match((await preview({ program: "round/a.py" })).warnings, /^round\/holders\.py is a link/);
 });
+
+test("an archive is only imported under a name that counts as code", async (t) => {
+  const pack = "import zipfile\nfor name in 'lib.zip', 'rates.xlsx':\n  with zipfile.ZipFile(name, 'w') as z:\n";
+  enterProject(t, {
+    "a.py": `${pack}    z.writestr('lib.zip/rule.py', ''); z.writestr('rule.py', '')
+import sys; sys.path.append(sys.argv[1]); import rule`,
+  });
+
+  assert.equal((await preview({ program: "a.py", args: ["lib.zip"] })).exitCode, 0);
+  for (const path of ["rates.xlsx", "rates.xlsx/lib.zip"])
+    assert.match((await preview({ program: "a.py", args: [path] })).errors, /No module named 'rule'/);
+});

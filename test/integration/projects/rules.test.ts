@@ -47,7 +47,7 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, PYTHON);
   assert.equal(
     (await getRules({ program: "src/a.py" })).hash,
-    "0xc4395a9dd6130d608a79e898296331de850eb86b6543d01031449195689d07d8",
+    "0x89ed8c4e05658b1b3dcfe0b777af143c632f95357864d174063654e1043b09c8",
   );
 });
 

@@ -8,7 +8,7 @@ import { sha256 } from "viem";
  */
 const KNOWN_LAUNCHERS: readonly string[] = [
   "0x96a560f5138d6d6288416a8c6a6ccb7dcd6159b76199339e274de5552aea3d76",
-  "0x55bd498513c9996b2a4c5405c149e9f4482cd248676a8d77633ed6c324d0980d",
+  "0x7469d714eedc2cef4e90ae426f415d34ab8469f9a6ce58f5e29cd561d0135334",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */

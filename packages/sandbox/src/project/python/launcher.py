@@ -134,7 +134,7 @@ class FolderFinder(FileFinder):
 
     def __init__(self, path: str) -> None:
         # An archive with a data file's name could be changed under the same rules hash.
-        if path.endswith((".egg", ".pyz", ".whl", ".zip")):
+        if path.endswith((".egg", ".pyz", ".whl", ".zip")) and os.path.isfile(path):
             raise ImportError(path)
         super().__init__(path)
 
