@@ -47,7 +47,7 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, PYTHON);
   assert.equal(
     (await getRules({ program: "src/a.py" })).hash,
-    "0x89ed8c4e05658b1b3dcfe0b777af143c632f95357864d174063654e1043b09c8",
+    "0x64e040f3a6f5bdcbd031a5b064e35b6f798ad287b8caa496ccb0b909b2298cc9",
   );
 });
 

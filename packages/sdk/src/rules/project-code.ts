@@ -8,7 +8,7 @@ import { sha256 } from "viem";
  */
 const KNOWN_LAUNCHERS: readonly string[] = [
   "0x96a560f5138d6d6288416a8c6a6ccb7dcd6159b76199339e274de5552aea3d76",
-  "0x7469d714eedc2cef4e90ae426f415d34ab8469f9a6ce58f5e29cd561d0135334",
+  "0x485a87a9f486acf59b6d5f501ad6d5e5b3a52c0f66f5b9d7a9cab9d6e98913be",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */

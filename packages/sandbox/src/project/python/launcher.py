@@ -172,8 +172,7 @@ class FirstFinder:
         """Python is about to list each folder of `sys.path`, which says nothing about the program's data."""
         from importlib.metadata import FastPath
 
-        if context.name:
-            os.path.exists(f"{SITE}/{context.name}.dist-info")
+        os.path.exists(f"{SITE}/{context.name or '*'}.dist-info")
         FastPath.children = lambda path: list_quietly(os.path.abspath(path.root))
         return ()
 

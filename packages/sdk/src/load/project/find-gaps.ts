@@ -132,8 +132,11 @@ class GapFinder {
     return [{ kind: isCompiled ? "lateOptional" : "lateImport", path }];
   }
 
+  /** @param name `*` if the program goes through all packages, as it does for entry points. */
   #checkMetadata(name: string): readonly Gap[] {
-    const { installedVersions, dependencies } = this.#project;
+    const { installedVersions, dependencies, plugins = [] } = this.#project;
+    if (name === "*") return plugins.flatMap((plugin) => this.#checkMetadata(plugin));
+
     const version = installedVersions?.get(name);
     return version === undefined || dependencies.includes(`${name} ${version}`)
       ? []

@@ -99,7 +99,8 @@ class Collector {
       mayBeScript,
       mounts: new Map(this.#environment && [[SITE_PACKAGES, this.#environment.sitePackages]]),
       needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
-      installedVersions: new Map(this.#environment?.distributions.map(({ name, version }) => [name, version])),
+      installedVersions: new Map(distributions.map(({ name, version }) => [name, version])),
+      plugins: distributions.filter(({ hasPlugins }) => hasPlugins).map(({ name }) => name),
     };
   }
 

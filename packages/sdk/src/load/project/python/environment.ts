@@ -16,6 +16,8 @@ export type Distribution = {
   readonly requires: readonly string[];
   /** What it adds to `sys.path`, if it's an editable install. */
   readonly paths: readonly string[];
+  /** Whether it has entry points other than commands, and those of build and test tools. */
+  readonly hasPlugins: boolean;
 };
 
 export type Environment = {
@@ -29,6 +31,8 @@ export type Environment = {
   /** The modules that an editable install has linked into `site-packages`. */
   readonly linkedModules: readonly string[];
 };
+
+const PLUGIN_GROUP = /^\[(?!console_scripts|gui_scripts|distutils|egg_info|pkg_config|pyinstaller|pytest|setuptools)/m;
 
 /** The active environment, or else the nearest `.venv`, `venv` or `env`, up to the repository's root. */
 export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Environment | undefined {
@@ -80,7 +84,8 @@ function readDistribution(sitePackages: string, folder: string): Distribution {
   const [headers = ""] = readText(join(metadata, "METADATA")).split(/\r?\n\r?\n/);
   const requirements = headers.match(/(?<=^Requires-Dist:).*/gm) ?? [];
   const requires = requirements.flatMap((text) => (/\bextra\s*==/.test(text) ? [] : (parseRequirement(text) ?? [])));
-  return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires, paths };
+  const hasPlugins = PLUGIN_GROUP.test(readText(join(metadata, "entry_points.txt")));
+  return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires, paths, hasPlugins };
 }
 
 /** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. flit can also make a link. */
