@@ -41,13 +41,13 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, { ...JAVASCRIPT, ...placeIn("node_modules/dep", DEPENDENCY) });
   assert.equal(
     (await getRules({ program: "src/a.ts" })).hash,
-    "0xe0a28484b435878703b6bc157573ed306824249ccda19b7210d3abe8ebc7e050",
+    "0xdf3117af99fe41c94bed07848d9d8e7783c6f1bac073059975177c39540736e4",
   );
 
   enterProject(t, PYTHON);
   assert.equal(
     (await getRules({ program: "src/a.py" })).hash,
-    "0x64e040f3a6f5bdcbd031a5b064e35b6f798ad287b8caa496ccb0b909b2298cc9",
+    "0x5cc8df9c871fe6d2c31fcb4b30b64a78596406405f9e9c28018872bb1f35f083",
   );
 });
 

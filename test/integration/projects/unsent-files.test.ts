@@ -132,6 +132,24 @@ test("data above the working directory keeps its place, and a file can be given 
   }
 });
 
+test("a file that's written above the project never replaces one in it", async (t) => {
+  const programs = {
+    "a.py":
+      "import os, sys\nfor path in sys.argv[1:]:\n  os.makedirs(os.path.dirname(path), exist_ok=True); open(path, 'w')",
+    "a.js": `const fs = require("fs"); for (const path of process.argv.slice(2)) {
+      fs.mkdirSync(require("path").dirname(path), { recursive: true }); fs.writeFileSync(path, ""); }`,
+  };
+  enterProject(t, programs);
+
+  for (const program of Object.keys(programs)) {
+    for (const name of ["r.txt", "out/r.txt"]) {
+      const { exitCode, errors } = await preview({ program, args: [`./${name}`, `../${name}`] });
+      assert.match(`${exitCode} ${errors}`, /^1 .* written above it too/, `${program} ${name}`);
+    }
+    assert.deepEqual((await preview({ program, args: ["out/a", "../b"] })).files, { "out/a": "", b: "" });
+  }
+});
+
 test("a secret is sent only if it's named, and with a warning", async (t) => {
   const keys = { "in/c.json": FILES["account.json"], "in/d.asc": "-----BEGIN PGP PRIVATE KEY BLOCK-----" };
   const secrets = { ...keys, "in/.env": "planted", "in/deployerKey.json": "planted" };

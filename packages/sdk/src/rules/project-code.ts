@@ -7,8 +7,8 @@ import { sha256 } from "viem";
  * launcher's text, so a project that was packed with one keeps it.
  */
 const KNOWN_LAUNCHERS: readonly string[] = [
-  "0x96a560f5138d6d6288416a8c6a6ccb7dcd6159b76199339e274de5552aea3d76",
-  "0x485a87a9f486acf59b6d5f501ad6d5e5b3a52c0f66f5b9d7a9cab9d6e98913be",
+  "0x34d033cfdc29a95f9a2f1b1e9dcdbd31cc01ba9ffa0ccca0d3fb767ecb1610c7",
+  "0x945bfeecdacad24ba5fcf3bf085d35caf39591019076f3d2cf1ddf7ef93a3d09",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */

@@ -92,9 +92,18 @@ export class FileTree {
 
   /** Hands the written files to the engine. Those above the project keep their place from the root. */
   returnFiles(): void {
-    for (const [file, node] of listFiles("", this.#root)) {
-      if (node.isWritten && !file.startsWith("/tmp/"))
-        quorate.files.write(file.slice(file.startsWith(ROOT) ? ROOT.length : 1), node.read());
+    const written = listFiles("", this.#root).filter(([file, node]) => node.isWritten && !file.startsWith("/tmp/"));
+    const names = new Set<string>();
+
+    for (const [file, node] of written) {
+      const name = file.slice(file.startsWith(ROOT) ? ROOT.length : 1);
+      if (names.has(name)) {
+        process.stderr.write(`${name} is in the project, and written above it too. Run this in the folder above.\n`);
+        quorate.exit(1);
+      }
+
+      names.add(name);
+      quorate.files.write(name, node.read());
     }
   }
 

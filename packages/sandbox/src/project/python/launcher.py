@@ -12,6 +12,7 @@ import importlib
 import io
 import json
 import os
+import posix
 import sys
 import types
 import zlib
@@ -124,9 +125,13 @@ def return_files() -> None:
 
     os.rename(QUIET + ROOT, f"{SCRATCH}/done")
     for name in os.listdir(f"{SCRATCH}/done"):
-        if name in ("dev", "home", "out", "tmp") and os.path.isdir(f"{QUIET}/{name}"):
-            os.rename(f"{QUIET}/{name}", f"{SCRATCH}/{name}")
-        os.rename(f"{SCRATCH}/done/{name}", f"{QUIET}/{name}")
+        above = f"{QUIET}/{name}"
+        if os.path.isfile(above) or (name not in ("dev", "tmp") and any(files for _, _, files in os.walk(above))):
+            os.write(2, f"{name} is in the project, and written above it too. Run this in the folder above.\n".encode())
+            posix._exit(1)
+        if os.path.isdir(above):
+            os.rename(above, f"{SCRATCH}/above-{name}")
+        os.rename(f"{SCRATCH}/done/{name}", above)
 
 
 class FolderFinder(FileFinder):
