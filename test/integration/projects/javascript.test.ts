@@ -154,19 +154,21 @@ test("a module that the sandbox lacks throws when it's used, and a caught use wa
   assert.match((await preview({ program: "c.mjs" })).warnings, /^The program uses child_process\.execSync/);
 });
 
-test("a native addon is left out, so its fallback runs or the package fails by name", async (t) => {
+test("a native addon is left out, so its fallback runs or the package is named", async (t) => {
   enterProject(t, {
-    "a.js": 'console.log(require("either"));',
+    "a.js": 'console.log(require("keccak"));',
     "b.js": 'require("native");',
-    "node_modules/either/index.js": `try { require("fs").readdirSync(__dirname + "/prebuilds"); module.exports = "native"; }
+    "c.js": 'try { require("native"); } catch {}',
+    "node_modules/keccak/index.js": `try { require("fs").readdirSync(__dirname + "/prebuilds"); module.exports = "native"; }
       catch { module.exports = "fallback"; }`,
-    "node_modules/either/prebuilds/linux/a.node": "",
+    "node_modules/keccak/prebuilds/linux/a.node": "",
     "node_modules/native/index.js": 'require("./addon");',
     "node_modules/native/addon.node": "",
   });
 
   assert.partialDeepStrictEqual(await preview({ program: "a.js" }), { text: "fallback\n", warnings: "" });
   assert.match((await preview({ program: "b.js" })).errors, /node_modules\/native\/addon\.node is compiled/);
+  assert.match((await preview({ program: "c.js" })).warnings, /^The program looks for the compiled parts of native,/);
 });
 
 test("a declared package that is missing is named with its installer", async (t) => {

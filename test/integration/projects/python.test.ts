@@ -163,6 +163,7 @@ def solve():
   enterProject(t, {
     "src/a.py": "import sys, yaml\nprint(getattr(yaml, sys.argv[1])())",
     "src/b.py": "import solver",
+    "src/c.py": "try:\n  import solver\nexcept ImportError:\n  pass",
     ...installInVenv("PyYAML", { "yaml/__init__.py": yaml, "yaml/tags.txt": "tags", "yaml/_fast.abi3.so": "" }, [
       "needed>=1",
       "optional; extra == 'plots'",
@@ -189,6 +190,7 @@ def solve():
     /^The program looks for the package solver/,
   );
   assert.match((await preview({ program: "b.py" })).warnings, /^The package solver needs its compiled parts/);
+  assert.match((await preview({ program: "c.py" })).warnings, /^The program looks for the compiled parts of solver,/);
 });
 
 test("an editable install adds the project's own folder, and its version", async (t) => {

@@ -41,7 +41,7 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, { ...JAVASCRIPT, ...placeIn("node_modules/dep", DEPENDENCY) });
   assert.equal(
     (await getRules({ program: "src/a.ts" })).hash,
-    "0xdf3117af99fe41c94bed07848d9d8e7783c6f1bac073059975177c39540736e4",
+    "0xc3592274342e4069319bd5f5822a5493d77782f6176d83c9d9782222cb8cfe0d",
   );
 
   enterProject(t, PYTHON);

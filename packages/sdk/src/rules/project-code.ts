@@ -7,7 +7,7 @@ import { sha256 } from "viem";
  * launcher's text, so a project that was packed with one keeps it.
  */
 const KNOWN_LAUNCHERS: readonly string[] = [
-  "0x34d033cfdc29a95f9a2f1b1e9dcdbd31cc01ba9ffa0ccca0d3fb767ecb1610c7",
+  "0x9cc231f8f4e74404abda1f1253514303f3f2c43938f15e0bf818e055ac4c77fc",
   "0x945bfeecdacad24ba5fcf3bf085d35caf39591019076f3d2cf1ddf7ef93a3d09",
 ];
 

@@ -67,7 +67,10 @@ export function createLoader(project: JavaScriptProject, tree: FileTree, getBuil
   }
 
   function compile(file: JavaScriptFile, parameters: string): (...values: unknown[]) => unknown {
-    if (file.error !== undefined) throw new SyntaxError(file.error);
+    if (file.error !== undefined) {
+      if (file.isDependency) trace("missed", file.path);
+      throw new SyntaxError(file.error);
+    }
 
     const code = (file.code ?? file.source) as Exclude<Content, { base64: string }>;
     const text = typeof code === "string" ? code : code.join("\n");

@@ -7,6 +7,9 @@ import type { Gap } from "./find-gaps.ts";
 
 const MAX_NAMES = 10;
 const LOAD_ERROR = /(Attribute|Import|ModuleNotFound|OS)Error|native|addon|binding/i;
+/** These are only slower without their compiled parts. The launcher stands in for pycryptodome's Keccak. */
+const HAS_OWN_FALLBACK = `Crypto Cryptodome markupsafe msgpack simplejson wrapt yaml
+  bigint-buffer bufferutil keccak secp256k1 utf-8-validate`.split(/\s+/);
 
 /** Whether it ends the run. A hidden file only warns. */
 export function isStop({ kind, path }: Gap): boolean {
@@ -53,9 +56,12 @@ export function describeGap(
     case "compiled": {
       const name = path.replaceAll(/\W/g, "\\$&");
       const isNamed = new RegExp(`(site-packages|node_modules)/${name}[/.]|'${name}[.']`).test(errors);
-      return isNamed && LOAD_ERROR.test(errors)
-        ? [`The package ${path} needs its compiled parts, which can't run in the sandbox.`]
-        : [];
+      if (isNamed && LOAD_ERROR.test(errors))
+        return [`The package ${path} needs its compiled parts, which can't run in the sandbox.`];
+
+      return HAS_OWN_FALLBACK.includes(path)
+        ? []
+        : [`The program looks for the compiled parts of ${path}, which can't run in the sandbox. ${MAY_DIFFER}`];
     }
     default:
       return [`The program looks for ${path}, which is hidden, and so wasn't sent. ${MAY_DIFFER}`];
