@@ -41,13 +41,13 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, { ...JAVASCRIPT, ...placeIn("node_modules/dep", DEPENDENCY) });
   assert.equal(
     (await getRules({ program: "src/a.ts" })).hash,
-    "0xc3592274342e4069319bd5f5822a5493d77782f6176d83c9d9782222cb8cfe0d",
+    "0x336da6ff1a988d40c184464a74b4f802284884531c5bf5df1025d7eeb3c8c557",
   );
 
   enterProject(t, PYTHON);
   assert.equal(
     (await getRules({ program: "src/a.py" })).hash,
-    "0x5cc8df9c871fe6d2c31fcb4b30b64a78596406405f9e9c28018872bb1f35f083",
+    "0x2c845371662a1b4cf2691c320ca961f4e0b1981c68e63ae1587a96cdade1c5d6",
   );
 });
 

@@ -132,6 +132,14 @@ test("data above the working directory keeps its place, and a file can be given 
   }
 });
 
+test("naming a folder or all of its files gives one package", async (t) => {
+  enterProject(t, { "a.js": "", "in/a.csv": "", "in/may/b.csv": "", "in/empty/": "" });
+
+  const byFiles = await readSent({ program: "a.js", data: ["in/a.csv", "in/may/b.csv", "in/empty"] });
+
+  assert.equal(await readSent({ program: "a.js", data: "in" }), byFiles);
+});
+
 test("a file that's written above the project never replaces one in it", async (t) => {
   const programs = {
     "a.py":

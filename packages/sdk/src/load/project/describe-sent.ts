@@ -1,6 +1,6 @@
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import type { CollectedProject } from "./collect-project.ts";
-import { isInside, toRelative } from "./disk.ts";
+import { toRelative } from "./disk.ts";
 import { listTaskFiles } from "./other-tasks.ts";
 
 /** Says how a project runs, and lists all that is sent. */
@@ -9,14 +9,12 @@ export function describeSent(
   tasks?: readonly MapTask[],
 ): string {
   const toNames = (files: Iterable<string>): string[] => [...files].map((file) => toRelative(layout.cwd, file)).sort();
-  const data = [...layout.data];
-  const emptyFolders = layout.folders.filter((folder) => !data.some((file) => isInside(folder, file)));
 
   const groups = {
     code: toNames(code),
     data: [
-      ...toNames(data.filter((file) => !code.has(file))),
-      ...toNames(emptyFolders).map((name) => `${name}/`),
+      ...toNames([...layout.data].filter((file) => !code.has(file))),
+      ...toNames(layout.folders).map((name) => `${name}/`),
       ...(stdin === undefined ? [] : ["standard input"]),
     ],
     "tasks' files": listTaskFiles(tasks),

@@ -8,7 +8,7 @@ import { encodeFiles } from "../../internal/encode-files.ts";
 import { parseNamedFile, requirePackageSize } from "../read-files.ts";
 import { isSecretFile, mayBeSecret } from "../secrets.ts";
 import type { OptionSpelling, ProgramSource } from "../types.ts";
-import { Disk, isInside, listNames, stat, toRelative } from "./disk.ts";
+import { Disk, isInside, listAncestors, listNames, stat, toRelative } from "./disk.ts";
 
 /** Where the sandbox has the project. */
 export const ROOT = "/project";
@@ -23,7 +23,7 @@ export type Layout = {
   /** The folders of `PYTHONPATH`. */
   readonly searchPath: readonly string[];
   readonly data: ReadonlySet<string>;
-  /** The folders among the data, which may be empty. */
+  /** The empty folders among the data. Any other is there anyway, so naming it doesn't change the package. */
   readonly folders: readonly string[];
   readonly warnings: readonly string[];
 };
@@ -77,7 +77,9 @@ export function readLayout(source: ProgramSource, searched: readonly string[], s
     throw new FatalError("USAGE_FILE", `There is no file ${source.program}. Name the script that you would run.`);
 
   const data = new Set([...sources.keys(), ...inMemory.map(([path]) => path)].sort());
-  const folders = placed.filter(isFolder).map(({ path }) => path);
+  const namedFolders = new Set(placed.filter(isFolder).map(({ path }) => path));
+  const parents = new Set([...data, ...namedFolders].flatMap((path) => listAncestors(dirname(path))));
+  const folders = [...namedFolders].filter((folder) => !parents.has(folder));
   return { disk, cwd, top, entry, searchPath, data, folders, warnings };
 }
 
