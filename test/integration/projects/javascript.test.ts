@@ -176,6 +176,7 @@ test("a declared package that is missing is named with its installer", async (t)
     "a.js": 'require("luxon/x");',
     "package.json": '{ "dependencies": { "luxon": "3" } }',
     "yarn.lock": "",
+    "../pnpm-lock.yaml": "",
   });
 
   const { message } = await assertCode(preview({ program: "a.js" }), "PROJECT_INCOMPLETE");

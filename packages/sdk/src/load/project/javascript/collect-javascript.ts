@@ -11,7 +11,13 @@ export const JAVASCRIPT: RegExp = /\.([cm]?[jt]s|tsx)$/;
 /** These steer imports, so they count as code. */
 export const CONFIG_FILE: RegExp = /^(package|[jt]sconfig.*)\.json$/;
 
-const INSTALLERS = { "pnpm-lock.yaml": "pnpm", "yarn.lock": "yarn", "bun.lock": "bun", "bun.lockb": "bun" };
+const INSTALLERS = {
+  "pnpm-lock.yaml": "pnpm",
+  "yarn.lock": "yarn",
+  "bun.lock": "bun",
+  "bun.lockb": "bun",
+  "package-lock.json": "npm",
+};
 /** Above the last line of any dependency, which has no offset. */
 const FIRST_LINE_OFFSET = 100_000;
 
@@ -170,9 +176,9 @@ class Collector {
     });
     if (isInstalled || folder === undefined) return;
 
-    const hasLockfile = (lockfile: string): boolean =>
-      listAncestors(folder).some((each) => disk.isFile(join(each, lockfile)));
-    const installer = Object.entries(INSTALLERS).find(([lockfile]) => hasLockfile(lockfile))?.[1] ?? "npm";
+    const listInstallers = (above: string): string[] =>
+      Object.entries(INSTALLERS).flatMap(([lockfile, tool]) => (disk.isFile(join(above, lockfile)) ? tool : []));
+    const [installer = "npm"] = listAncestors(folder).flatMap(listInstallers);
     const place = folder === cwd ? "" : `cd ${shellWord(toRelative(cwd, folder))} && `;
     const declaration = toRelative(cwd, join(folder, "package.json"));
     const message = `${name} is declared in ${declaration}, but isn't installed. Install it with: ${place}${installer} install`;
