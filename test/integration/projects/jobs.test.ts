@@ -84,6 +84,10 @@ test("the command line announces rules before the data exists, and runs a job, a
     (await run("job", "rules", ...PROGRAM, ...input, "--json")).stdout.toString(),
   );
   assert.ok(dataFiles.includes("lists/Mäi.txt"));
+  assert.match(
+    (await run("job", "rules", ...PROGRAM, "--data", "lists/{period}.txt")).stderr,
+    /none of its jobs will match/,
+  );
 
   writeFiles({ "lists/Mäi.txt": "abcde", "later/in.csv": "1" });
   const job = await run("job", "run", ...PROGRAM, ...input, ...PAY, "--json");

@@ -11,6 +11,7 @@ import type { Context } from "../../framework/context.ts";
 import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";
 import { type LoadedPackage, loadPackage, type ProgramOptions } from "../../package/load-package.ts";
 import { createNamePreview } from "../../package/preview.ts";
+import { PERIOD } from "../series/period-files.ts";
 import { checkDrawOptions } from "./draw.ts";
 
 type RulesOptions = ProgramOptions & { readonly announce?: string };
@@ -20,6 +21,10 @@ const WORKBOOK = /\.(xlsx|ods)$/i;
 const UNCHOSEN_VERSION =
   "The script chooses no version of Python, so this hash is for the one that it starts on. If it fails there, its job " +
   "gets the other one and won't match. Choose before you publish the hash.";
+
+const UNFILLED_PERIOD =
+  `This hash covers the text ${PERIOD}, which a series replaces, so none of its jobs will match. Give each period's ` +
+  `file one name, as in --data list.csv=lists/${PERIOD}.csv, and keep the period out of the arguments.`;
 
 /** `quorate job rules`: prints the hash that an organizer publishes before a job. */
 export async function showRules(context: Context, program: string, options: RulesOptions): Promise<void> {
@@ -38,6 +43,9 @@ export async function showRules(context: Context, program: string, options: Rule
   checkDrawOptions(pkg, options);
   if (pkg.sends !== undefined) context.output.step(pkg.sends);
   for (const note of pkg.notes ?? []) context.output.warn(note);
+
+  const named = [...Object.keys(inputs.files ?? {}), ...(options.arg ?? [])];
+  if (named.some((text) => text.includes(PERIOD))) context.output.warn(UNFILLED_PERIOD);
 
   const draw = options.announce === undefined ? undefined : getDraw(context, options.announce);
   const { hash, ...files } = hashRules(pkg, { draw });
