@@ -164,14 +164,14 @@ test("a secret is sent only if it's named, and with a warning", async (t) => {
   const links = { "in/list.csv": { link: "../.env" }, "in/loop": { link: "." } };
   enterProject(t, { ...FILES, ...secrets, ...links, "a.js": "const DB_PASSWORD = 'hunter22';" });
 
-  const tasks = [{ args: [], files: { "wallet.json": "" } }];
+  const tasks = [{ args: [], files: { "wallet.json": "", "login.json": '{"access_token":"hunter22"}' } }];
   const {
     files,
     notes = [],
     sends,
   } = await loadProgram({ program: "a.js", project: true, data: ["in", ".env"] }, { tasks });
   assert.deepEqual([...files.keys()].map(decodeName), ["quorate-project.js", ".env", "in/a.csv", "in/b.csv"]);
-  assert.match(sends ?? "", /tasks' files: wallet\.json/);
+  assert.match(sends ?? "", /tasks' files: wallet\.json, login\.json/);
 
   const listWarned = (text: string) => notes.filter((note) => note.includes(text)).map((note) => note.split(" ")[0]);
   assert.deepEqual(listWarned("isn't sent"), [
@@ -181,7 +181,7 @@ test("a secret is sent only if it's named, and with a warning", async (t) => {
     "in/list.csv",
     "in/loop",
   ]);
-  assert.deepEqual(listWarned("It's sent"), [".env", "a.js", "wallet.json"]);
+  assert.deepEqual(listWarned("It's sent"), [".env", "a.js", "wallet.json", "login.json"]);
 });
 
 test("only a preview asks an isolated run for its trace", async (t) => {
