@@ -271,12 +271,16 @@ test("PYTHONPATH can reach above the working directory", async (t) => {
 
 test("a package that is linked into the environment is the project's own code", async (t) => {
   enterProject(t, {
-    "scripts/a.py": "import tally, unrecorded",
+    "scripts/a.py": "import tally, unrecorded, acme.pay, acme.tax",
     "src/tally/__init__.py": "print(1)",
     "src/tally/config.py": "KEY = 'planted'",
     ...installInVenv("tally", {}),
     [`${SITE_PACKAGES}/tally`]: { link: "../../../../src/tally" },
     [`${SITE_PACKAGES}/unrecorded.py`]: "",
+    "lib/acme/pay/__init__.py": "",
+    "lib/acme/pay/secrets.json": '"planted"',
+    [`${SITE_PACKAGES}/acme/pay`]: { link: "../../../../../lib/acme/pay" },
+    ...installInVenv("acme_tax", { "acme/tax.py": "" }),
   });
   const source = { program: "scripts/a.py" };
 

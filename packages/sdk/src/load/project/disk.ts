@@ -8,18 +8,24 @@ export class Disk {
   readonly reads: Map<string, Uint8Array> = new Map();
   readonly #given = new Map<string, Uint8Array>();
   readonly #givenFolders = new Set<string>();
+  readonly #hidden: string[] = [];
 
   give(path: string, content: Uint8Array): void {
     this.#given.set(path, content);
     for (const folder of listAncestors(dirname(path))) this.#givenFolders.add(folder);
   }
 
+  /** From now on, there's nothing at or below this path. */
+  hide(path: string): void {
+    this.#hidden.push(path);
+  }
+
   isFile(path: string): boolean {
-    return this.#given.has(path) || stat(path)?.isFile() === true;
+    return this.#given.has(path) || this.#stat(path)?.isFile() === true;
   }
 
   isFolder(path: string): boolean {
-    return this.#givenFolders.has(path) || stat(path)?.isDirectory() === true;
+    return this.#givenFolders.has(path) || this.#stat(path)?.isDirectory() === true;
   }
 
   /** @throws FatalError `USAGE_FILE` */
@@ -40,6 +46,10 @@ export class Disk {
   /** Follows links, except to a file that was given. */
   toRealPath(path: string): string {
     return this.#given.has(path) || stat(path) === undefined ? path : realpathSync(path);
+  }
+
+  #stat(path: string): Stats | undefined {
+    return this.#hidden.some((hidden) => isInside(hidden, path)) ? undefined : stat(path);
   }
 }
 

@@ -3,7 +3,7 @@ import { shellWord } from "@quorate/core";
 import type { CodeFile } from "@quorate/sandbox/internal/project";
 import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
-import { isInside, listAncestors, listNames, stat, toRelative } from "../disk.ts";
+import { isInside, listAncestors, listNames, toRelative } from "../disk.ts";
 import { type Layout, mayFollow, toSandboxPath } from "../layout.ts";
 import { chooseStart, type Start } from "./choose-start.ts";
 import { findMissing } from "./declared.ts";
@@ -38,6 +38,9 @@ type Importer = "program" | "data" | "dependency";
  */
 export function collectPython(layout: Layout, spelling: OptionSpelling): Collected {
   const environment = findEnvironment(layout);
+  // A dependency is sent whole, so a source tree has to be found in its own place.
+  for (const link of environment?.links ?? []) layout.disk.hide(link);
+
   const start = chooseStart(layout, environment?.editablePaths ?? []);
   return new Collector(layout, environment, start).collect(spelling);
 }
@@ -150,17 +153,11 @@ class Collector {
   }
 
   #addInstalled(name: string): void {
-    if (SANDBOX_MODULES.includes(name) || TEST_FOLDERS.includes(name)) return;
+    if (this.#environment === undefined || SANDBOX_MODULES.includes(name) || TEST_FOLDERS.includes(name)) return;
 
-    const found = findModule(this.#layout.disk, name, this.#getInstalledPath(name));
+    const found = findModule(this.#layout.disk, name, [this.#environment.sitePackages]);
     if (found !== undefined) this.#packages.add(name);
     if (found?.file !== undefined) this.#addDependency(found.file);
-  }
-
-  /** Where a dependency can be. A linked module is someone's source tree, which is never sent whole. */
-  #getInstalledPath(name: string): readonly string[] {
-    const { sitePackages, linkedModules } = this.#environment ?? {};
-    return sitePackages === undefined || linkedModules?.includes(name) ? [] : [sitePackages];
   }
 
   #scan(file: string): readonly Import[] {
@@ -196,7 +193,8 @@ class Collector {
       return own[0]?.file === undefined ? [] : toFiles(own);
     }
 
-    const found = find([...searchPath, ...this.#getInstalledPath(name), ...(this.#environment?.editablePaths ?? [])]);
+    const { sitePackages, editablePaths = [] } = this.#environment ?? {};
+    const found = find([searchPath, sitePackages ?? [], editablePaths].flat());
     if (found.length === 0 && importer !== "dependency") this.#notFound.add(name);
     return toFiles(found);
   }
@@ -217,7 +215,7 @@ class Collector {
     const { disk } = this.#layout;
 
     const listFiles = (path: string): readonly string[] => {
-      if (stat(path)?.isDirectory() !== true) return stat(path)?.isFile() && !COMPILED.test(path) ? [path] : [];
+      if (!disk.isFolder(path)) return disk.isFile(path) && !COMPILED.test(path) ? [path] : [];
       const names = listNames(path).filter(
         (name) => !name.startsWith(".") && ![...TEST_FOLDERS, "__pycache__"].includes(name),
       );

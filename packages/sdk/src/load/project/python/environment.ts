@@ -1,6 +1,6 @@
 // A project's virtual environment, as its installer recorded it.
 import { lstatSync, readFileSync, realpathSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { isInside, listAncestors, listNames, stat } from "../disk.ts";
 import type { Layout } from "../layout.ts";
 
@@ -28,8 +28,8 @@ export type Environment = {
   readonly editablePaths: readonly string[];
   /** Such folders outside the project. */
   readonly outsidePaths: readonly string[];
-  /** The modules that an editable install has linked into `site-packages`. */
-  readonly linkedModules: readonly string[];
+  /** The links in `site-packages` that an editable install has made. */
+  readonly links: readonly string[];
 };
 
 const PLUGIN_GROUP = /^\[(?!console_scripts|gui_scripts|distutils|egg_info|pkg_config|pyinstaller|pytest|setuptools)/m;
@@ -47,9 +47,11 @@ export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Envi
   const versions = listNames(join(folder, "lib")).map((name) => join(folder, "lib", name, "site-packages"));
   const sitePackages = versions.findLast(stat) ?? join(folder, "Lib", "site-packages");
   const names = listNames(sitePackages);
-  const addedPaths = names
-    .flatMap((name) => listAddedPaths(sitePackages, name))
-    .filter((path) => !isInside(folder, path) && stat(path)?.isDirectory());
+  const links = listSourceLinks(sitePackages);
+  const linkedPaths = links.map((link) => findLinkRoot(sitePackages, link));
+  const addedPaths = [...names.flatMap((name) => listAddedPaths(sitePackages, name)), ...linkedPaths].filter(
+    (path) => !isInside(folder, path) && stat(path)?.isDirectory(),
+  );
 
   return {
     folder,
@@ -59,7 +61,7 @@ export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Envi
       .map((name) => readDistribution(sitePackages, name)),
     editablePaths: addedPaths.filter((path) => isInside(top, path)),
     outsidePaths: addedPaths.filter((path) => !isInside(top, path)),
-    linkedModules: names.filter((name) => findLinkedSource(sitePackages, name)).map((name) => basename(name, ".py")),
+    links,
   };
 }
 
@@ -88,11 +90,8 @@ function readDistribution(sitePackages: string, folder: string): Distribution {
   return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires, paths, hasPlugins };
 }
 
-/** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. flit can also make a link. */
+/** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. */
 function listAddedPaths(sitePackages: string, name: string): readonly string[] {
-  const linked = findLinkedSource(sitePackages, name);
-  if (linked !== undefined) return [dirname(linked)];
-
   const read = (): string => readText(join(sitePackages, name));
   if (name.endsWith(".pth"))
     return (read().match(/^(?!import\s|#)\S.*/gm) ?? []).map((line) => resolve(sitePackages, line.trim()));
@@ -102,14 +101,25 @@ function listAddedPaths(sitePackages: string, name: string): readonly string[] {
   return Array.from(mapping.matchAll(/'\w+': '([^']+)'/g), ([, path = ""]) => dirname(resolve(path)));
 }
 
-/** Where a module really is, if that's in a source tree, and not in an installer's store. */
-function findLinkedSource(sitePackages: string, name: string): string | undefined {
-  const path = join(sitePackages, name);
-  if (!/^\w+(\.py)?$/.test(name) || stat(path) === undefined || !lstatSync(path).isSymbolicLink()) return undefined;
+/** Finds the modules that are links into a source tree, as flit makes them, also inside namespace packages. */
+function listSourceLinks(sitePackages: string, folder: string = sitePackages): readonly string[] {
+  const modules = listNames(folder).filter((name) => /^(?!__)\w+(\.py)?$/.test(name));
 
-  const source = realpathSync(path);
-  const isInStore = listNames(dirname(source)).some((each) => each.endsWith(".dist-info"));
-  return isInStore ? undefined : source;
+  return modules.flatMap((name) => {
+    const path = join(folder, name);
+    if (stat(path) === undefined) return [];
+    if (!lstatSync(path).isSymbolicLink())
+      return stat(join(path, "__init__.py")) ? [] : listSourceLinks(sitePackages, path);
+
+    // uv can link to its own store, which has each package's metadata.
+    const isInStore = listNames(findLinkRoot(sitePackages, path)).some((each) => each.endsWith(".dist-info"));
+    return isInStore ? [] : [path];
+  });
+}
+
+/** The folder that is as far above a link's target as `site-packages` is above the link. */
+function findLinkRoot(sitePackages: string, link: string): string {
+  return join(realpathSync(link), relative(link, sitePackages));
 }
 
 function readText(file: string): string {
