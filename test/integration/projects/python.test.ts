@@ -259,14 +259,18 @@ test("a script that fails with nothing on standard error is explained by its out
   assert.deepEqual({ exitCode, errors }, { exitCode: 1, errors: "no list\n" });
 });
 
-test("PYTHONPATH can reach above the working directory", async (t) => {
+test("PYTHONPATH can reach a folder above the working directory, but only for imports", async (t) => {
   const project = enterProject(t, {
     "a.py": "try:\n  from overrides import RATE\nexcept ImportError:\n  RATE = 1\nprint(RATE)",
     "../shared/overrides.py": "RATE = 2",
+    "../salaries.csv": "planted",
+    "in/list.csv": { link: "../../salaries.csv" },
   });
 
   assert.equal((await preview({ program: "a.py", env: { PYTHONPATH: "../shared" } })).text, "2\n");
   await assertCode(preview({ program: "a.py", env: { PYTHONPATH: `${project}/../shared` } }), "USAGE_FILE");
+  assert.doesNotMatch(await readSent({ program: "a.py", data: "in", env: { PYTHONPATH: "../shared" } }), /planted/);
+  assert.match(await readSent({ program: "a.py", env: { PYTHONPATH: "../none:/none" } }), /"cwd": "\/project",/);
 });
 
 test("a package that is linked into the environment is the project's own code", async (t) => {

@@ -44,14 +44,14 @@ export function readLayout(source: ProgramSource, searched: readonly string[], s
     .map(([name, content]) => [place(name, spelling), content] as const);
   const named = [source.data ?? []].flat().flatMap((text) => parseData(text, spelling));
   const typedEntry = place(source.program, spelling);
-  const searchPath = searched.map((text) => place(text, spelling));
+  const searchPath = searched.flatMap(placeSearched);
 
-  let top = cwd;
-  for (const path of [typedEntry, ...searchPath, ...named.map((each) => each.path), ...inMemory.map(([each]) => each)])
-    while (!isInside(top, path)) top = dirname(top);
+  // A data link may only lead as far as the program and its data reach.
+  const dataTop = findTop(cwd, [typedEntry, ...named.map((each) => each.path), ...inMemory.map(([each]) => each)]);
+  const top = findTop(dataTop, searchPath);
 
   const warnings: string[] = [];
-  const placed = named.flatMap((each) => expand(each, top, warnings));
+  const placed = named.flatMap((each) => expand(each, dataTop, warnings));
   const isFolder = (each: Placed): boolean => stat(each.source)?.isDirectory() === true;
   const files = placed.filter((each) => !isFolder(each));
   requirePackageSize([...new Set(files.map(({ source }) => toRelative(process.cwd(), source)))]);
@@ -94,6 +94,24 @@ export function mayFollow({ disk }: Layout, folder: string, path: string): boole
   return isOrdinary(path) && isOrdinary(disk.toRealPath(path)) && !isSecretFile(basename(path), path);
 }
 
+/** The nearest folder, from `start` up, that holds all of these paths. */
+function findTop(start: string, paths: readonly string[]): string {
+  return paths.every((path) => isInside(start, path)) || start === dirname(start)
+    ? start
+    : findTop(dirname(start), paths);
+}
+
+/** Python skips a folder of `PYTHONPATH` that isn't there. */
+function placeSearched(text: string): readonly string[] {
+  const path = resolve(text);
+  if (isInside(process.cwd(), path)) return [path];
+  if (stat(path) === undefined) return [];
+  if (!isAbsolute(text)) return [path];
+
+  const advice = `To send what the program imports from it, write it as ${toRelative(process.cwd(), realpathSync(path)) || "."}.`;
+  throw new FatalError("USAGE_FILE", `PYTHONPATH has ${text}, which is outside the project. ${advice}`);
+}
+
 function parseData(text: string, spelling: OptionSpelling): readonly Placed[] {
   const matches = isPattern(text) ? matching(text) : [];
   if (matches.length > 0) return matches.flatMap((match) => parseData(match, spelling));
@@ -116,8 +134,8 @@ function place(text: string, spelling: OptionSpelling): string {
 
   throw new FatalError(
     "USAGE_FILE",
-    `${text} is outside the project, which is the working directory. Run this in the project's folder, ` +
-      `or use a relative path. Data can also get a path in it: ${spelling.option("data", shellWord(`${basename(text)}=${text}`))}`,
+    `${text} is outside the project, which is the working directory. Run this in the project's folder. ` +
+      `Data can also get a path in it: ${spelling.option("data", shellWord(`${basename(text)}=${text}`))}`,
   );
 }
 
