@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
 import { keccak256 } from "viem";
-import { enterProject, type Files, preview, runNode } from "./project-folder.ts";
+import { enterProject, type Files, preview, readSent, runNode } from "./project-folder.ts";
 
 /** The first file is the program. */
 const LIKE_NODE: Readonly<Record<string, Files>> = {
@@ -236,12 +236,17 @@ test("a dependency's data file stops the run, and is found once it's sent, where
   enterProject(t, {
     "a.js": 'console.log(require("deny"));',
     "node_modules/deny": { link: ".pnpm/deny@1/node_modules/deny" },
-    [`${folder}/index.js`]: 'module.exports = require("fs").existsSync(__dirname + "/list.txt");',
+    [`${folder}/index.js`]:
+      'const fs = require("fs"); module.exports = fs.existsSync(__dirname + "/list.txt") && !!fs.readdirSync(__dirname);',
     [`${folder}/list.txt`]: "",
   });
 
   const { details } = await assertCode(preview({ program: "a.js" }), "PROJECT_INCOMPLETE");
   assert.equal(details?.files, `${folder}/list.txt`);
-  for (const data of [`${folder}/list.txt`, "node_modules/deny/list.txt"])
-    assert.partialDeepStrictEqual(await preview({ program: "a.js", data }), { text: "true\n", warnings: "" });
+
+  const real = { program: "a.js", data: `${folder}/list.txt` };
+  const linked = { program: "a.js", data: "node_modules/deny/list.txt" };
+  for (const source of [real, linked])
+    assert.partialDeepStrictEqual(await preview(source), { text: "true\n", warnings: "" });
+  assert.equal(await readSent(real), await readSent(linked));
 });

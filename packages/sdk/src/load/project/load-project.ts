@@ -74,7 +74,10 @@ function listData({
   dataCopies = new Map(),
 }: CollectedProject): readonly (readonly [string, Uint8Array])[] {
   const { data, disk, cwd } = layout;
-  const sources = new Map([...dataCopies, ...[...data].map((file) => [file, file] as const)]);
+  // No program names pnpm's own folder, and it mustn't change the rules hash.
+  const copied = new Set(dataCopies.values());
+  const inPlace = [...data].filter((file) => !(copied.has(file) && file.includes(".pnpm")));
+  const sources = new Map([...dataCopies, ...inPlace.map((file) => [file, file] as const)]);
   const files = [...sources].filter(([, source]) => !code.has(source));
   if (files.length > MAX_DATA_FILES) {
     const advice = "Name only those that the program reads, or put them in an archive.";

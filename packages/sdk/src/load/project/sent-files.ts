@@ -1,7 +1,7 @@
 import { join, posix } from "node:path";
 import type { CollectedProject } from "./collect-project.ts";
 import { listAncestors, toRelative } from "./disk.ts";
-import { ROOT } from "./layout.ts";
+import { ROOT, toSandboxPath } from "./layout.ts";
 
 /** What a project sends, and where the sandbox's paths lead on this computer. */
 export class SentFiles {
@@ -14,7 +14,10 @@ export class SentFiles {
 
     const readable = project.project.files.filter(({ source }) => source !== undefined);
     const code = readable.flatMap(({ path }) => this.toLocal(path) ?? []);
-    this.#paths = new Set([...data, ...folders, ...code, cwd].flatMap(listAncestors));
+    // A dependency's data may have been named through a link to its folder.
+    const named = [...data].filter((file) => !project.code.has(file));
+    const linked = named.flatMap((file) => this.toLocal(toSandboxPath(project.layout, file)) ?? []);
+    this.#paths = new Set([...data, ...linked, ...folders, ...code, cwd].flatMap(listAncestors));
   }
 
   /** Also true for a folder with a file that is sent. */
