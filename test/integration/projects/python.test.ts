@@ -324,12 +324,17 @@ import sys; sys.path.append(sys.argv[1]); import rule`,
     assert.match((await preview({ program: "a.py", args: [path] })).errors, /No module named 'rule'/);
 });
 
-test("a program that asks for entry points is warned of the plugins that aren't sent", async (t) => {
+test("a program that looks for plugins is warned of those that aren't sent", async (t) => {
   enterProject(t, {
     "a.py": "import importlib.metadata\nimportlib.metadata.entry_points(group='rules')",
     ...installInVenv("deny", { "deny.py": "", "deny-1.0.dist-info/entry_points.txt": "[rules]\ndeny = deny" }),
-    ...installInVenv("pip", { "pip.py": "", "pip-1.0.dist-info/entry_points.txt": "[console_scripts]\npip = pip" }),
+    ...installInVenv("pip", {
+      "pip.py": "",
+      "pip-1.0.dist-info/entry_points.txt": "[console_scripts]\npip = pip\n[other]\npip = pip",
+    }),
+    "b.py": "import pkgutil\nlist(pkgutil.iter_modules())",
   });
 
   assert.match((await preview({ program: "a.py" })).warnings, /^The program looks for the package deny,[^\n]*$/);
+  assert.match((await preview({ program: "b.py" })).warnings, /looks into .*site-packages.* deny\.py/);
 });

@@ -28,7 +28,7 @@ export type Collected = {
   readonly mayBeScript?: boolean;
   /** What the virtual environment has, by normalized name. */
   readonly installedVersions?: ReadonlyMap<string, string>;
-  /** The packages there that offer plugins. */
+  /** The packages there that aren't sent, and that the code may load as plugins. */
   readonly plugins?: readonly string[];
   /** Returns the file that Node loads for a specifier, here and in the sandbox. */
   readonly resolve?: (importer: string, kind: "import" | "require", specifier: string) => Resolved | undefined;

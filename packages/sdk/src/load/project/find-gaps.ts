@@ -135,7 +135,7 @@ class GapFinder {
   /** @param name `*` if the program goes through all packages, as it does for entry points. */
   #checkMetadata(name: string): readonly Gap[] {
     const { installedVersions, dependencies, plugins = [] } = this.#project;
-    if (name === "*") return plugins.flatMap((plugin) => this.#checkMetadata(plugin));
+    if (name === "*") return plugins.map((path) => ({ kind: "lateOptional", path }));
 
     const version = installedVersions?.get(name);
     return version === undefined || dependencies.includes(`${name} ${version}`)
@@ -161,7 +161,7 @@ class GapFinder {
 
   #checkListed(path: string): readonly Gap[] {
     // Python's packages are sent whole.
-    if (`${path}/`.startsWith(`${SITE_PACKAGES}/`)) return [];
+    if (path.startsWith(`${SITE_PACKAGES}/`)) return [];
 
     const local = this.#sent.toLocal(path);
     if (local !== undefined) return this.#checkListing(local);

@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { shellWord } from "@quorate/core";
-import type { CodeFile } from "@quorate/sandbox/internal/project";
+import { type CodeFile, toText } from "@quorate/sandbox/internal/project";
 import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
 import { isInside, listAncestors, listNames, toRelative } from "../disk.ts";
@@ -103,7 +103,7 @@ class Collector {
       mounts: new Map(this.#environment && [[SITE_PACKAGES, this.#environment.sitePackages]]),
       needsPandas: this.#needsPandas || installed.some((file) => this.#importsSandboxModule(file)),
       installedVersions: new Map(distributions.map(({ name, version }) => [name, version])),
-      plugins: distributions.filter(({ hasPlugins }) => hasPlugins).map(({ name }) => name),
+      plugins: this.#listPlugins([...own, ...installed]),
     };
   }
 
@@ -114,6 +114,16 @@ class Collector {
       (name) => !distributions.some(({ modules }) => modules.includes(name)),
     );
     return [...distributions.map(({ name, version }) => `${name} ${version}`), ...unrecorded];
+  }
+
+  /** The packages that aren't sent, and that have entry points in a group which the sent code mentions. */
+  #listPlugins(files: readonly CodeFile[]): readonly string[] {
+    const texts = files.flatMap(({ path, source }) => (path.endsWith(".py") ? toText(source) : []));
+    const isMentioned = (group: string): boolean => texts.some((text) => text.includes(group));
+
+    return (this.#environment?.distributions ?? [])
+      .filter((each) => !this.#distributions.has(each) && !SANDBOX_MODULES.includes(each.name))
+      .flatMap(({ name, pluginGroups }) => (pluginGroups.some(isMentioned) ? name : []));
   }
 
   #describeNotFound(name: string): string {

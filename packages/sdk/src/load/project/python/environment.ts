@@ -16,8 +16,8 @@ export type Distribution = {
   readonly requires: readonly string[];
   /** What it adds to `sys.path`, if it's an editable install. */
   readonly paths: readonly string[];
-  /** Whether it has entry points other than commands, and those of build and test tools. */
-  readonly hasPlugins: boolean;
+  /** The groups of its entry points, except commands. */
+  readonly pluginGroups: readonly string[];
 };
 
 export type Environment = {
@@ -31,8 +31,6 @@ export type Environment = {
   /** The links in `site-packages` that an editable install has made. */
   readonly links: readonly string[];
 };
-
-const PLUGIN_GROUP = /^\[(?!console_scripts|gui_scripts|distutils|egg_info|pkg_config|pyinstaller|pytest|setuptools)/m;
 
 /** The active environment, or else the nearest `.venv`, `venv` or `env`, up to the repository's root. */
 export function findEnvironment({ cwd, top }: Pick<Layout, "cwd" | "top">): Environment | undefined {
@@ -86,8 +84,16 @@ function readDistribution(sitePackages: string, folder: string): Distribution {
   const [headers = ""] = readText(join(metadata, "METADATA")).split(/\r?\n\r?\n/);
   const requirements = headers.match(/(?<=^Requires-Dist:).*/gm) ?? [];
   const requires = requirements.flatMap((text) => (/\bextra\s*==/.test(text) ? [] : (parseRequirement(text) ?? [])));
-  const hasPlugins = PLUGIN_GROUP.test(readText(join(metadata, "entry_points.txt")));
-  return { name: normalizeName(name), version, metadata, modules: [...new Set(modules)], requires, paths, hasPlugins };
+  const pluginGroups = readText(join(metadata, "entry_points.txt")).match(/(?<=^\[)(?!\w+_scripts\])[^\]\n]+/gm) ?? [];
+  return {
+    name: normalizeName(name),
+    version,
+    metadata,
+    modules: [...new Set(modules)],
+    requires,
+    paths,
+    pluginGroups,
+  };
 }
 
 /** A `.pth` file lists folders, or starts setuptools' finder, which maps names to them. */
