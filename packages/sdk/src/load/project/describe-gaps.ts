@@ -8,7 +8,7 @@ import type { Gap } from "./find-gaps.ts";
 const MAX_NAMES = 10;
 const LOAD_ERROR = /(Attribute|Import|ModuleNotFound|OS)Error|native|addon|binding/i;
 /** These are only slower without their compiled parts. The launcher stands in for pycryptodome's Keccak. */
-const HAS_OWN_FALLBACK = `Crypto Cryptodome markupsafe msgpack simplejson wrapt yaml
+const HAS_OWN_FALLBACK = `Crypto Cryptodome cytoolz markupsafe msgpack simplejson wrapt yaml
   bigint-buffer bufferutil keccak secp256k1 utf-8-validate`.split(/\s+/);
 
 /** Whether it ends the run. A hidden file only warns. */
