@@ -129,11 +129,12 @@ test("a module on a changed sys.path stops the run, even if its import is option
 test("only the program's own imports send a module", async (t) => {
   enterProject(t, {
     "a.py":
-      "import email.utils, helper, lib\nfrom app import config\n'''\nimport config\n'''\nif TYPE_CHECKING:\n  import config",
+      "import email.utils, helper, lib\nfrom app import config, local\n'''\nimport config\n'''\nif TYPE_CHECKING:\n  import config",
     "helper.py": "def later():\n  import used\nif __name__ == '__main__':\n  import config",
     "used.py": "IS_USED = 1",
     "config.py": "KEY = 'planted'",
-    "app/__init__.py": "config: dict = {}",
+    "app/__init__.py": "config: dict = {}\nfrom threading import local",
+    "app/local.py": "KEY = 'planted'",
     "app/config.py": "KEY = 'planted'",
     "email/utils.py": "KEY = 'planted'",
     "tools/upload.py": "import config",

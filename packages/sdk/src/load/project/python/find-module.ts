@@ -1,6 +1,7 @@
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { stripComments } from "@quorate/core";
 import type { Disk } from "../disk.ts";
+import { type Import, scanImports } from "./scan-imports.ts";
 
 /** A module has a file, a namespace package has folders, and a regular package has both. */
 export type FoundModule = { readonly file?: string; readonly folders: readonly string[] };
@@ -37,6 +38,9 @@ export function findModules(
 function defines(disk: Disk, { file, folders }: FoundModule, name: string): boolean {
   if (file === undefined || folders.length === 0) return false;
 
-  const code = stripComments(disk.readText(file) as string, "py", () => "''");
-  return new RegExp(String.raw`^(${name} *(:[^=\n]+)?=(?!=)|(def|class) +${name}\b)`, "m").test(code);
+  const source = disk.readText(file) as string;
+  const isFromElsewhere = ({ module, names, when }: Import): boolean =>
+    when === "load" && names.includes(name) && module.split(".").at(-1) !== basename(dirname(file));
+  const definition = new RegExp(String.raw`^(${name} *(:[^=\n]+)?=(?!=)|(def|class) +${name}\b)`, "m");
+  return scanImports(source).some(isFromElsewhere) || definition.test(stripComments(source, "py", () => "''"));
 }
