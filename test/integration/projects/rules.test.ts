@@ -47,7 +47,7 @@ test("published rules hashes stay valid", async (t) => {
   enterProject(t, PYTHON);
   assert.equal(
     (await getRules({ program: "src/a.py" })).hash,
-    "0x2c845371662a1b4cf2691c320ca961f4e0b1981c68e63ae1587a96cdade1c5d6",
+    "0xa0e37aeeab155f7d9f63793907353f6f167b31b37c4b079fdeada7ff905cbe5b",
   );
 });
 

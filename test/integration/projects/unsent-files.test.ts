@@ -154,7 +154,7 @@ test("a file that's written above the project never replaces one in it", async (
       const { exitCode, errors } = await preview({ program, args: [`./${name}`, `../${name}`] });
       assert.match(`${exitCode} ${errors}`, /^1 .* written above it too/, `${program} ${name}`);
     }
-    assert.deepEqual((await preview({ program, args: ["out/a", "../b"] })).files, { "out/a": "", b: "" });
+    assert.deepEqual((await preview({ program, args: ["out/a", "../out/b"] })).files, { "out/a": "", "out/b": "" });
   }
 });
 

@@ -8,7 +8,7 @@ import { sha256 } from "viem";
  */
 const KNOWN_LAUNCHERS: readonly string[] = [
   "0x9cc231f8f4e74404abda1f1253514303f3f2c43938f15e0bf818e055ac4c77fc",
-  "0x945bfeecdacad24ba5fcf3bf085d35caf39591019076f3d2cf1ddf7ef93a3d09",
+  "0x1a8faab465b5b114ff21895ff59cecef7b464185bc92a54245b53f9dbac27393",
 ];
 
 /** All the code that a project's program can run. Undefined for any other program, and for an unknown launcher. */

@@ -117,6 +117,20 @@ def mount(project: dict) -> None:
             unpack(file)
 
 
+def merge(source: str, target: str) -> None:
+    """Moves what was written above the project to its namesake inside."""
+    if not os.path.exists(target):
+        os.rename(source, target)
+    elif os.path.isdir(source) and os.path.isdir(target):
+        for name in os.listdir(source):
+            merge(f"{source}/{name}", f"{target}/{name}")
+        os.rmdir(source)
+    else:
+        name = source.removeprefix(f"{QUIET}/")
+        os.write(2, f"{name} is in the project, and written above it too. Run this in the folder above.\n".encode())
+        posix._exit(1)
+
+
 def return_files() -> None:
     """Leaves what the program wrote where the sandbox collects it."""
     for path, checksum in list(originals.items()):
@@ -125,13 +139,10 @@ def return_files() -> None:
 
     os.rename(QUIET + ROOT, f"{SCRATCH}/done")
     for name in os.listdir(f"{SCRATCH}/done"):
-        above = f"{QUIET}/{name}"
-        if os.path.isfile(above) or (name not in ("dev", "tmp") and any(files for _, _, files in os.walk(above))):
-            os.write(2, f"{name} is in the project, and written above it too. Run this in the folder above.\n".encode())
-            posix._exit(1)
-        if os.path.isdir(above):
-            os.rename(above, f"{SCRATCH}/above-{name}")
-        os.rename(f"{SCRATCH}/done/{name}", above)
+        above, inside = f"{QUIET}/{name}", f"{SCRATCH}/done/{name}"
+        if os.path.exists(above):
+            merge(above, f"{SCRATCH}/{name}" if name in ("dev", "tmp") else inside)
+        os.rename(inside, above)
 
 
 class FolderFinder(FileFinder):
