@@ -8,7 +8,7 @@ const SECRET_FILE =
   / (env|jks|key|pem|p12|pfx)$| env json$|^id (rsa|dsa|ecdsa|ed25519)$|(^wallet|keypair|\bkeys?) (json|txt)$/;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----/;
 const ASSIGNED_SECRET =
-  /(password|secret|mnemonic|(private|api)_?key|(access|refresh)_?token)\w*["']?\s*[:=]\s*["'][^"'\n]{6,}["']/i;
+  /((password|secret|mnemonic|(private|api)_?key)\w*|(access|refresh)_?token)["']?\s*[:=]\s*["'][^"'\n]{6,}["']/i;
 /** Keys and settings are small. */
 const MAX_SEARCHED_BYTES = 65_536;
 
