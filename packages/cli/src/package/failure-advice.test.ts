@@ -44,8 +44,8 @@ test("a module of the project names --project instead of pip", async (t) => {
 
 test("a project's package only gets the alternatives to modules that can't run", async (t) => {
   enterFolder(t);
-  for (const program of ["quorate-project.js", "quorate-project.py"]) {
-    const pkg = await loadProgram({ program, files: { [program]: "1" } });
+  for (const program of ["a.js", "a.py"]) {
+    const pkg = await loadProgram({ program, project: true, files: { [program]: "1" } });
     for (const error of [lacksFile("wallets.csv"), ...["helper", "yaml", "openpyxl"].map(lacksModule)])
       assert.doesNotMatch(withAdvice(pkg, error), /--data|wheels|--project/, error);
     assert.match(withAdvice(pkg, lacksModule("scipy")), /Use numpy, pandas or statistics/);
