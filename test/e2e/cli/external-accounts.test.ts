@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { createFaucet } from "@quorate/devnet/faucet";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { step } from "../../support/fixtures.ts";
-import { createStandInSafe } from "../../support/safe.ts";
+import { createSafe } from "../../support/safe.ts";
 import { type StandInSigner, startClef, startFrame } from "../../support/signers.ts";
 import { folder, market, newcomers } from "./market.ts";
 import { fails, ok, startCommand } from "./quorate.ts";
@@ -23,7 +23,7 @@ test("a Safe's provider works for requesters with external signers", async (t) =
     writeFileSync(join(home, "config.json"), JSON.stringify(config));
     return { home, env: { QUORATE_PASSPHRASE: "correct horse" } };
   };
-  const safe = await createStandInSafe(market.rpc);
+  const safe = await createSafe(market.rpc);
   newcomers.add(safe.address.toLowerCase());
   const provider = createUser("provider");
 

@@ -25,7 +25,7 @@ import { type Abi, type Address, parseEther } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";
 import { step } from "../../support/fixtures.ts";
-import { createStandInSafe } from "../../support/safe.ts";
+import { createSafe } from "../../support/safe.ts";
 import { fails, ok, quorate, startCommand } from "../cli/quorate.ts";
 import { assertMonitored } from "../support/monitoring.ts";
 
@@ -226,7 +226,7 @@ test("a data provider whose owner is a Safe is set up by one batch file", async 
   const key = { passphrase: fresh.env.QUORATE_PASSPHRASE, name: "domain-agent.json", scrypt: { N: 1_024 } };
   await createKeystore(join(fresh.home, "keys"), key);
   writeFileSync(join(fresh.home, "config.json"), readFileSync(join(lender.home, "config.json")));
-  const safe = await createStandInSafe(chain.rpcUrl);
+  const safe = await createSafe(chain.rpcUrl);
   await ok(["account", "connect", "treasury", "--safe", safe.address], fresh);
   const verifier = ["--verifier", `sealed-answer=${verifiers.sealedAnswer}`, `scorecard=${verifiers.scorecard}`];
   const setup = ["domain", "setup", file("payroll.json"), "--name", "Quay Works", ...verifier, "--account", "treasury"];

@@ -13,7 +13,7 @@ import { writeExternalAccount } from "../../../packages/cli/src/account/external
 import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { runHere } from "../../e2e/cli/quorate.ts";
-import { createStandInSafe } from "../../support/safe.ts";
+import { createSafe } from "../../support/safe.ts";
 import { startClef, startFrame } from "../../support/signers.ts";
 import { type Chain, startChain } from "../sdk/fixture.ts";
 
@@ -212,7 +212,7 @@ describe("an external account", { timeout: 600_000 }, () => {
 
   test("that is a Safe gets files that do what the commands would", async () => {
     const { home, run } = createUser();
-    const safe = await createStandInSafe(chain.rpcUrl);
+    const safe = await createSafe(chain.rpcUrl);
     const file = `${home}.safe.json`;
     const write = (...words: readonly string[]) => run(...words, "--safe-file", file);
     const execute = async (...words: readonly string[]): Promise<readonly string[]> => {
