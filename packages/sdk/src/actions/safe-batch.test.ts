@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
+import { concat, toFunctionSelector, toHex } from "viem";
 import { encodeAuthorizeAgent } from "./authorize-agent.ts";
 import { createSafeBatch } from "./safe-batch.ts";
 import { encodeWithdraw } from "./withdraw.ts";
@@ -42,4 +43,19 @@ test("a batch shows arguments as strings, and keeps the bytes of a call that it 
     ],
   );
   assert.deepEqual(transactions[0]?.contractInputsValues, { token, to: safe, amount: "1237940039285380274899124224" });
+});
+
+test("a batch names a sponsor's calls, also one without arguments", () => {
+  const contentHash = toHex(7, { size: 32 });
+  const takeBack = toFunctionSelector("takeBack()");
+  const calls = [concat([toFunctionSelector("agreeOn(bytes32)"), contentHash]), takeBack, concat([takeBack, "0x00"])];
+  const batch = createSafeBatch({ ...parameters, calls: calls.map((data) => ({ to: market, data, value: 0n })) });
+  assert.deepEqual(
+    batch.transactions.map(({ contractMethod, contractInputsValues }) => [contractMethod?.name, contractInputsValues]),
+    [
+      ["agreeOn", { contentHash }],
+      ["takeBack", {}],
+      [undefined, null],
+    ],
+  );
 });

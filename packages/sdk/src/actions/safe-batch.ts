@@ -9,7 +9,7 @@ import {
   getAddress,
   type Hex,
   keccak256,
-  slice,
+  parseAbi,
   stringToBytes,
   toFunctionSelector,
 } from "viem";
@@ -75,6 +75,9 @@ export function createSafeBatch(parameters: CreateSafeBatchParameters): SafeBatc
 /** The types whose values the Transaction Builder reads exactly as JavaScript prints them. */
 const SIMPLE_TYPE = /^(address|uint\d+|bytes32)$/;
 
+/** What a sponsor calls in contracts/examples/RewardDistributor.sol. */
+const SPONSOR_CALLS = ["function agreeOn(bytes32 contentHash)", "function takeBack()"] as const;
+
 function toTransactions({ to, data, value }: EncodedCall): readonly SafeBatchTransaction[] {
   const empty = {
     to: getAddress(to),
@@ -99,11 +102,11 @@ function toTransactions({ to, data, value }: EncodedCall): readonly SafeBatchTra
 
 /** Undefined unless encoding the arguments again gives the same bytes. */
 function decode(data: Hex): { readonly method: AbiFunction; readonly args: readonly unknown[] } | undefined {
-  const abi: Abi = [...erc20Abi, ...jobMarketAbi, ...queryMarketAbi];
+  const abi: Abi = [...erc20Abi, ...jobMarketAbi, ...queryMarketAbi, ...parseAbi(SPONSOR_CALLS)];
   const method = abi.find((each) => each.type === "function" && data.startsWith(toFunctionSelector(each)));
   if (method?.type !== "function") return undefined;
   try {
-    const args = decodeAbiParameters(method.inputs, slice(data, 4));
+    const args = decodeAbiParameters(method.inputs, `0x${data.slice(10)}`);
     return encodeFunctionData({ abi: [method], args }) === data ? { method, args } : undefined;
   } catch {
     return undefined;
