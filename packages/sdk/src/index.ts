@@ -97,6 +97,12 @@ export {
   getWalletCapabilities,
   type WalletCapabilities,
 } from "./internal/wallets/wallet-capabilities.ts";
+export {
+  type PublishedRewardLink,
+  type PublishRewardLinkParameters,
+  publishRewardLink,
+} from "./links/publish-reward-link.ts";
+export { deployResultRegistry, RESULT_REGISTRY } from "./links/result-registry.ts";
 export type { CheckedOrigin } from "./origins/check-origins.ts";
 export type { OriginEndpoints } from "./origins/endpoints.ts";
 export { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins, findChainTable } from "./origins/fetch-origins.ts";

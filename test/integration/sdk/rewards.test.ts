@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { testTokenAbi } from "@quorate/abi";
-import { type Hex, openingOf, termsOf, type Vote, ZERO_HASH } from "@quorate/core";
+import { cidOfRawHash, type Hex, openingOf, termsOf, type Vote, ZERO_HASH } from "@quorate/core";
 import { findProgram, rewardOf } from "@quorate/programs";
 import { newestEngine, runPackage } from "@quorate/sandbox";
 import {
@@ -12,10 +12,17 @@ import {
   makePackage,
   type PreparedPackage,
   previewRewardClaim,
+  publishRewardLink,
   revealJob,
 } from "@quorate/sdk";
-import { type Abi, type Address, bytesToHex, getAddress, hexToBytes } from "viem";
+import { isPaidResult, openLink, openRewardLink, parseLink, parseLinkFile } from "@quorate/sdk/internal/links";
+import type { JobClient } from "@quorate/sdk/jobs";
+import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire";
+import { type Abi, type Address, bytesToHex, getAddress, hexToBytes, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
+import { getRecordKey, sendRecord } from "../../../packages/sdk/src/links/result-registry.ts";
+import { getListName } from "../../../packages/sdk/src/links/reward-link.ts";
+import { seal } from "../../../packages/sdk/src/links/seal.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, jobOptions, requesterOf, startChain } from "./fixture.ts";
 import { getPlace, placed, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
@@ -37,6 +44,8 @@ let relays: ReturnType<typeof memoryRelays>;
 let providers: readonly ScriptedProvider[];
 let distributor: Address;
 let people: readonly Address[];
+/** What account 1 has requested, as in its key store. */
+const jobs: { readonly request: unknown }[] = [];
 
 before(async () => {
   chain = await startChain();
@@ -110,6 +119,7 @@ async function compute(
     panel.map(({ address }) => address),
   );
   const { jobId, request } = await requester.requestJob({ prepared, wishes: jobOptions(chain) });
+  jobs.push({ request });
   for (const provider of panel) await provider.offer({ jobId, request });
   const selection = await requester.selectOffers(jobId, await collect(requester, jobId, panel.length));
   await checkRewardJob(chain.client(1), { distributor, request, selection });
@@ -294,4 +304,98 @@ test("an account or a token is rejected as a distributor, although calls to an a
       code: "REWARD_DISTRIBUTOR_MISSING",
     });
   }
+});
+
+/** A machine that publishes links. By default it's account 1, with servers that have nothing. */
+function createPublisher(changes: Partial<JobClient> = {}, stored: typeof jobs = []): JobClient {
+  const requester = { listJobs: async () => stored };
+  return { client: chain.client(1), relays: memoryRelays(chain.domain), requester, ...changes } as JobClient;
+}
+
+const publish = (client: JobClient, file?: string, text?: string) =>
+  publishRewardLink(client, {
+    distributor,
+    app: "https://app.test/",
+    file,
+    list: text === undefined ? undefined : { text, decimals: 6 },
+  });
+
+const countSent = (): Promise<number> => chain.public.getTransactionCount(chain.account(1));
+
+/** The texts of the active and the proposed list, as a member gets them. */
+async function readLists(client: JobClient, url: string): Promise<readonly unknown[]> {
+  const { active, proposed } = await openRewardLink(client, parseLink(url));
+  return [active, proposed].map((each) => (each?.state === "found" ? each.list.text : each?.state));
+}
+
+test("one link has each month's list, which is recorded once and counts as a paid result", async () => {
+  await deploy(released);
+  const [first, second] = [makeList([1, 2]), makeList([3, 4, 5])];
+  const client = createPublisher({ secret: new Uint8Array(32).fill(7) }, jobs);
+  await propose(await buildPackage("reward-root", first));
+
+  const { url, file, isListed } = await publish(client, undefined, first);
+  assert.deepEqual([isListed, await readLists(client, url)], [true, [undefined, first]]);
+  assert.ok(await isPaidResult(chain.public, [chain.domain], parseLinkFile(file).blocks?.[1] as Uint8Array));
+  await assert.rejects(openLink(client, parseLink(url)), { message: /for claiming rewards from the contract 0x/ });
+
+  const sent = await countSent();
+  const withoutJobs = createPublisher({ relays: client.relays });
+  assert.equal((await publish(withoutJobs, file, first)).file, file);
+  assert.equal((await publish(client, undefined, first)).file, file, "killed before the file was saved");
+  assert.equal(await countSent(), sent);
+
+  await conclude();
+  await propose(await buildPackage("reward-root", second));
+  assert.deepEqual(await readLists(client, url), [first, "missing"]);
+
+  const stranger = createPublisher({ client: chain.client(ANYBODY), relays: client.relays });
+  assert.equal((await publish(stranger, file, second)).isListed, false);
+  const next = await publish(client, file, second);
+  assert.deepEqual([next.url, await readLists(client, url)], [url, [first, second]]);
+
+  const elsewhere = createPublisher({ client: chain.client(ANYBODY) });
+  assert.equal((await publish(elsewhere, next.file, second)).isListed, true);
+  assert.deepEqual(await readLists(elsewhere, url), [first, second], "anyone with the file puts it back");
+});
+
+test("readers skip a list with another root, and a lost list is made or recorded again", async () => {
+  await deploy(bytecode);
+  const list = makeList([1, 2]);
+  await propose(await buildPackage("reward-root", list));
+  const client = createPublisher();
+  const { url, file } = await publish(client);
+  const link = parseLink(url);
+
+  // The publisher records a list that pays more, under the name of the proposed root.
+  const other = await publish(client, file, makeList([100, 2]));
+  const { sealed: _, ...header } = parseLinkBlock(parseLinkFile(other.file).blocks?.[1] as Uint8Array) ?? assert.fail();
+  const forged = encodeLinkBlock(header, (await seal({ text: makeList([100, 2]), decimals: 6 }, link.key)) as never);
+  const { root } = await rewardOf(list, distributor, ["decimals=6"]);
+  await client.relays.putBlock(cidOfRawHash(sha256(forged)), forged);
+  await sendRecord(client.client, getRecordKey(getListName(link, root), 0), sha256(forged), {});
+  assert.deepEqual(await readLists(client, url), [undefined, "missing"]);
+
+  await publish(client, file, list);
+  const sent = await countSent();
+  for (const [stored, added] of [[[], 0] as const, [jobs, 1] as const]) {
+    const fresh = createPublisher({}, [...stored]);
+    await publish(fresh, file, list);
+    assert.deepEqual([await readLists(fresh, url), await countSent()], [[undefined, list], sent + added]);
+  }
+});
+
+test("a link is refused for another distributor, another market, or a contract that is no distributor", async () => {
+  await deploy(bytecode);
+  const client = createPublisher();
+  const { file } = await publish(client);
+
+  const otherMarket = createPublisher({ client: { ...chain.client(1), market: chain.token } });
+  await assert.rejects(publish(otherMarket, file), { code: "LINK_INVALID", message: /you're on another one/ });
+  await assert.rejects(publish(otherMarket), { code: "REWARD_DISTRIBUTOR_MISSING", message: /another market/ });
+
+  await deploy(bytecode);
+  await assert.rejects(publish(client, file), { code: "LINK_INVALID", message: /is for the distributor/ });
+  distributor = chain.token;
+  await assert.rejects(publish(client), { code: "REWARD_DISTRIBUTOR_MISSING" });
 });

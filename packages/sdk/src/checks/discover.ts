@@ -14,6 +14,8 @@ const TIMEOUT_MS = 10_000;
 
 type AppClient = Pick<CheckClient, "relays" | "fetch"> & {
   readonly network: Pick<Network, "chainId" | "queryMarket" | "app">;
+  /** Identifies the network instead, for a client that doesn't know its query market. */
+  readonly jobMarket?: Network["market"];
 };
 
 /**
@@ -51,17 +53,21 @@ export async function findLocalProvider(
 
 /** The data providers that an app lists. Undefined if the URL serves no app for this market. */
 async function fetchDataProviders(
-  { network, fetch = globalThis.fetch }: AppClient,
+  { network, jobMarket, fetch = globalThis.fetch }: AppClient,
   app: string,
   signal: AbortSignal | undefined,
 ): Promise<readonly string[] | undefined> {
   const entry = z.object({
     chainId: z.int(),
+    market: z.string().optional(),
     queryMarket: z.string().optional(),
     domains: z.array(z.string()).default([]),
   });
-  const isOurs = ({ chainId, queryMarket }: z.infer<typeof entry>): boolean =>
-    chainId === network.chainId && queryMarket?.toLowerCase() === network.queryMarket?.toLowerCase();
+  const isOurs = ({ chainId, market, queryMarket }: z.infer<typeof entry>): boolean =>
+    chainId === network.chainId &&
+    (jobMarket === undefined
+      ? queryMarket?.toLowerCase() === network.queryMarket?.toLowerCase()
+      : market?.toLowerCase() === jobMarket.toLowerCase());
 
   try {
     const response = await withTimeout(TIMEOUT_MS, signal ?? new AbortController().signal, async (limit) => {

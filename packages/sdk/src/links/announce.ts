@@ -4,7 +4,7 @@ import { sha256 } from "viem";
 import { readCommitment } from "../draws/registry.ts";
 import { encodeAnnouncement, isDraw, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
 import { generateLinkKey } from "./link.ts";
-import { type LinkClient, listBlocks, type OpenedLink } from "./read-link.ts";
+import { type LinkBlocks, type LinkClient, listBlocks, type OpenedLink } from "./read-link.ts";
 import { readResultRecords, requireRegistry } from "./result-registry.ts";
 import { seal } from "./seal.ts";
 
@@ -43,11 +43,7 @@ export async function announce(
  *
  * @throws `RELAY_PUBLISH_FAILED` if no server takes one of them.
  */
-export async function uploadLink(
-  relays: RelayClient,
-  opened: Pick<OpenedLink, "block" | "results">,
-  call: Call = {},
-): Promise<void> {
+export async function uploadLink(relays: RelayClient, opened: LinkBlocks, call: Call = {}): Promise<void> {
   // The announcement goes last. After a paid result, a server has room for it even if free links have used up theirs.
   for (const block of listBlocks(opened).toReversed()) await relays.putBlock(cidOfRawHash(sha256(block)), block, call);
 }

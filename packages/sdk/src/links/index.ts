@@ -9,6 +9,7 @@ export { hasContactDetails, isDataPublic, planResult, type ResultPlan } from "./
 export { keepLink, publishResult } from "./publish-result.ts";
 export {
   fetchAnnouncement,
+  fetchLinkContent,
   getKeptUntil,
   type LinkClient,
   type LinkResult,
@@ -17,4 +18,6 @@ export {
   openLink,
 } from "./read-link.ts";
 export { deployResultRegistry, isPaidResult, RESULT_REGISTRY } from "./result-registry.ts";
+export { isRewardAnnouncement } from "./reward-announcement.ts";
+export { findReward, type OpenedRewardLink, openRewardLink, type RewardList } from "./reward-link.ts";
 export { linkWording } from "./wording.ts";

@@ -1,8 +1,8 @@
 // A link with its blocks, which outlasts the servers.
 import { FatalError, fromBase64Url, MAX_BLOCK_BYTES, readJson, toBase64Url } from "@quorate/core";
 import * as z from "zod";
-import { formatLinkPart, parseLink } from "./link.ts";
-import { type LinkSource, listBlocks, type OpenedLink } from "./read-link.ts";
+import { formatLinkPart, type Link, parseLink } from "./link.ts";
+import { type LinkBlocks, type LinkSource, listBlocks } from "./read-link.ts";
 import { MAX_RESULTS } from "./result-registry.ts";
 
 const TYPE = "quorate-link";
@@ -15,7 +15,7 @@ const fileSchema = z.strictObject({
 });
 
 /** Writes a link's file. It has the key, so it shows as much as the link does. */
-export function encodeLinkFile(opened: Pick<OpenedLink, "link" | "block" | "results">): string {
+export function encodeLinkFile(opened: LinkBlocks & { readonly link: Link }): string {
   const file = {
     type: TYPE,
     version: 1,

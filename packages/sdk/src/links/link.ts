@@ -1,6 +1,6 @@
 // A link is the hash of an encrypted block, and its key. See docs/protocol/keys.md (Links).
 import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core";
-import { type Hex, hexToBytes } from "viem";
+import { type Hex, hexToBytes, keccak256 } from "viem";
 
 /** What a short link holds. */
 export type Link = {
@@ -15,10 +15,14 @@ const KEY_BYTES = 16;
 const ROUTE = "#/link/";
 const PART = /^[\w-]{64}$/;
 
-/** Makes a link's key. Messengers drop a dash or underscore from the end of a link, so it never ends with one. */
-export function generateLinkKey(): Hex {
-  for (;;) {
-    const key = crypto.getRandomValues(new Uint8Array(KEY_BYTES));
+/**
+ * Makes a link's key. Messengers drop a dash or underscore from the end of a link, so it never ends with one.
+ *
+ * @param seed Secret bytes that always give the same key. Without them, it's random.
+ */
+export function generateLinkKey(seed: Uint8Array = crypto.getRandomValues(new Uint8Array(HASH_BYTES))): Hex {
+  for (let bytes = keccak256(seed, "bytes"); ; bytes = keccak256(bytes, "bytes")) {
+    const key = bytes.subarray(0, KEY_BYTES);
     if (/[a-z\d]$/i.test(toBase64Url(key.subarray(1)))) return hex(key);
   }
 }

@@ -26,6 +26,7 @@ import { showsData } from "./check-link.ts";
 import { linkFull, rulesDiffer } from "./plan-result.ts";
 import {
   getKeptUntil,
+  type LinkBlocks,
   type LinkClient,
   type LinkSource,
   listBlocks,
@@ -33,7 +34,7 @@ import {
   openLink,
   requireKnownResults,
 } from "./read-link.ts";
-import { deployResultRegistry, getRecordKey, MAX_RESULTS, sendRecord } from "./result-registry.ts";
+import { deployResultRegistry, getRecordKey, MAX_RESULTS, type ResultRecord, sendRecord } from "./result-registry.ts";
 import { seal } from "./seal.ts";
 import { linkWording as words } from "./wording.ts";
 
@@ -53,6 +54,11 @@ export type PublishResultParameters = {
   /** Called before the wallet is asked for the transaction. */
   readonly onRecording?: (() => void) | undefined;
   readonly signal?: AbortSignal | undefined;
+};
+
+type Recording = Pick<PublishResultParameters, "onRecording" | "signal"> & {
+  readonly block: Uint8Array;
+  readonly recordKey: Hex;
 };
 
 type SealedResult = Pick<Certificate, "request"> & { readonly sealed: Uint8Array };
@@ -98,21 +104,34 @@ export async function publishResult(
   return await keepLink(context, recorded, signal);
 }
 
-/** Uploads first, so that the chain never lists a result that no server had. */
 async function record(
   context: PublishClient,
   opened: OpenedLink,
   result: SealedResult,
   { jobId, onRecording, signal }: PublishResultParameters,
 ): Promise<OpenedLink> {
-  const { client, relays } = context;
   const { announcement, results } = opened;
   requireKnownResults(opened);
   if (results.length >= MAX_RESULTS) throw linkFull();
 
   const recordKey = getRecordKey(announcement.name, results.length);
   const block = toBlock(opened, result, results.length);
+  return await recordBlock(context, { block, recordKey, onRecording, signal }, async () => {
+    const after = await reopen(context, opened, [block], signal);
+    return hasJob(after, jobId) ? after : undefined;
+  });
+}
 
+/**
+ * Uploads a block and then records it, so that the chain never lists one that no server had.
+ *
+ * @param findRecorded Reads the registry again. Undefined if it doesn't list the block.
+ */
+export async function recordBlock<Found>(
+  { client, relays }: LinkClient,
+  { block, recordKey, onRecording, signal }: Recording,
+  findRecorded: () => Promise<Found | undefined>,
+): Promise<Found> {
   // Until it's recorded, it counts as a job's result, because strangers can fill the room for free links.
   const uploader = { signer: privateKeyToAccount(generatePrivateKey()), purpose: "result" } as const;
   await relays.putBlock(cidOfRawHash(sha256(block)), block, { signal, uploader });
@@ -127,8 +146,8 @@ async function record(
   if (isQuorateError(failure?.error, "TRANSACTION_UNKNOWN")) await untilMined(client, { signal });
 
   // The registry is the source of truth, whatever the wallet reported.
-  const after = await reopen(context, opened, [block], signal);
-  if (hasJob(after, jobId)) return after;
+  const found = await findRecorded();
+  if (found !== undefined) return found;
   if (failure !== undefined) throw failure.error;
   throw new RetryableError(
     "NODE_REFUSED",
@@ -172,12 +191,12 @@ function toBlock({ link, announcement }: OpenedLink, { request, sealed }: Sealed
 }
 
 /** Uploads a link until the servers keep it for a year, which they do once they see that its result is recorded. */
-export async function keepLink(
+export async function keepLink<Opened extends LinkBlocks & { readonly results: readonly ResultRecord[] }>(
   { relays }: LinkClient,
-  opened: OpenedLink,
+  opened: Opened,
   signal: AbortSignal | undefined,
-): Promise<OpenedLink> {
-  const recordedAt = Math.max(...opened.results.map((result) => result.recordedAt));
+): Promise<Opened> {
+  const recordedAt = Math.max(...opened.results.map((result: ResultRecord) => result.recordedAt));
 
   for (let attempt = 1; ; attempt++) {
     await uploadLink(relays, opened, { signal });

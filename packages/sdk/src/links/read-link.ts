@@ -8,6 +8,7 @@ import { readCommitment } from "../draws/registry.ts";
 import { isDraw, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
 import type { Link } from "./link.ts";
 import { type ResultRecord, readResultRecords } from "./result-registry.ts";
+import { isRewardAnnouncement, parseRewardAnnouncement, type RewardAnnouncement } from "./reward-announcement.ts";
 import { unseal } from "./seal.ts";
 
 /** The reader's own market and servers. A link never chooses them. */
@@ -43,6 +44,15 @@ export type OpenedLink = {
   readonly lockDigest?: Hex | undefined;
 };
 
+/** The blocks of any kind of link. */
+export type LinkBlocks = {
+  readonly block: Uint8Array;
+  readonly results: readonly (
+    | { readonly state: "found"; readonly block: Uint8Array }
+    | { readonly state: "missing" | "foreign" }
+  )[];
+};
+
 type Call = { readonly signal?: AbortSignal | undefined };
 
 /**
@@ -76,6 +86,21 @@ export async function fetchAnnouncement(
   source: LinkSource,
   call: Call = {},
 ): Promise<Pick<OpenedLink, "announcement" | "block">> {
+  const { json, block } = await fetchLinkContent(relays, source, call);
+  if (isRewardAnnouncement(json)) throw notAJob(parseRewardAnnouncement(json));
+  return { announcement: parseAnnouncement(json), block };
+}
+
+/**
+ * Fetches and decrypts the first block of any kind of link. Its JSON is untrusted.
+ *
+ * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`
+ */
+export async function fetchLinkContent(
+  relays: RelayClient,
+  source: LinkSource,
+  call: Call = {},
+): Promise<{ readonly json: unknown; readonly block: Uint8Array }> {
   const block = await fetchBlock(relays, source, source.hash, call);
   if (typeof block === "string") {
     throw new RetryableError(
@@ -90,7 +115,7 @@ export async function fetchAnnouncement(
   if (json === undefined)
     throw new FatalError("LINK_INVALID", "This link is incomplete or damaged. Ask the sender for the whole link.");
 
-  return { announcement: parseAnnouncement(json), block };
+  return { json, block };
 }
 
 /**
@@ -108,14 +133,14 @@ export function requireKnownResults({ results }: OpenedLink): void {
 }
 
 /** The blocks of a link that this reader has. */
-export function listBlocks({ block, results }: Pick<OpenedLink, "block" | "results">): readonly Uint8Array[] {
+export function listBlocks({ block, results }: LinkBlocks): readonly Uint8Array[] {
   return [block, ...results.flatMap((result) => (result.state === "found" ? [result.block] : []))];
 }
 
 /** Until when the servers keep all of a link, in Unix seconds. Undefined if they lack a part, or don't say. */
 export async function getKeptUntil(
   relays: RelayClient,
-  opened: Pick<OpenedLink, "block" | "results">,
+  opened: LinkBlocks,
   call: Call = {},
 ): Promise<number | undefined> {
   const cids = listBlocks(opened).map((block) => cidOfRawHash(sha256(block)));
@@ -148,7 +173,8 @@ function readCertificate(json: unknown): Certificate | undefined {
   }
 }
 
-async function fetchBlock(
+/** Takes a block from those at hand, or from a server. It's `unknown` if a server that may have it didn't answer. */
+export async function fetchBlock(
   relays: RelayClient,
   { blocks = [] }: LinkSource,
   hash: Hex,
@@ -163,7 +189,17 @@ async function fetchBlock(
   }
 }
 
-function requireMarket({ chainId, market }: MarketDomain, own: MarketDomain): void {
+function notAJob({ distributor }: RewardAnnouncement): FatalError {
+  return new FatalError(
+    "LINK_INVALID",
+    `This link is for claiming rewards from the contract ${distributor}, and announces no job. Open it in a browser ` +
+      "to see your amount, claim it, or download the list. Its publisher renews it with publishRewardLink.",
+    { docsPath: "integrate/rewards.md" },
+  );
+}
+
+/** @throws FatalError `LINK_INVALID` if a link is for another market than the reader's. */
+export function requireMarket({ chainId, market }: MarketDomain, own: MarketDomain): void {
   if (chainId === own.chainId && isAddressEqual(market, own.market)) return;
   throw new FatalError(
     "LINK_INVALID",

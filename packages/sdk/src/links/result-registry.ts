@@ -1,7 +1,7 @@
 // The chain lists a link's results, so that every reader sees the same ones. See docs/protocol/keys.md (Links).
 import { drawRegistryAbi, jobMarketAbi } from "@quorate/abi";
 import { isLocalChain, quorumRead } from "@quorate/chain";
-import { FatalError, jobIdOf, type MarketDomain, Outcome } from "@quorate/core";
+import { FatalError, jobIdOf, type MarketDomain, Outcome, type Request } from "@quorate/core";
 import { parseLinkBlock } from "@quorate/wire";
 import {
   type Address,
@@ -22,7 +22,10 @@ import { CREATE2_PROXY, deploySingleton, hasCode } from "../internal/sending/dep
 import { sendCall } from "../internal/sending/send-call.ts";
 import type { WriteOptions } from "../internal/sending/types.ts";
 
-/** A second `DrawRegistry`, because the first one's counter tells readers how often an account has drawn. */
+/**
+ * Where accounts record the results and lists of their links, at the same address on every chain. It's a second
+ * `DrawRegistry`, because the first one's counter tells readers how often an account has drawn.
+ */
 export const RESULT_REGISTRY: Address = "0x281Fcd23d0c104130351ba42a140E7b8feef18CF";
 /** The CREATE2 salt that gives it that address on every chain. */
 export const RESULT_REGISTRY_SALT: Hex = numberToHex(1, { size: 32 });
@@ -78,14 +81,19 @@ export async function isPaidResult(
 
   const { request, recordKey } = header;
   for (const domain of markets) {
-    const market = { address: domain.market, abi: jobMarketAbi } as const;
-    const args = [jobIdOf(request, domain)] as const;
-    const { phase, outcome } = await client.readContract({ ...market, functionName: "jobState", args });
-    if (phase !== ACCEPTED || outcome !== Outcome.Ok) continue;
+    if (!(await isAccepted(client, domain, request))) continue;
 
     return (await readRecord(client, request.requester, recordKey))?.hash === sha256(block);
   }
   return false;
+}
+
+/** Whether a request's job has an accepted result, which is what makes servers keep a block for a year. */
+export async function isAccepted(client: PublicClient, domain: MarketDomain, request: Request): Promise<boolean> {
+  const market = { address: domain.market, abi: jobMarketAbi } as const;
+  const args = [jobIdOf(request, domain)] as const;
+  const { phase, outcome } = await client.readContract({ ...market, functionName: "jobState", args });
+  return phase === ACCEPTED && outcome === Outcome.Ok;
 }
 
 /**

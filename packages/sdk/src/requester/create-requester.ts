@@ -71,7 +71,7 @@ export type RequesterOptions = {
   readonly selfHelp?: KeeperFallback;
   /** From `deriveRequesterSecret`. Job keys are derived from it rather than random, so they can be recovered. */
   readonly secret?: Uint8Array;
-  /** The other secrets from `deriveRequesterSecrets`. They're only used to recover old jobs. */
+  /** The other secrets from `deriveRequesterSecrets`. New jobs don't use them. */
   readonly earlierSecrets?: readonly Uint8Array[];
   /**
    * Encodes and encrypts the packages that the requester builds itself, as in `map`. A web page can use a worker for

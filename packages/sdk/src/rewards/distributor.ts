@@ -6,6 +6,7 @@ import { read } from "../internal/reading/read.ts";
 const signatures = [
   "function market() view returns (address)",
   "function token() view returns (address)",
+  "function sponsor() view returns (address)",
   "function quorum() view returns (uint8)",
   "function maxVoters() view returns (uint256)",
   "function numberOf(address provider) view returns (uint256)",
@@ -15,6 +16,8 @@ const signatures = [
   "function root() view returns (bytes32)",
   "function total() view returns (uint256)",
   "function paid() view returns (uint256)",
+  "function claimableUntil() view returns (uint256)",
+  "function conclude()",
   "function claimedBy(address account) view returns (uint256)",
   "function claim(address account, uint256 amount, bytes32[] proof)",
   "error NotInTheList(address account, uint256 amount)",
@@ -26,18 +29,21 @@ export const distributorAbi: ParseAbi<typeof signatures> = parseAbi(signatures);
 
 /** Reads the distributor's token, which also shows that there is a distributor at the address. */
 export async function readDistributorToken(client: MarketClient, address: Address): Promise<Address> {
-  const missing = (cause?: unknown): FatalError =>
-    new FatalError(
-      "REWARD_DISTRIBUTOR_MISSING",
-      `There is no reward distributor at ${address} on this chain. Check the address and the network.`,
-      { cause },
-    );
-  if ((await read(client.public.getCode({ address }))) === undefined) throw missing();
+  if ((await read(client.public.getCode({ address }))) === undefined) throw distributorMissing(address);
   const contract = { address, abi: distributorAbi } as const;
   try {
     await read(client.public.readContract({ ...contract, functionName: "agreedContent" }));
     return await read(client.public.readContract({ ...contract, functionName: "token" }));
   } catch (error) {
-    throw isQuorateError(error, "CONTRACT_ERROR_UNKNOWN") ? missing(error) : error;
+    throw isQuorateError(error, "CONTRACT_ERROR_UNKNOWN") ? distributorMissing(address, error) : error;
   }
+}
+
+/** The error for an address that doesn't answer as a distributor does. */
+export function distributorMissing(address: Address, cause?: unknown): FatalError {
+  return new FatalError(
+    "REWARD_DISTRIBUTOR_MISSING",
+    `There is no reward distributor at ${address} on this chain. Check the address and the network.`,
+    { cause },
+  );
 }
