@@ -96,7 +96,7 @@ for (const [part, functions] of Object.entries(SHARED_PARTS)) {
 }
 
 /** The programs that `reward-proof.ts` runs. */
-const RUN_IN_PLACE = ["reward-root-1.0.js", "reward-root-1.2.js", "holder-rewards-1.0.js"];
+const RUN_IN_PLACE = ["reward-root-1.0.js", "reward-root-1.3.js", "holder-rewards-1.0.js"];
 
 const entries: string[] = [];
 for (const file of readdirSync(programs).sort()) {

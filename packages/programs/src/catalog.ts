@@ -5,7 +5,7 @@ import { holderRewards } from "./descriptions/holder-rewards.ts";
 import { priceIndex } from "./descriptions/price-index.ts";
 import { quadraticFunding } from "./descriptions/quadratic-funding.ts";
 import { retroFunding, retroFundingWithQuorum } from "./descriptions/retro-funding.ts";
-import { rewardRoot, rewardRootWithPrevious } from "./descriptions/reward-root.ts";
+import { rewardRoot, rewardRootWithPrevious, rewardRootWithTrees } from "./descriptions/reward-root.ts";
 import { settlement } from "./descriptions/settlement.ts";
 import { withTotalLine } from "./descriptions/shared.ts";
 import { statistics } from "./descriptions/statistics.ts";
@@ -17,6 +17,7 @@ import { files } from "./generated/files.ts";
 import { MAX_LINES } from "./max-lines.ts";
 import type { Program } from "./program.ts";
 import type { ReadyDescription } from "./ready-description.ts";
+import { needsMoreTrees } from "./reward-trees.ts";
 
 const descriptions: readonly ReadyDescription[] = [
   draw,
@@ -32,6 +33,7 @@ const descriptions: readonly ReadyDescription[] = [
   rewardRoot,
   rewardRootWithPrevious,
   { ...rewardRootWithPrevious, version: "1.2" },
+  rewardRootWithTrees,
   holderRewards,
   tender,
   withTotalLine(tender),
@@ -68,9 +70,13 @@ export const newestPrograms: readonly Program[] = programs.filter((program) => f
  * Finds a ready program by name: `draw` for the newest version, or `draw@1.0` for a specific one.
  *
  * @param settings `stv` means 1.1 unless they state the `candidates`, because an election may be under way.
+ *   `reward-root` means 1.2 unless they need 1.3, because a contract may have agreed on its package.
  */
 export function findProgram(text: string, settings?: Readonly<Record<string, string>>): Program | undefined {
-  const isChosen = (program: Program): boolean => !takesCandidates(program) || settings?.candidates !== undefined;
+  const isChosen = (program: Program): boolean => {
+    if (program.name === "reward-root" && program.version === "1.3") return needsMoreTrees(settings);
+    return !takesCandidates(program) || settings?.candidates !== undefined;
+  };
   return programs.findLast(
     (program) => text === `${program.name}@${program.version}` || (text === program.name && isChosen(program)),
   );

@@ -6,6 +6,7 @@ export const MAX_LINES: Readonly<Record<string, number>> = {
   "quadratic-funding@1.1": 500_000,
   "retro-funding@1.1": 500_000,
   "reward-root@1.2": 500_000,
+  "reward-root@1.3": 500_000,
   "holder-rewards@1.0": 500_000,
   "tender@1.1": 200_000,
   "settlement@1.1": 500_000,

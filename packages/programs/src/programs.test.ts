@@ -96,7 +96,8 @@ test("the guide states every program's largest table", () => {
 });
 
 test("each description lists exactly the settings that its program accepts", async () => {
-  for (const { name, options, source } of [...newestPrograms, findProgram("stv@1.2") ?? assert.fail()]) {
+  const chosenBySettings = ["stv@1.2", "reward-root@1.3"].map((id) => findProgram(id) ?? assert.fail(id));
+  for (const { name, options, source } of [...newestPrograms, ...chosenBySettings]) {
     const [, accepted = ""] = /^ {2}acceptSettings\(([^)]*)\);$/m.exec(await source()) ?? [];
     assert.deepEqual(accepted.match(/[\w-]+/g)?.sort(), options.map((option) => option.name).sort(), name);
   }

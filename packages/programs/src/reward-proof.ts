@@ -1,7 +1,9 @@
 /** One account's entry in a rewards list, as the contract's `claim` takes it. */
 export type Reward = {
   readonly account: `0x${string}`;
-  /** The account's cumulative earnings in base units. Zero if it isn't in the list. */
+  /** With `tree=uniswap`, the index in its leaf. Missing if it isn't in the list. */
+  readonly index?: number;
+  /** The account's amount in base units, with what it has already claimed. Zero if it isn't in the list. */
   readonly amount: bigint;
   readonly proof: readonly `0x${string}`[];
   /** The Merkle root, which must match the contract's. */
@@ -17,10 +19,13 @@ export type Reward = {
  * @throws Error naming the line, if the program rejects the list.
  */
 export async function rewardOf(list: string, account: string, args: readonly string[] = []): Promise<Reward> {
+  // To the program, other text can mean every account, or none.
+  if (!/0x/i.test(account)) throw new Error(`"${account}" isn't an address. Write 0x and 40 hex digits.`);
+
   // The previous list doesn't affect the root, and isn't available here.
   const settings = [...args.filter((arg) => !/^(previous|for)=/.test(arg)), `for=${account}`];
   try {
-    return runOn(await import("./generated/run-reward-root-1.2.ts"), list, settings);
+    return runOn(await import("./generated/run-reward-root-1.3.ts"), list, settings);
   } catch (refusal) {
     // Roots from version 1.0 are still claimable, and it accepted lists that are now rejected.
     const first = await import("./generated/run-reward-root-1.0.ts");

@@ -1,6 +1,7 @@
 // The web app's build translates this file, so each sentence is written whole.
 import { programOfHash } from "./catalog.ts";
 import { readDrawSource } from "./draw-note.ts";
+import { getLeafFormula, getTree } from "./reward-trees.ts";
 import { parseSeedSource } from "./seed-source.ts";
 
 /** A ready program's result for people. Every string may contain text from the input, so show it as text. */
@@ -9,6 +10,8 @@ export type ResultSummary = {
   readonly headline: string;
   /** The headline in two parts, for large and small print. Never show the answer without its note. */
   readonly lead?: { readonly answer: string; readonly note: string };
+  /** For a Merkle root, its leaf's formula in Solidity, which the headline has too. It needs the option `args`. */
+  readonly leaf?: string;
   readonly table?: {
     readonly columns: readonly string[];
     /** Numbers are as the program wrote them. */
@@ -25,6 +28,8 @@ export type ResultSummary = {
 };
 
 type SummaryOptions = {
+  /** The job's arguments. A Merkle root alone doesn't say which tree it's from. */
+  readonly args?: readonly string[];
   /** For lists of names. Default `en-US`. */
   readonly locale?: string;
   /** Formats a decimal number in a sentence. By default it stays as the program wrote it. */
@@ -62,9 +67,10 @@ export function summarizeResult(
   // Their results have the same shapes.
   const name = found === "holder-rewards" ? "reward-root" : found;
   const format = createFormat(options);
-  if (name === "reward-root" && result.length === 64) return summarizeRoot(result, format);
+  if (name === "reward-root" && result.length === 64) return withLeaf(summarizeRoot(result, format), options);
   try {
-    return summaries[name]?.(JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(result)), format);
+    const summary = summaries[name]?.(JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(result)), format);
+    return summary && name === "reward-root" ? withLeaf(summary, options) : summary;
   } catch {
     // Providers that collude can return anything.
     return undefined;
@@ -120,13 +126,23 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     table: table(projects, { project: "Project", votes: "Votes", median: "Median", gets: "Gets" }),
     chart: { x: "project", y: "gets" },
   }),
-  "reward-root": ({ account, amount, root, proof }, { number }) => ({
-    headline: `${text(account)} has earned ${number(amount)} base units under the Merkle root ${text(root)}.`,
-    table: table(
-      list(proof).map((hash) => ({ hash })),
-      { hash: "Merkle proof" },
-    ),
-  }),
+  "reward-root": ({ account, index, amount, root, proof, total, claims }, { number, count }) => {
+    if (claims !== undefined) {
+      const { length } = Object.keys(claims as Fields);
+      return {
+        headline: `Proofs for ${count(length, "account")} under the Merkle root ${text(root)}, for a total of ${number(total)} base units.`,
+      };
+    }
+
+    const earned = `${text(account)} has earned ${number(amount)} base units under the Merkle root ${text(root)}.`;
+    return {
+      headline: index === undefined ? earned : [earned, `Its index is ${text(index)}.`].join(" "),
+      table: table(
+        list(proof).map((hash) => ({ hash })),
+        { hash: "Merkle proof" },
+      ),
+    };
+  },
   tender: ({ bids }, { number, names, count }) => {
     const best = list(bids).filter(({ rank }) => rank === 1);
     const who = best.length > MAX_NAMES ? count(best.length, "bidder") : names(best.map(({ bidder }) => bidder));
@@ -262,6 +278,15 @@ function summarizeRoot(result: Uint8Array, { number }: Format): ResultSummary {
   const hex = Array.from(result, (byte) => byte.toString(16).padStart(2, "0")).join("");
   const [root, total] = [`0x${hex.slice(0, 64)}`, BigInt(`0x${hex.slice(64)}`)];
   return { headline: `The Merkle root is ${root}, for a total of ${number(String(total))} base units.` };
+}
+
+/** A contract that hashes another leaf can't pay from the root. */
+function withLeaf(summary: ResultSummary, { args }: SummaryOptions): ResultSummary {
+  const leaf = args && getLeafFormula(getTree(args));
+  if (leaf === undefined) return summary;
+
+  const lead = { answer: summary.headline, note: `Each leaf is ${leaf}.` };
+  return { ...summary, headline: [lead.answer, lead.note].join(" "), lead, leaf };
 }
 
 function createFormat({ locale = "en-US", formatNumber = String }: SummaryOptions): Format {

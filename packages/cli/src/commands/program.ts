@@ -170,6 +170,9 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     ...(name === "stv" && version === "1.1"
       ? ["For a new election, state its candidates, so that no ballot can stop it: quorate program show stv@1.2"]
       : []),
+    ...(name === "reward-root" && version === "1.2"
+      ? ["For the trees of merkletreejs and Uniswap, or a file of all proofs: quorate program show reward-root@1.3"]
+      : []),
     "",
     "Columns of your table, saved as CSV:",
     ...columns.map((column) => `  ${column.name}: ${column.about}${column.isOptional ? " Optional." : ""}`),

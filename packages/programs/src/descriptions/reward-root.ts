@@ -1,5 +1,5 @@
 import type { ReadyDescription } from "../ready-description.ts";
-import { decimalOption } from "./shared.ts";
+import { decimalOption, overrideOptions } from "./shared.ts";
 
 export const rewardRoot: ReadyDescription = {
   name: "reward-root",
@@ -53,4 +53,22 @@ export const rewardRootWithPrevious: ReadyDescription = {
     },
     decimalOption,
   ],
+};
+
+export const rewardRootWithTrees: ReadyDescription = {
+  ...rewardRootWithPrevious,
+  version: "1.3",
+  about:
+    "Turns a list of accounts and amounts into a Merkle root, and a proof for each account. A contract that knows the root pays everybody on the list what it says, and nobody else. Choose the tree that your contract checks. If it takes off earlier claims, list all that each account ever earned.",
+  columns: rewardRoot.columns.map((column) =>
+    column.name === "amount" ? { ...column, about: "What it can claim in all." } : column,
+  ),
+  options: overrideOptions(rewardRootWithPrevious.options, {
+    tree: {
+      about:
+        "standard (OpenZeppelin), merkletreejs (leaves in the list's order), merkletreejs-sorted, uniswap, or packed (with a beneficiary).",
+    },
+    for: { about: "An address, for its amount and proof. Or all, for a file with everybody's." },
+  }),
+  example: { ...rewardRoot.example, options: { decimals: "18", tree: "merkletreejs" } },
 };

@@ -18,6 +18,7 @@ export const files: Readonly<Record<string, { sha256: string; load: () => Promis
   "reward-root@1.0": { sha256: "483c4a6b8fbf19c92170e3fee04ff69d1a15083bdafc6128740ea5af832c7e8c", load: () => import("./reward-root-1.0.ts") },
   "reward-root@1.1": { sha256: "b1b9ed40e0860ef58a2166c5787531ac4245f71a11ad41bd6923d05706ac7602", load: () => import("./reward-root-1.1.ts") },
   "reward-root@1.2": { sha256: "046611bba500afdef5d4ca063573582d12ba398f3ccd46b788e64fe38bcdb604", load: () => import("./reward-root-1.2.ts") },
+  "reward-root@1.3": { sha256: "d102c344dfcbf2f38041a28013f31e94fb4cddbfdfa15cabd52afdbe8b2d1656", load: () => import("./reward-root-1.3.ts") },
   "settlement@1.0": { sha256: "5879ba56c0b577806a7a1837361c56d08b32be09af87c0bd3b2e96314e0e1a16", load: () => import("./settlement-1.0.ts") },
   "settlement@1.1": { sha256: "0c6cf7eab8c260c4d31d77e33e09835f62b14294e6ff4fe575dadcde0842d1dd", load: () => import("./settlement-1.1.ts") },
   "statistics@1.0": { sha256: "4fd740b6ecf059eb9d8edcf045ca9b2d81bc6d728a4730d72de1692fd09d77ce", load: () => import("./statistics-1.0.ts") },

@@ -20,7 +20,7 @@ test("every program with a packed tree warns of the leaf that it hashes", async 
     const result = await runPackage(pkg);
 
     assert.equal(result.kind === "ok" && JSON.parse(fromUtf8(result.output)).root, leaf);
-    assert.match(String(pkg.notes), /encodePacked\(account, beneficiary, amount\).*twice/);
+    assert.match(String(pkg.notes), /encodePacked\(account, beneficiary, amount\).*twice.*tree=merkletreejs/);
     assert.deepEqual((await load(" Packed")).notes, pkg.notes);
     assert.doesNotMatch(String((await load("standard")).notes), /leaf/);
   }

@@ -21,7 +21,7 @@ const LANGUAGES: Readonly<Record<string, RegExp>> = {
 };
 
 /** No release has these versions, so there is nothing to compare them with. */
-const UNRELEASED: readonly string[] = ["stv@1.2"];
+const UNRELEASED: readonly string[] = ["stv@1.2", "reward-root@1.3"];
 
 const read = (path: string): Buffer => readFileSync(join(root, path));
 
