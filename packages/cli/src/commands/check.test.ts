@@ -178,6 +178,16 @@ test("a hash from before the data existed gives the job a green badge", async (t
   }
 });
 
+test("a certificate's Merkle root comes with its leaf", async (t) => {
+  const { home, check } = await newReader(t);
+  const file = join(home, "list.csv");
+  writeFileSync(file, `account,amount\n0x${"1".repeat(40)},7\n`);
+
+  const pkg = await loadPackage("reward-root", { data: [file], set: ["tree=uniswap"] }, home);
+  const { text } = await check(market.certificate("1".repeat(64), { prepared: makePackage(pkg) }));
+  assert.match(text, /Reward root 1\.3.*> The Merkle root is 0x(31){32}, .*encodePacked\(index, account, amount\)/s);
+});
+
 test("a reader checks the published table against an announced filter", async (t) => {
   const { home, check, quorate } = await newReader(t);
   const file = join(home, "gifts.csv");

@@ -25,6 +25,7 @@ import {
   toCheckJson,
   writeRequestedFiles,
 } from "../result/check-steps.ts";
+import { summarize } from "../result/print-result.ts";
 import { parseRequirements } from "../result/requirements.ts";
 import { describeKeptUntil, describeRules, toRulesJson } from "./describe-link.ts";
 import { getLinkClient } from "./link-client.ts";
@@ -156,7 +157,9 @@ function describeFinding(
   if (checked.verdict !== "accepted") return [checked.sentence];
 
   const summary = summarizeResult(announcement.program.sha256, certificate.result);
-  const headline = summary === undefined ? [] : [quoteLines(oneLine(summary.headline)), ""];
+  // A Merkle root is shown below, with its leaf.
+  const isRoot = summarize(checked.program, certificate.result)?.leaf !== undefined;
+  const headline = summary === undefined || isRoot ? [] : [quoteLines(oneLine(summary.headline)), ""];
   return [...headline, ...describeCheck(context, certificate, checked, options)];
 }
 

@@ -13,8 +13,10 @@ import type { Certificate, CheckCertificateOptions, CheckedCertificate } from "@
 import { getVerdictName } from "@quorate/sdk/jobs";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { Context } from "../../framework/context.ts";
+import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
 import { getOriginRpc } from "../request/origins.ts";
+import { summarize } from "./print-result.ts";
 import type { RequirementOptions } from "./requirements.ts";
 import { type OutOptions, saveFiles, saveResult } from "./save-result.ts";
 
@@ -146,6 +148,11 @@ export function describeCheck(
   }
 
   if (save !== undefined) lines.push(`Saved in ${save}: ${[...(pkg?.files.keys() ?? [])].join(", ")}`);
+
+  // A Merkle root's bytes aren't text, and don't say which leaf they're for.
+  const summary = summarize(checked.program, result);
+  if (summary?.leaf !== undefined) lines.push("", quoteLines(oneLine(summary.headline)));
+
   lines.push("", out === undefined ? formatResult(result, pkg) : `The result is in ${out}.`);
 
   // A result can push the first line off the screen.

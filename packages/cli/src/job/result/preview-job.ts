@@ -1,4 +1,5 @@
 import { type Package, readProgramResult } from "@quorate/core";
+import { identifyProgram } from "@quorate/sdk/certificates";
 import { EMPTY_RESULT, isSameLimits } from "@quorate/sdk/internal";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
@@ -7,7 +8,7 @@ import { getPackageWarnings, getUnsetValueWarnings } from "../../package/package
 import { sizeProgram } from "../../package/preview.ts";
 import { findLinkSource } from "../link/link-source.ts";
 import { typedSeedWarnings } from "../request/typed-seed.ts";
-import { describeFiles, print } from "./print-result.ts";
+import { describeFiles, print, summarize } from "./print-result.ts";
 import { type OutOptions, requireDestination, saveResult } from "./save-result.ts";
 
 /** `job preview`: writes the result where a job's result would go, and returns it. */
@@ -43,6 +44,12 @@ export async function previewJob(
   const { elapsedMs, fuel, memoryBytes } = result.usage;
   const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;
   if (result.diagnostics !== "") out.step(`not part of the result:\n${result.diagnostics.trimEnd()}`);
+
+  // A reward program logs its root, also where the summary isn't printed.
+  const isSummarized = out.isTerminal && !out.json && options.out === undefined;
+  const leaf = isSummarized ? undefined : summarize(identifyProgram(pkg), output)?.leaf;
+  if (leaf !== undefined) out.step(`each leaf is ${leaf}`);
+
   out.step(
     `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel.toLocaleString("en")} units of fuel (` +
       `${Math.ceil((100 * fuel) / limits.fuel)}% of its limit), ` +

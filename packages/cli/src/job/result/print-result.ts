@@ -1,6 +1,6 @@
 import { type Package, readProgramResult, readTaskResults } from "@quorate/core";
-import { summarizeResult } from "@quorate/programs";
-import { identifyProgram } from "@quorate/sdk/certificates";
+import { type ResultSummary, summarizeResult } from "@quorate/programs";
+import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/certificates";
 import type { Context } from "../../framework/context.ts";
 import { formatTable, oneLine } from "../../output/output.ts";
 
@@ -16,10 +16,14 @@ export async function print({ output }: Context, bytes: Uint8Array, getPackage: 
   else output.result({}, lines);
 }
 
+/** Undefined unless the program is exactly a ready one. */
+export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): ResultSummary | undefined {
+  return program?.kind === "ready" ? summarizeResult(program.sha256, bytes, { args: program.args }) : undefined;
+}
+
 /** The headline and table of a result, if its package is exactly a ready program. */
 export function describeReadyResult(pkg: Package | undefined, bytes: Uint8Array): readonly string[] | undefined {
-  const program = pkg && identifyProgram(pkg);
-  const summary = program?.kind === "ready" ? summarizeResult(program.sha256, bytes) : undefined;
+  const summary = summarize(pkg && identifyProgram(pkg), bytes);
   if (summary === undefined) return undefined;
   const { headline, table } = summary;
   const rows = table === undefined || table.rows.length === 0 ? [] : formatTable([table.columns, ...table.rows]);

@@ -29,6 +29,15 @@ test("a program that only looks like a ready one gets no summary", () => {
     assert.equal(describeReadyResult(pkg, result), undefined);
 });
 
+test("a Merkle root comes with the leaf of its job's tree", async () => {
+  const program = "reward-root.js";
+  const pkg = {
+    manifest: buildManifest({ engine: newestEngine("quickjs"), program, args: ["tree=packed"], env: {} }),
+    files: new Map([[program, utf8((await findProgram("reward-root")?.source()) ?? "")]]),
+  };
+  assert.match(String(describeReadyResult(pkg, new Uint8Array(64))), /0x0{64}.*\(account, beneficiary, amount\)/);
+});
+
 test("a certificate that shows a recipe doesn't promise that the data stays secret", () => {
   const describe = (env: Record<string, string>): string => {
     const bytes = utf8(canonicalJson(buildManifest({ env })));
