@@ -26,6 +26,10 @@ import { checkFlags, getLabel, parseCommitWindow, parseTerms, parseVia, type Req
 import { showSuggestedPrice, showTakers } from "./terms.ts";
 import { typedSeedWarnings } from "./typed-seed.ts";
 
+const ROOT_ONLY =
+  "This job gives a Merkle root or its proofs, and pays nobody. A RewardDistributor can't accept it unless it's " +
+  "registered there before it settles, which this command doesn't do. To pay out through one: quorate create rewards";
+
 /** A command's program, with its data. */
 export type LoadedJob = {
   readonly program: string;
@@ -111,6 +115,7 @@ function findWarnings(pkg: LoadedPackage, options: RequestOptions): readonly str
   const warnings = [...getPackageWarnings(pkg), ...getUnsetValueWarnings(pkg), ...typedSeedWarnings(pkg)];
 
   const identified = identifyProgram(pkg);
+  if (identified.kind === "ready" && identified.name === "reward-root") warnings.push(ROOT_ONLY);
   if (identified.kind === "unidentified")
     warnings.push(
       `A certificate of this job won't name its program. ${certificateWording.alterations[identified.reason]}`,
