@@ -18,7 +18,7 @@ const forOthers: readonly (readonly [name: string, title: string, note: string])
   ["tender", "Compare bids", "Rank them by weights you published."],
   ["quadratic-funding", "Share a fund", "Many small gifts count more than one large one."],
   ["retro-funding", "Reward finished work", "Voters say what each project was worth."],
-  ["reward-root", "Pay out rewards", "One list, from which a contract pays everybody."],
+  ["reward-root", "Prepare reward claims", "A Merkle root and proofs. To pay out, use “quorate create rewards”."],
   ["settlement", "Share a bill", "What each meter has to pay."],
   ["price-index", "Follow prices", "How the price of a basket changes."],
 ];
@@ -58,6 +58,7 @@ const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> 
   "quadratic-funding": { pool: "Money to share", cap: "Maximum per project" },
   "retro-funding": { total: "Money to share", quorum: "Minimum votes", least: "Minimum median" },
   settlement: { price: "Price per unit", total: "Total bill" },
+  "reward-root": { tree: "Merkle tree" },
   chart: { most: "Maximum bars" },
 };
 
@@ -69,7 +70,7 @@ const sharedTitles: ReadonlyMap<string, string> = new Map([
   ["decimal", "Decimal mark"],
   ["twice", "Accounts listed twice"],
   ["lower", "Amounts lower than before"],
-  ["for", "Proof for an address"],
+  ["for", "Proofs"],
 ]);
 
 /** The values of settings that have only a few. The first is the default. */
@@ -79,6 +80,13 @@ const CHOICES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "stv/other-text": { skip: "Go on to the next choice", end: "End the ballot there" },
   "stv/weighted-ballots": { hidden: "Keep them hidden", public: "Make them public" },
   "price-index/method": { laspeyres: "Laspeyres", paasche: "Paasche", fisher: "Fisher" },
+  "reward-root/tree": {
+    standard: "OpenZeppelin's standard tree",
+    merkletreejs: "merkletreejs, in the list's order",
+    "merkletreejs-sorted": "merkletreejs, with sorted leaves",
+    uniswap: "Uniswap's distributor",
+    packed: "Packed, with a beneficiary",
+  },
   "total-line": { refuse: "Don't count them", data: "Count them as data" },
   twice: { refuse: "Stop with an error", add: "Add up their amounts" },
   lower: { refuse: "Stop with an error", allow: "Allow them" },

@@ -158,7 +158,7 @@ export type ElectionResult = {
 /** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
 export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Array): Summary | undefined {
   if (program?.kind !== "ready") return undefined;
-  const summary = summarizeResult(program.sha256, bytes, { locale, formatNumber: formatDecimal });
+  const summary = summarizeResult(program.sha256, bytes, { args: program.args, locale, formatNumber: formatDecimal });
   const name = programOfHash(program.sha256)?.name;
   if (summary === undefined || (name !== "draw" && name !== "stv")) return summary;
 

@@ -27,6 +27,21 @@ export async function chooseProgram(
   change({ ...next.draft, terms: draft.terms, companies: draft.companies });
 }
 
+/** Moves the form to the version of its ready program that its settings choose, and keeps everything else. */
+export async function chooseVersion(stored: StoredDraft, name: string): Promise<void> {
+  const { latest, change, changeFiles } = stored;
+  const { args } = latest().draft;
+  const next = await readyForm(name, undefined, args);
+
+  // The form may have changed while the program loaded.
+  const { draft, files } = latest();
+  if (!draft.example?.startsWith(`${name}@`)) return;
+  if (draft.args !== args) return await chooseVersion(stored, name);
+
+  changeFiles({ ...files, program: next.files.program });
+  change({ example: next.draft.example });
+}
+
 /** A form with a ready program. */
 async function readyForm(
   name: string | undefined,

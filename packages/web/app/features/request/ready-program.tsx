@@ -1,15 +1,17 @@
 import type { Program } from "@quorate/programs";
-import { argumentsOf, markTypedSeed, takesCandidates } from "@quorate/programs";
+import { argumentsOf, findProgram, markTypedSeed, takesCandidates } from "@quorate/programs";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
+import { useTask } from "../../lib/use-task.ts";
 import { routes } from "../../routes.ts";
-import { Button, Disclosure, Note } from "../../ui/index.ts";
+import { Button, Disclosure, ErrorNote, Note } from "../../ui/index.ts";
 import { isExample } from "./draft.ts";
 import { getExampleSettings } from "./fixed-list.ts";
 import { LaterNumber } from "./later-number.tsx";
 import { CopiedAnnouncement } from "./link/copied-announcement.tsx";
 import { BoundLink, CreateLink } from "./link/link-step.tsx";
 import type { LinkPlan } from "./link/use-link-plan.ts";
+import { chooseVersion } from "./open-link.ts";
 import { SettingField } from "./setting-field.tsx";
 import { StepCard } from "./step-card.tsx";
 import { CandidatesField } from "./table/candidates-field.tsx";
@@ -39,12 +41,25 @@ export default function ReadyProgram({
 }): ReactNode {
   const { change } = stored;
   const { program, author, settings, isFixed } = ready;
+  const switching = useTask();
+
+  // Its form offers the newest version's settings, and runs the version that they choose.
+  const isRewardRoot = program.name === "reward-root" && author === undefined;
+  const offered = (isRewardRoot && findProgram("reward-root@1.3")) || program;
+  const set = (name: string, value: string): void => {
+    const next = { ...settings, [name]: value };
+    change({ args: argumentsOf(next).join("\n") });
+    if (isRewardRoot && findProgram(program.name, next) !== findProgram(program.name, settings))
+      void switching.run(() => chooseVersion(stored, program.name));
+  };
+
   const { sheet, shown } = prepared;
-  const set = (name: string, value: string): void =>
-    change({ args: argumentsOf({ ...settings, [name]: value }).join("\n") });
   const isElection = takesCandidates(program);
   const hasOwnField = (name: string): boolean => isElection && name === "candidates";
-  const options = program.options.filter(({ name, comesLater }) => comesLater === undefined && !hasOwnField(name));
+  const accepted = program.options.map(({ name }) => name);
+  const options = offered.options.filter(
+    ({ name, comesLater }) => comesLater === undefined && accepted.includes(name) && !hasOwnField(name),
+  );
   const common = options.filter(({ name }) => !RARE.has(name));
   const needed = common.filter(({ otherwise }) => otherwise === undefined);
   const first = needed.length > 0 ? needed : common;
@@ -75,7 +90,16 @@ export default function ReadyProgram({
 
   return (
     <div className="stack">
-      {isIntroduced ? <p className="soft">{program.about}</p> : undefined}
+      {isIntroduced ? <p className="soft">{offered.about}</p> : undefined}
+      {isRewardRoot && (
+        <Note>
+          <p>
+            You get a Merkle root and proofs for your own contract, and nobody is paid. Quorate's RewardDistributor
+            can't accept a job bought here. To pay out through it, use the template <code>quorate create rewards</code>.
+          </p>
+        </Note>
+      )}
+      {switching.error === undefined ? undefined : <ErrorNote error={switching.error} />}
       {author === undefined ? undefined : (
         <Note>
           <p>
@@ -91,7 +115,7 @@ export default function ReadyProgram({
           {isElection && <CandidatesField stored={stored} ready={ready} shown={shown} />}
           {first.length === 0 ? undefined : fields(first)}
           {rest.length === 0 ? undefined : <Disclosure title="More settings">{fields(rest)}</Disclosure>}
-          {isIntroduced ? undefined : <Disclosure title="How it works">{program.about}</Disclosure>}
+          {isIntroduced ? undefined : <Disclosure title="How it works">{offered.about}</Disclosure>}
           <CopiedAnnouncement draft={stored.draft} ready={ready} shown={shown} />
         </>
       ) : (

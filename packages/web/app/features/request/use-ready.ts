@@ -40,6 +40,9 @@ export function useReady(
     queryKey: ["ready program", example, published],
     enabled: source === "ready" && example !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
+    // A setting can change this program's version, and its field has to keep the focus.
+    placeholderData: (previous, query) =>
+      [example, query?.queryKey[1]].every((id) => id?.startsWith("reward-root@")) ? previous : undefined,
     queryFn: async () => {
       // Named one by one, so that the bundle leaves out the rest of the package.
       const { findProgram, settingsOf, settingsProblem, argumentsOf, nativeFormat } = await import("@quorate/programs");
