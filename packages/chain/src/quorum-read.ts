@@ -27,7 +27,11 @@ export function quorumRead<T>(
 }
 
 /** The parameters for creating a quorum client. */
-export type ReaderParameters = { readonly chain?: Chain | undefined; readonly transport: Transport };
+export type ReaderParameters = {
+  readonly chain?: Chain | undefined;
+  readonly transport: Transport;
+  readonly ccipRead?: Client["ccipRead"];
+};
 
 /**
  * Like {@link quorumRead}, but with a custom client factory, so that a web page can bundle only the actions it needs.
@@ -76,7 +80,7 @@ function createQuorumClient<C extends Client>(
     [...nodes.values()].map((node) => () => node),
     { agreement },
   );
-  const reader = createClient({ chain: client.chain, transport });
+  const reader = createClient({ chain: client.chain, transport, ccipRead: client.ccipRead });
   readers.set(client, (readers.get(client) ?? new Map()).set(agreement, reader));
   return reader;
 }

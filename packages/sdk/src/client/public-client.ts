@@ -17,7 +17,8 @@ export function toViemChain({ chainId, rpc, name }: ChainSettings): Chain {
   });
 }
 
-/** Creates a network's public client. */
+/** Creates a network's public client. A contract that a link names can't make it fetch a URL (ERC-3668). */
 export function createChainClient(network: ChainSettings, transport: Transport, pollMs = 1_000): PublicClient {
-  return createPublicClient({ chain: toViemChain(network), transport, pollingInterval: pollMs }) as PublicClient;
+  const chain = toViemChain(network);
+  return createPublicClient({ chain, transport, pollingInterval: pollMs, ccipRead: false }) as PublicClient;
 }
