@@ -101,7 +101,8 @@ the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`
     getProfile: { summary: "Get a provider's profile", response: "ProfileRecord" },
     putProfile: {
       summary: "Publish a profile",
-      description: "The provider in the path must sign it. It replaces an older profile.",
+      description:
+        "The provider in the path must sign it, or its authorized agent if it's a contract account. It replaces an older profile.",
       body: "Profile",
       response: "Stored",
       statuses,

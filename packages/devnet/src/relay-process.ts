@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { untilAborted } from "@quorate/core";
 import { parseRelayConfig, startRelay } from "@quorate/relay";
+import { confirmAgents } from "@quorate/sdk/internal";
 import { isPaidResult } from "@quorate/sdk/internal/links";
 import { createLogger, runService } from "@quorate/service";
 import { createPublicClient, http } from "viem";
@@ -15,6 +16,8 @@ process.exitCode = await runService(
     const relay = await startRelay({
       ...config,
       isPaidResult: (block) => isPaidResult(chain, config.markets, block),
+      confirmAgent: async (profile, market) =>
+        (await confirmAgents({ ...market, public: chain }, [profile])).length > 0,
       middleware: (next) => serveTestBeacon(getTime, next),
       logger: createLogger({ level: "info", stream: process.stdout }),
     });

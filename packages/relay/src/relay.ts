@@ -60,6 +60,11 @@ export type StartRelayOptions = RelayConfigInput & {
    * and any other for 90 days.
    */
   readonly isPaidResult?: ((block: Uint8Array) => Promise<boolean>) | undefined;
+  /**
+   * Asks the chain whether a profile's provider is a contract account that authorizes the agent who signed it. Without
+   * it, the relay lists no contract account.
+   */
+  readonly confirmAgent?: RelayContext["confirmAgent"] | undefined;
   /** Wraps the relay's handler, to serve further paths on its port. */
   readonly middleware?: ((next: RequestListener) => RequestListener) | undefined;
 };
@@ -77,13 +82,14 @@ export async function startRelay(options: StartRelayOptions): Promise<RunningRel
     middleware = (next) => next,
     getMembers = () => [],
     isPaidResult = async () => false,
+    confirmAgent = async () => false,
     ...input
   } = options;
   const config = parseRelayConfig(input);
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const storage = await openStorage(config.dataDir, logger);
   try {
-    return await listen(storage, config, { clock, logger, middleware, getMembers, isPaidResult });
+    return await listen(storage, config, { clock, logger, middleware, getMembers, isPaidResult, confirmAgent });
   } catch (error) {
     await storage.close();
     throw error;
@@ -91,7 +97,7 @@ export async function startRelay(options: StartRelayOptions): Promise<RunningRel
 }
 
 type Dependencies = {
-  readonly [Name in "clock" | "logger" | "middleware" | "getMembers" | "isPaidResult"]-?: NonNullable<
+  readonly [Name in "clock" | "logger" | "middleware" | "getMembers" | "isPaidResult" | "confirmAgent"]-?: NonNullable<
     StartRelayOptions[Name]
   >;
 };
@@ -99,14 +105,14 @@ type Dependencies = {
 async function listen(
   storage: Storage,
   config: RelayContext["config"],
-  { clock, logger, middleware, getMembers, isPaidResult }: Dependencies,
+  { clock, logger, middleware, getMembers, isPaidResult, confirmAgent }: Dependencies,
 ): Promise<RunningRelay> {
   const { db } = storage;
   const strangerShare = config.trustedSenders.length > 0 ? config.limits.strangerShare : 100;
   const limits = { ...config.limits, strangerShare };
   const getDiskRoom = (priority: Priority): number => readDiskRoom(storage.reserve, priority);
   const quotas = { limits, trustedLimits: config.trustedLimits, getDiskRoom };
-  const trust = createTrust(db, config.trustedSenders, getMembers);
+  const trust = createTrust(db, config.trustedSenders, getMembers, () => unixSeconds(clock));
   const streams = createStreams(limits);
   const [meta] = await db.read(db.query.selectFrom("meta").selectAll());
   const { epoch, secret } = Object.fromEntries(meta.map(({ name, value }) => [name, value])) as Record<
@@ -168,6 +174,7 @@ async function listen(
     getSource: createSourceResolver(secret),
     readBytes: createRateLimiter(limits.readBytesPerMinute),
     trust,
+    confirmAgent,
     readUsage: (writer) => readUsage(db, quotas, writer),
     isShared: storage.shared !== undefined,
   };

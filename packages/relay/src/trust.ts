@@ -1,5 +1,6 @@
 // Whom a relay trusts: the accounts that its operator lists or its market admits, and the agents in their profiles.
 import type { Address } from "@quorate/core";
+import { MAX_PRESENCE_LIFETIME_S } from "@quorate/wire";
 import type { Compilable } from "kysely";
 import type { Database } from "./store/database.ts";
 
@@ -15,7 +16,12 @@ export type Trust = {
   isTrusted(account: Address): Promise<boolean>;
 };
 
-export function createTrust(db: Database, listed: readonly Address[], getMembers: () => readonly Address[]): Trust {
+export function createTrust(
+  db: Database,
+  listed: readonly Address[],
+  getMembers: () => readonly Address[],
+  nowS: () => number,
+): Trust {
   const toLowerCase = (accounts: readonly Address[]): string[] => accounts.map((account) => account.toLowerCase());
   const fixed = new Set(toLowerCase(listed));
 
@@ -28,7 +34,16 @@ export function createTrust(db: Database, listed: readonly Address[], getMembers
       .selectFrom("profile_accounts")
       .select("account")
       .where("account", "in", accounts)
-      .where("provider", "in", ["", ...fixed, ...toLowerCase(getMembers())]);
+      .where("provider", "in", ["", ...fixed, ...toLowerCase(getMembers())])
+      // An agent that signs its own profile has to renew it, which it can't once it's revoked.
+      .where(({ not, exists, selectFrom }) => {
+        const lapsed = selectFrom("profiles")
+          .select("profiles.provider")
+          .whereRef("profiles.provider", "=", "profile_accounts.provider")
+          .where("expiry", "<=", nowS())
+          .where((eb) => eb(eb("expiry", "-", eb.ref("created_at")), "<=", MAX_PRESENCE_LIFETIME_S));
+        return not(exists(lapsed));
+      });
 
   return {
     hasAny: () => fixed.size + getMembers().length > 0,

@@ -2,6 +2,7 @@
 export { mintTestTokens } from "./actions/mint-test-tokens.ts";
 export { readAnnouncement, writeAnnouncement } from "./certificates/announcement.ts";
 export type { CheckHooks } from "./checks/types.ts";
+export { confirmAgents } from "./client/confirm-agents.ts";
 export {
   connectRelays,
   createNetworkClients,

@@ -9,9 +9,12 @@ import {
   encodeProfile,
   type Profile,
   presenceSchema,
+  profileDigest,
   profileSchema,
+  signAgentProfile,
   signPresence,
   signProfile,
+  verifyAgentProfile,
   verifyPresence,
   verifyProfile,
 } from "./profile.ts";
@@ -42,6 +45,21 @@ describe("profile", () => {
     assert.equal(await verifyProfile({ ...profile, body: more }, testDomain), false);
     assert.equal(await verifyProfile({ ...profile, provider: agent.address }, testDomain), false);
     assert.equal(await verifyProfile({ ...profile, expiry: profile.expiry + 1 }, testDomain), false);
+  });
+
+  it("by an agent is never the provider's word, names only that agent, and lasts an hour", async () => {
+    const signed = await signAgentProfile({ provider: provider.address, body, createdAt: nowS }, agent, testDomain);
+    assert.equal(await verifyAgentProfile(through(signed), testDomain), true);
+    assert.equal(await verifyAgentProfile(signed, otherDomain), false);
+    assert.equal(await verifyProfile(signed, testDomain), false);
+
+    const naming = (...agents: Profile["body"]["agents"]) => ({ body: { ...body, agents } });
+    const lists = [naming(), naming(testAddress(1)), naming(agent.address, testAddress(1))];
+    for (const changes of [...lists, { expiry: nowS + 3_601 }, { expiry: nowS }]) {
+      const changed = { ...signed, ...changes };
+      const signature = await agent.sign({ hash: profileDigest(changed, testDomain) });
+      assert.equal(await verifyAgentProfile({ ...changed, signature }, testDomain), false);
+    }
   });
 
   it("rejects text that could spoof or break a display, and invalid URLs", async () => {

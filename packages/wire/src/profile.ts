@@ -5,6 +5,7 @@ import { type EnvelopeSigner, isSignedBy } from "./envelope.ts";
 import { parseWire, relayError } from "./errors.ts";
 import { address, ecdsaSignature, httpUrl, line, uint96, unixTime } from "./internal/primitives.ts";
 import { statementTopic, typedStatement, verifyStatement } from "./internal/statement.ts";
+import { MAX_PRESENCE_LIFETIME_S } from "./limits.ts";
 
 /** What a provider says about itself. Claims, except for what is proved elsewhere: see `verifyProfileUrl`. */
 export type ProfileBody = {
@@ -22,7 +23,7 @@ export type ProfileBody = {
   readonly prices?: readonly { readonly token: Address; readonly from: bigint }[] | undefined;
 };
 
-/** A profile signed by its provider. */
+/** A profile signed by its provider, or by the agent of a contract account. */
 export type Profile = {
   /** The provider's account. */
   readonly provider: Address;
@@ -31,7 +32,7 @@ export type Profile = {
   readonly createdAt: number;
   /** When it expires, in Unix seconds. */
   readonly expiry: number;
-  /** The provider's ECDSA signature of the EIP-712 `Profile`. */
+  /** The signer's ECDSA signature of the EIP-712 `Profile`. */
   readonly signature: Hex;
 };
 
@@ -140,7 +141,32 @@ export async function signProfile(
   signer: EnvelopeSigner,
   domain: MarketDomain,
 ): Promise<Profile> {
-  const unsigned = { ...draft, provider: signer.address };
+  return await sign({ ...draft, provider: signer.address }, signer, domain);
+}
+
+/**
+ * Signs a contract account's profile with its agent's key. It lists only that agent, and lasts as long as terms do.
+ *
+ * @throws FatalError `INVALID_PROFILE`
+ */
+export async function signAgentProfile(
+  {
+    provider,
+    body,
+    createdAt,
+  }: Pick<Profile, "provider" | "createdAt"> & { readonly body: Omit<ProfileBody, "agents"> },
+  agent: EnvelopeSigner,
+  domain: MarketDomain,
+): Promise<Profile> {
+  const expiry = createdAt + MAX_PRESENCE_LIFETIME_S;
+  return await sign({ provider, body: { ...body, agents: [agent.address] }, createdAt, expiry }, agent, domain);
+}
+
+async function sign(
+  unsigned: Omit<Profile, "signature">,
+  signer: EnvelopeSigner,
+  domain: MarketDomain,
+): Promise<Profile> {
   if (unsigned.expiry <= unsigned.createdAt) {
     throw relayError("INVALID_PROFILE", "The profile expires before it was created.");
   }
@@ -155,13 +181,21 @@ function encodeOrExplain(body: ProfileBody): unknown {
   throw relayError("INVALID_PROFILE", `The profile cannot be encoded: ${result.error.message.slice(0, 300)}`);
 }
 
-/**
- * Checks whether a profile was signed by its provider. A smart account can't sign one, since relays and readers verify
- * it offline, but its website can still list it.
- */
+/** Checks whether a profile was signed by its provider. For a contract account, see {@link verifyAgentProfile}. */
 export async function verifyProfile(profile: Profile, domain: MarketDomain): Promise<boolean> {
   if (profile.expiry <= profile.createdAt) return false;
   return isSignedBy(profileDigest(profile, domain), profile.signature, profile.provider);
+}
+
+/**
+ * Checks whether a profile is as {@link signAgentProfile} makes it. Anyone can sign such a profile for any account, so
+ * it only counts while the chain shows that the provider is a contract account that authorizes this agent.
+ */
+export async function verifyAgentProfile(profile: Profile, domain: MarketDomain): Promise<boolean> {
+  const [agent, ...others] = profile.body.agents;
+  const lifetimeS = profile.expiry - profile.createdAt;
+  if (agent === undefined || others.length > 0 || lifetimeS <= 0 || lifetimeS > MAX_PRESENCE_LIFETIME_S) return false;
+  return isSignedBy(profileDigest(profile, domain), profile.signature, agent);
 }
 
 /** The topic that every presence is signed with. */

@@ -18,7 +18,7 @@ export const routes = {
   getProfiles: { method: "GET", path: "/v1/profiles" },
   /** Answer: a profile record. */
   getProfile: { method: "GET", path: "/v1/profiles/:provider" },
-  /** Body: a signed profile of the provider in the path. */
+  /** Body: a profile of the provider in the path, signed by it, or by its agent if it's a contract account. */
   putProfile: { method: "PUT", path: "/v1/profiles/:provider" },
   /** Body: a presence signed by the provider or an agent of its profile. */
   putPresence: { method: "PUT", path: "/v1/profiles/:provider/presence" },

@@ -38,7 +38,12 @@ describe("three message stores on one database", () => {
         t.after(db.close);
         return openMessages(db, {
           quotas: { limits, trustedLimits: limits, getDiskRoom: () => Infinity },
-          trust: createTrust(db, senders, () => []),
+          trust: createTrust(
+            db,
+            senders,
+            () => [],
+            () => nowS,
+          ),
           getEpoch: () => "e",
           onStored() {},
           nowS: () => nowS,

@@ -76,7 +76,7 @@ export async function runRelay(
     logger,
     middleware: site?.middleware,
     getMembers: market?.getMembers,
-    isPaidResult: (await import("../server/paid-results.ts")).createPaidResultCheck(context, config.markets),
+    ...(await import("../server/chain-checks.ts")).createChainChecks(context, config.markets),
   });
   try {
     await onReady(relay.url);

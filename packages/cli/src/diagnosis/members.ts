@@ -2,6 +2,7 @@
 
 import { readGasPrice } from "@quorate/chain";
 import type { Address } from "@quorate/core";
+import { isContractAccount } from "@quorate/sdk";
 import { getAccount, getAuthorization } from "@quorate/sdk/actions";
 import { connectRelays, describeShortage, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
 import { listMembers, listUrls } from "@quorate/sdk/internal/directory";
@@ -49,7 +50,7 @@ async function checkRelay(context: Context, url: string): Promise<readonly Findi
   const subject = `relay ${url}`;
   const warn = (text: string): Finding[] => [{ status: "warning", subject, text }];
 
-  const relay = connectRelays({ ...network, relays: [url] }, logger);
+  const relay = connectRelays({ ...network, relays: [url] }, logger, context.reader);
   const [state] = await relay.status({ signal, sender: findOwnAddress(context) });
   if (state?.info === undefined)
     return warn("It doesn't answer. Its operator has to check the server and its certificate.");
@@ -105,7 +106,10 @@ export async function checkProviders(context: Context): Promise<readonly Finding
     const subject = `provider ${provider} (${name ?? "no founder"})`;
     let validUntil = 0;
     const found = await attempt(subject, async () => {
-      const [checked, quotas] = await Promise.all([checkProvider(context, listing), checkQuotas(context, listing)]);
+      const [checked, quotas] = await Promise.all([
+        checkProvider(context, provider, listing),
+        checkQuotas(context, listing),
+      ]);
       const own = { status: checked.status, text: checked.text };
       validUntil = checked.validUntil ?? 0;
       return (quotas.ok ? [own, ...quotas.warnings] : quotas.warnings).map((finding) => ({ subject, ...finding }));
@@ -168,15 +172,19 @@ function describeTrust(context: Context, founders: number): string {
 /** A provider that is ready also has the end of its agent's authorization. */
 async function checkProvider(
   context: Context,
+  provider: Address,
   listing: Listing | undefined,
 ): Promise<Omit<Finding, "subject"> & { readonly validUntil?: number }> {
   const warn = (problem: string, command = "setup") =>
     ({ status: "warning", text: `${problem} Its operator has to run: quorate provider ${command}` }) as const;
   const offline = warn("No relay lists it as online.", "start");
-  if (listing === undefined) return offline;
+  if (listing === undefined) {
+    if (!(await isContractAccount(await context.publicClient(), provider))) return offline;
+    const rule = "A Safe is listed while its agent runs with a name and an authorization, by up-to-date relays.";
+    return warn(`No relay lists it as online. ${rule}`, "setup --name NAME, and start the agent");
+  }
 
-  const { provider, body } = listing.profile;
-  const [agent = provider] = body.agents;
+  const [agent = provider] = listing.profile.body.agents;
   const [reader, token] = await Promise.all([context.reader(), chooseToken(context, undefined)]);
   const [{ free, locked }, { validUntil, maxBondPerSeat }, wei, gasPrice, { timestamp }] = await Promise.all([
     getAccount(reader, { token: token.address, account: provider }),

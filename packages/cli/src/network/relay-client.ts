@@ -8,9 +8,9 @@ import type { Context } from "../framework/context.ts";
  *
  * @throws FatalError `CONFIG_NO_RELAY`
  */
-export function getRelayClient(context: Pick<Context, "network" | "logger">): RelayClient {
+export function getRelayClient(context: Pick<Context, "network" | "logger" | "reader">): RelayClient {
   requireRelays(context);
-  return connectRelays(context.network().network, context.logger);
+  return connectRelays(context.network().network, context.logger, context.reader);
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Clock, Logger, MarketDomain } from "@quorate/core";
 import type { Call, RateLimiter } from "@quorate/service";
-import { relayError } from "@quorate/wire";
+import { type Profile, relayError } from "@quorate/wire";
 import type { BlockStore } from "../blocks.ts";
 import type { RelayConfig } from "../config.ts";
 import type { MessageStore } from "../messages.ts";
@@ -26,6 +26,7 @@ export type RelayContext = {
   /** Bytes that each source may still read. */
   readonly readBytes: RateLimiter;
   readonly trust: Trust;
+  readonly confirmAgent: (profile: Profile, market: MarketDomain) => Promise<boolean>;
   readUsage(writer: Writer): Promise<QuotaUsage>;
   /** Whether other processes use the same data. */
   readonly isShared: boolean;

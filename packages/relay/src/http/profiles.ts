@@ -1,9 +1,11 @@
-import { type Address, unixSeconds } from "@quorate/core";
+import { type Address, type MarketDomain, unixSeconds } from "@quorate/core";
+import { createRateLimiter } from "@quorate/service";
 import {
   assertFresh,
   MAX_PRESENCE_LIFETIME_S,
   MAX_PROFILE_BYTES,
   MAX_PROFILE_LIFETIME_S,
+  type Profile,
   parseWire,
   presenceSchema,
   profileDigest,
@@ -11,6 +13,7 @@ import {
   relayError,
   routes,
   termsStatementSchema,
+  verifyAgentProfile,
   verifyProfile,
 } from "@quorate/wire";
 import type { Request, Response, Router } from "express";
@@ -19,8 +22,19 @@ import type { ProviderPage } from "../profiles.ts";
 import type { RelayContext } from "./context.ts";
 import { methodNotAllowed, readJsonBody } from "./errors.ts";
 
+/** Per source, so that a stranger can't use up the quota of the operator's RPC endpoint. */
+const AGENT_CHECKS_PER_MINUTE = 10;
+
 /** Mounts the profile routes. */
 export function mountProfiles(router: Router, context: RelayContext): void {
+  const checks = createRateLimiter(AGENT_CHECKS_PER_MINUTE);
+  const isByAgent = async (req: Request, profile: Profile, market: MarketDomain): Promise<boolean> => {
+    if (!(await verifyAgentProfile(profile, market))) return false;
+    if (!checks.spend(context.getSource(req), 1))
+      throw relayError("RATE_LIMITED", "Your address sent too many profiles that an agent signed. Slow down.");
+    return await context.confirmAgent(profile, market).catch(() => false);
+  };
+
   router
     .route(routes.getProfiles.path)
     .get(async (req, res) => {
@@ -46,7 +60,8 @@ export function mountProfiles(router: Router, context: RelayContext): void {
       const profile = await readOwn(profileSchema, "The profile", req, res);
       assertFresh(profile, unixSeconds(context.clock), MAX_PROFILE_LIFETIME_S);
       for (const market of context.markets) {
-        if (!(await verifyProfile(profile, market))) continue;
+        const isSigned = (await verifyProfile(profile, market)) || (await isByAgent(req, profile, market));
+        if (!isSigned) continue;
         const digest = profileDigest(profile, market);
         const isNew = await context.profiles.put(
           profile,
@@ -60,7 +75,7 @@ export function mountProfiles(router: Router, context: RelayContext): void {
       throw relayError(
         "BAD_SIGNATURE",
         `The profile is not signed by ${profile.provider} for a market of this relay. ` +
-          "Only ECDSA signatures of EOAs count.",
+          "A contract account's agent may sign instead, if this relay can confirm its authorization on the chain.",
       );
     })
     .all(methodNotAllowed("GET, PUT"));

@@ -3,7 +3,14 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Address, type Block, blocksOf, type QuorateError } from "@quorate/core";
 import { testDomain, testHash } from "@quorate/testkit";
-import { createRelayClient, encodeProfile, type PutBlockOptions, signEnvelope, signProfile } from "@quorate/wire";
+import {
+  createRelayClient,
+  encodeProfile,
+  type PutBlockOptions,
+  signAgentProfile,
+  signEnvelope,
+  signProfile,
+} from "@quorate/wire";
 import type { PrivateKeyAccount } from "viem/accounts";
 import { call, key, message, metric, nowS, post, type World, type Worlds } from "./world.ts";
 
@@ -80,6 +87,25 @@ export function testTrust(start: Worlds["world"]): void {
 
       members = [];
       assert.equal((await fill(world, agent))[0], 1, "its earlier messages don't keep it from finishing a job");
+    });
+
+    it("include an agent that signed its member's profile, while it renews that", async () => {
+      let checks = 0;
+      const confirmAgent = async () => ++checks === 1;
+      const trustedLimits = { messagesPerSender: 4 };
+      const world = await start({ messagesPerSender: 1 }, { trustedLimits, getMembers, confirmAgent });
+      const put = async (signer: PrivateKeyAccount, createdAt: number): Promise<string | undefined> => {
+        const body = { name: "Quorum Labs", engines: [], endpoints: [] };
+        const profile = await signAgentProfile({ provider: member.address, body, createdAt }, signer, testDomain);
+        return (await call(world.relay.url, "PUT", `/v1/profiles/${member.address}`, encodeProfile(profile))).code;
+      };
+      assert.equal(await put(agent, nowS - 3_590), undefined);
+      for (let attempt = 1; attempt < 10; attempt++) assert.equal(await put(stranger, nowS), "BAD_SIGNATURE");
+      assert.deepEqual([await put(stranger, nowS), checks], ["RATE_LIMITED", 10]);
+
+      assert.deepEqual(await fill(world, agent), [4, "SENDER_QUOTA_EXCEEDED trustedLimits.messagesPerSender"]);
+      world.clock.advance(10_000);
+      assert.deepEqual(await fill(world, agent), [1, "SENDER_QUOTA_EXCEEDED limits.messagesPerSender"]);
     });
 
     it("are limited in bytes, like everybody else", async () => {

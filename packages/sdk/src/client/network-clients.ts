@@ -3,6 +3,7 @@ import { type BlockSource, viemBlockSource } from "@quorate/chain";
 import { type Logger, silentLogger } from "@quorate/core";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import type { PublicClient, WalletClient } from "viem";
+import { confirmAgents } from "./confirm-agents.ts";
 import type { MarketClient, Paymaster } from "./market-client.ts";
 import type { Network } from "./network.ts";
 import type { SendingStore } from "./sending-store.ts";
@@ -57,7 +58,7 @@ export function createNetworkClients(
 
   let relays: RelayClient | undefined;
   const getRelays = (): RelayClient => {
-    relays ??= connectRelays(network, logger);
+    relays ??= connectRelays(network, logger, async () => jobs);
     return relays;
   };
 
@@ -79,8 +80,22 @@ export function withSigner(clients: NetworkClients, signer: NetworkSigner): Netw
   return { ...clients, jobs: { ...jobs, ...signing }, queries: queries && { ...queries, ...signing } };
 }
 
-/** Creates the client of a network's relays, which needs no RPC endpoint. It follows changes of `network.relays`. */
-export function connectRelays(network: NetworkSettings, logger: Logger): RelayClient {
+/**
+ * Creates the client of a network's relays. It follows changes of `network.relays`.
+ *
+ * @param getReader Only called for a contract account's profile. Nothing else needs an RPC endpoint.
+ */
+export function connectRelays(
+  network: NetworkSettings,
+  logger: Logger,
+  getReader: () => Promise<MarketClient>,
+): RelayClient {
   const { relays, chainId, market } = network;
-  return createRelayClient({ urls: relays, getUrls: () => network.relays, domain: { chainId, market }, logger });
+  return createRelayClient({
+    urls: relays,
+    getUrls: () => network.relays,
+    domain: { chainId, market },
+    confirmAgents: async (profiles) => confirmAgents(await getReader(), profiles, network.foundingProviders),
+    logger,
+  });
 }

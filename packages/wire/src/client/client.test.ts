@@ -1,11 +1,18 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { blocksOf, type Hex, pause, type QuorateError, RetryableError } from "@quorate/core";
-import { assertCode, fakeClock, recordingLogger, testDomain, testHash, until } from "@quorate/testkit";
+import { assertCode, fakeClock, recordingLogger, testAddress, testDomain, testHash, until } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { type Envelope, encodeEnvelope, REQUESTS_TOPIC, signEnvelope } from "../envelope.ts";
 import { agent, draftOf, jobId, nowS, otherDomain, requester } from "../fixtures/drafts.ts";
-import { encodePresence, encodeProfile, type Profile, signPresence, signProfile } from "../profile.ts";
+import {
+  encodePresence,
+  encodeProfile,
+  type Profile,
+  signAgentProfile,
+  signPresence,
+  signProfile,
+} from "../profile.ts";
 import { encodeTerms, signTerms, type TermsStatement } from "../provider-terms.ts";
 import { createRelayClient } from "./client.ts";
 import { VerifiedMessages } from "./topic.ts";
@@ -593,6 +600,24 @@ describe("verified messages", () => {
 });
 
 describe("lists", () => {
+  it("have a profile that an agent signed only if it's confirmed, and lose no other to the chain", async () => {
+    const body = { name: "Fennel", agents: [], engines: [], endpoints: [] };
+    const own = await signProfile({ body, createdAt: nowS - 9, expiry: nowS + 900 }, requester, testDomain);
+    const claim = (provider: Hex) => signAgentProfile({ provider, body, createdAt: nowS }, agent, testDomain);
+    const [ofSafe, forged] = [await claim(testAddress(1)), await claim(requester.address)];
+    const [honest, lying] = [new MemoryRelay(), new MemoryRelay()];
+    honest.profiles = [ofSafe, own].map((profile) => ({ profile: encodeProfile(profile) }));
+    lying.profiles = [{ profile: encodeProfile(forged) }];
+
+    const list = async (confirmAgents: RelayClientOptions["confirmAgents"]) =>
+      (await market([honest, lying], { confirmAgents }).client.listProfiles()).map(({ profile }) => profile);
+    const confirmSafe = async (claims: readonly Profile[]) =>
+      claims.filter(({ provider }) => provider === ofSafe.provider);
+    assert.deepEqual(await list(confirmSafe), [ofSafe, own]);
+    assert.deepEqual(await list(undefined), [own]);
+    assert.deepEqual(await list(() => Promise.reject(new Error("The endpoint is down."))), [own]);
+  });
+
   it("are merged, read page by page, ordered by time, and fail only when no relay answers", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];
     a.messages = [offers[4], offers[1]].map((envelope) => json(envelope as Envelope));

@@ -18,7 +18,16 @@ import { routes, routeUrl } from "../routes.ts";
 import { createBlockCalls } from "./blocks.ts";
 import { watchClocks } from "./clocks.ts";
 import { createFanOut, RelayHealth } from "./fan-out.ts";
-import { isMissingRoute, newestRecords, newestTerms, readProfile, readProfiles, readTermsList } from "./profiles.ts";
+import {
+  isMissingRoute,
+  keepConfirmed,
+  newestRecords,
+  newestTerms,
+  readProfile,
+  readProfiles,
+  readTermsList,
+  type SignedRecord,
+} from "./profiles.ts";
 import { createSubscription } from "./subscription.ts";
 import { noneAnswered, readTopic, VerifiedMessages } from "./topic.ts";
 import { badResponse, exchangeBytes, parseJson, withRetries } from "./transport.ts";
@@ -40,8 +49,8 @@ const sharedHealth = new RelayHealth();
 /** Anyone can post to a topic, so one relay's messages say nothing about the others'. */
 const neverSufficient = (): boolean => false;
 const hasEntries = ({ size }: ReadonlyMap<string, unknown>): boolean => size > 0;
-const hasProfiles = (records: readonly ProfileRecord[]): boolean => records.length > 0;
-const hasProfile = (record: ProfileRecord | undefined): boolean => record !== undefined;
+const hasProfiles = (records: readonly SignedRecord[]): boolean => records.length > 0;
+const hasProfile = (record: SignedRecord | undefined): boolean => record !== undefined;
 
 /**
  * Creates a client for several untrusted relays. It writes to all, reads from all, verifies everything, and limits the
@@ -76,6 +85,11 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   function send(method: "POST" | "PUT", url: string, json: string, signal: AbortSignal): Promise<unknown> {
     const headers = { "content-type": "application/json", accept: "application/json" };
     return exchangeBytes(fetch_, { url, method, headers, body: json, signal, timeoutMs, maxBytes: MAX_MESSAGE_BYTES });
+  }
+
+  /** It runs after the relays have answered, so that a slow chain doesn't count against them. */
+  async function mergeRecords(lists: readonly (readonly SignedRecord[])[]): Promise<readonly ProfileRecord[]> {
+    return newestRecords(await Promise.all(lists.map((list) => keepConfirmed(list, options.confirmAgents))), domain);
   }
 
   return {
@@ -166,7 +180,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
           ),
         );
         if (values.length === 0) throw noneAnswered("The profiles", errors);
-        return newestRecords(values, domain);
+        return mergeRecords(values);
       }),
 
     getProfile: (provider: Address, { signal }: CallOptions = {}) =>
@@ -189,8 +203,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
         });
         if (values.length === 0) throw noneAnswered(`The profile of ${provider}`, errors);
 
-        const records = values.filter((record): record is ProfileRecord => record !== undefined);
-        return (await newestRecords([records], domain))[0];
+        return (await mergeRecords(values.map((record) => (record === undefined ? [] : [record]))))[0];
       }),
 
     status: ({ signal, sender } = {}) =>

@@ -3,16 +3,26 @@ import { isAddressEqual } from "viem";
 import { assertFresh } from "../envelope.ts";
 import { MAX_CLOCK_SKEW_S, MAX_PAGE_PROFILES, MAX_PRESENCE_LIFETIME_S, MAX_PROFILE_BYTES } from "../limits.ts";
 import { profilePageSchema, termsPageSchema } from "../pages.ts";
-import { type ProfileRecord, profileRecordSchema, verifyPresence, verifyProfile } from "../profile.ts";
+import {
+  type ProfileRecord,
+  profileRecordSchema,
+  verifyAgentProfile,
+  verifyPresence,
+  verifyProfile,
+} from "../profile.ts";
 import { type TermsStatement, termsStatementSchema, verifyTerms } from "../provider-terms.ts";
 import { type Route, routes, routeUrl } from "../routes.ts";
 import { badResponse, exchangeBytes, parseJson } from "./transport.ts";
+import type { RelayClientOptions } from "./types.ts";
 
 /** Room for a profile, its presence and the surrounding JSON. */
 const MAX_RECORD_BYTES = MAX_PROFILE_BYTES + 2_048;
 
 /** Maximum profiles to read from one relay. */
 const MAX_LIST_PROFILES = 5_000;
+
+/** A correctly signed record. One that an agent signed has yet to be confirmed. */
+export type SignedRecord = ProfileRecord & { readonly isByAgent: boolean };
 
 /** How to ask one relay for profiles. */
 export type ProfileRequest = {
@@ -32,15 +42,27 @@ async function getJson(request: ProfileRequest, url: string, maxBytes: number): 
 }
 
 /** Returns a record's valid parts, or undefined if its profile is invalid. */
-async function checkRecord(json: unknown, request: ProfileRequest): Promise<ProfileRecord | undefined> {
+async function checkRecord(json: unknown, request: ProfileRequest): Promise<SignedRecord | undefined> {
   const parsed = profileRecordSchema.safeParse(json);
   if (!parsed.success) return undefined;
   const { profile, presence } = parsed.data;
   const { nowS, domain } = request;
   if (profile.expiry <= nowS || profile.createdAt > nowS + MAX_CLOCK_SKEW_S) return undefined;
-  if (!(await verifyProfile(profile, domain))) return undefined;
-  if (presence === undefined || !isFresh(presence, nowS)) return { profile };
-  return (await verifyPresence(presence, profile, domain)) ? { profile, presence } : { profile };
+  const isByAgent = !(await verifyProfile(profile, domain));
+  if (isByAgent && !(await verifyAgentProfile(profile, domain))) return undefined;
+
+  const isPresent = presence && isFresh(presence, nowS) && (await verifyPresence(presence, profile, domain));
+  return isPresent ? { profile, presence, isByAgent } : { profile, isByAgent };
+}
+
+/** Drops one relay's records whose agent isn't confirmed. A failure of the chain costs no other record. */
+export async function keepConfirmed(
+  records: readonly SignedRecord[],
+  confirmAgents: RelayClientOptions["confirmAgents"],
+): Promise<readonly ProfileRecord[]> {
+  const claims = records.filter(({ isByAgent }) => isByAgent).map(({ profile }) => profile);
+  const confirmed = new Set(claims.length === 0 ? [] : await confirmAgents?.(claims).catch(() => []));
+  return records.filter(({ profile, isByAgent }) => !isByAgent || confirmed.has(profile));
 }
 
 function isFresh(presence: { createdAt: number; expiry: number }, nowS: number): boolean {
@@ -80,8 +102,8 @@ async function readPages(
 }
 
 /** Reads all valid profiles from one relay. */
-export async function readProfiles(request: ProfileRequest): Promise<readonly ProfileRecord[]> {
-  const records: ProfileRecord[] = [];
+export async function readProfiles(request: ProfileRequest): Promise<readonly SignedRecord[]> {
+  const records: SignedRecord[] = [];
   const pageOf = (json: unknown) => {
     const { data } = profilePageSchema.safeParse(json);
     return data && { items: data.profiles, next: data.next };
@@ -145,7 +167,7 @@ export async function newestTerms(
  *
  * @throws QuorateError `PROFILE_NOT_FOUND` as the relay says, or `RELAY_BAD_RESPONSE`
  */
-export async function readProfile(request: ProfileRequest, provider: Address): Promise<ProfileRecord> {
+export async function readProfile(request: ProfileRequest, provider: Address): Promise<SignedRecord> {
   const url = routeUrl(request.url, routes.getProfile, { provider });
   const record = await checkRecord(await getJson(request, url, MAX_RECORD_BYTES), request);
   if (record === undefined || !isAddressEqual(record.profile.provider, provider)) {

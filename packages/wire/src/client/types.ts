@@ -12,6 +12,11 @@ export type RelayClientOptions = {
   readonly getUrls?: (() => readonly string[]) | undefined;
   /** The market whose messages to accept. All others are ignored. */
   readonly domain: MarketDomain;
+  /**
+   * Gets one relay's profiles that an agent signed, and returns those that the chain confirms: see `verifyAgentProfile`.
+   * Without it, they're all ignored, so no contract account is listed.
+   */
+  readonly confirmAgents?: ((profiles: readonly Profile[]) => Promise<readonly Profile[]>) | undefined;
   /** `fetch` to use; the global one by default. */
   readonly fetch?: typeof fetch | undefined;
   readonly clock?: Clock | undefined;
