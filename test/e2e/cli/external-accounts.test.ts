@@ -4,7 +4,9 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createFaucet } from "@quorate/devnet/faucet";
+import { until } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import type { Finding } from "../../../packages/cli/src/diagnosis/finding.ts";
 import { step } from "../../support/fixtures.ts";
 import { createSafe } from "../../support/safe.ts";
 import { type StandInSigner, startClef, startFrame } from "../../support/signers.ts";
@@ -45,6 +47,18 @@ test("a Safe's provider works for requesters with external signers", async (t) =
     return address as string;
   });
 
+  await step(t, "relays list it by name, and the network's check sees its agent", async () => {
+    const isListed = async (): Promise<boolean> => {
+      const { providers } = await ok(["provider", "list"], provider);
+      return (providers as { name: string }[]).some(({ name }) => name === "Fennel Farm");
+    };
+    await until(isListed, { timeoutMs: 60_000, everyMs: 1_000 });
+    await ok(["trust", "founders"], provider);
+    const { findings } = await ok(["network", "check"], provider);
+    const own = (findings as Finding[]).filter(({ subject }) => subject.includes(safe.address));
+    assert.equal(own[0]?.status, "ok", JSON.stringify(own));
+  });
+
   const table = join(folder, "hours.csv");
   writeFileSync(table, "group,amount\nAda,7\nBela,8\n");
   const run = ["job", "run", "totals", "--data", table, "--price", "150", "--spares", "0", "--yes"];
@@ -80,5 +94,23 @@ test("a Safe's provider works for requesters with external signers", async (t) =
     await ok(run, user);
     assert.equal(await market.client.getTransactionCount({ address: account.address }), 1);
     assert.equal(((await ok(["account", "show"], provider)).standing as { aligned: number }).aligned, 2);
+  });
+
+  await step(t, "a key without tokens runs a job with what the Safe deposited for it", async () => {
+    const clerk = createUser("clerk");
+    const account = (await ok(["account", "new", "clerk"], clerk)).address as `0x${string}`;
+    const funds = [
+      { account, ether: "1" },
+      { account: safe.address, tokens: 10n ** 9n },
+    ];
+    await createFaucet(market.client, market.deployment.token).fund(funds);
+    const file = join(folder, "clerk.safe.json");
+    await ok(["account", "deposit", "1000", "--for", account, "--safe-file", file], provider);
+    assert.deepEqual(await safe.execute(file), ["approve", "deposit"]);
+
+    for (const each of market.providers.slice(0, 3)) await ok(["trust", "allow", each.provider], clerk);
+    await ok(run, clerk);
+    await ok(["account", "withdraw", "all", "--to", safe.address], clerk);
+    assert.partialDeepStrictEqual(await ok(["account", "show"], clerk), { wallet: "0", free: "0" });
   });
 });

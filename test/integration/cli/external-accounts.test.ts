@@ -232,6 +232,7 @@ describe("an external account", { timeout: 600_000 }, () => {
     );
 
     const { agent } = await run("provider", "init", "--name", "Fennel Farm");
+    assert.equal((await run("provider", "init", "--name", "x".repeat(81), "--force")).error.code, "INVALID_PROFILE");
     const which = { provider: safe.address, agent, token: chain.token };
     await execute("provider", "deposit", "5");
     const methods = await execute("provider", "agent", "add", "--max-bond", "7", "--reserve", "2");

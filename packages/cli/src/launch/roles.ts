@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { FatalError } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core";
 import { findEntry, isMemberName, parseOrigin, type Role } from "@quorate/sdk/internal/directory";
 import { zeroAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
@@ -79,8 +79,13 @@ export async function takeRole(typed: Context, options: RoleOptions): Promise<vo
   if (role === "requester") return await joinAsRequester(context, options);
 
   if (isSafe(context.home, context.address())) {
-    const next = context.next(`${role} setup`);
-    return context.output.result({ role, next }, [`You've joined. Next, get your Safe's transactions: ${next}`]);
+    const { name } = options;
+    const next = context.next(`${role} setup${name === undefined ? "" : ` --name ${shellWord(name)}`}`);
+    const member = role === "provider" ? shellWord(`${name ?? "NAME"}=${context.address()}`) : context.address();
+    return context.output.result({ role, next }, [
+      `You've joined. Founders don't see a Safe apply, so ask them to run: quorate network admit ${member}`,
+      `Next, get your Safe's transactions: ${next}`,
+    ]);
   }
   requireYes(context, options);
   await (role === "provider" ? joinAsProvider : joinAsDataProvider)(context, options);

@@ -3,7 +3,6 @@ import { chainOf, getWait, isLocalChain, resolvePollingProfile, viemBlockSource,
 import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
 import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
 import { loadPolicyFile, parsePolicy } from "@quorate/service";
-import { profileSchema } from "@quorate/wire";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import { hasServiceKey } from "../account/service-key.ts";
@@ -19,7 +18,7 @@ import { dateCoinRate } from "./coin-rate-age.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem, fitToMachine } from "./memory.ts";
 import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
-import { createSignedProfile } from "./profile.ts";
+import { createSignedProfile, createUnsignedProfile, findProfileFields } from "./profile.ts";
 import { hasProvider, type ProviderSettings, policyFile, readProvider, writeProvider } from "./settings.ts";
 import { createDefaultTerms, type TypedTerms } from "./tokens.ts";
 
@@ -76,14 +75,15 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   const known = findUsableSettings(home);
   const own = known?.provider.toLowerCase() === provider.toLowerCase() ? known : undefined;
   const agentKey = options.agentKey ?? known?.agentKey ?? "agent";
-  const url = options.url ?? profileSchema.safeParse(own?.profile).data?.body.url;
+  const url = options.url ?? findProfileFields(own?.profile)?.url;
   const health = { host: "127.0.0.1", port: 0, ...known?.health };
   if (options.healthPort !== undefined) health.port = parsePort(output, options.healthPort, "--health-port");
 
   requireKeyFile(home, agentKey);
-  const hasProfile = !isSafe(home, provider);
+  const fields = { name: options.name, url: url || undefined };
+  const unsigned = isSafe(home, provider) ? createUnsignedProfile(fields) : undefined;
   // A wrong passphrase fails before anything is written.
-  if (hasProfile) await context.messageSigner();
+  if (unsigned === undefined) await context.messageSigner();
 
   const file = policyFile(home);
   const first = existsSync(file)
@@ -110,14 +110,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   if (known !== undefined && hasServiceKey(home, known.agentKey) && !hasServiceKey(home, agentKey))
     output.warn(`Before you restart your service, give it the new key: ${context.next("provider install")}`);
 
-  const profile = hasProfile
-    ? await createSignedProfile(context, { name: options.name, url: url || undefined }, agent, policy)
-    : undefined;
-  if (!hasProfile)
-    output.warn(
-      "A Safe can't sign a profile, so relays won't list you. " +
-        `Requesters add you with: quorate trust allow ${provider} --agent ${agent}`,
-    );
+  const profile = unsigned ?? (await createSignedProfile(context, fields, agent, policy));
 
   const isRotation = known !== undefined && known.agentKey !== agentKey;
   const isolation = isRotation ? known.isolation : await findStrongestIsolation();

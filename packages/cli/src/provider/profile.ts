@@ -1,7 +1,9 @@
 import type { Policy } from "@quorate/agent";
 import type { Address } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import { encodeProfile, profileSchema, signProfile } from "@quorate/wire";
+import { encodeProfile, parseWire, profileSchema, signProfile } from "@quorate/wire";
+import { zeroAddress } from "viem";
+import * as z from "zod";
 import type { Context } from "../framework/context.ts";
 import { loadAgent } from "./agent-config.ts";
 
@@ -9,6 +11,25 @@ const PROFILE_LIFETIME_S = 180 * 86_400;
 
 /** The parts of a profile that the provider chooses. */
 export type ProfileFields = { readonly name: string; readonly url?: string | undefined };
+
+const fieldsSchema = z.strictObject({ name: z.string().min(1).max(80), url: z.string().optional() });
+
+/** The name and site in `provider.json`, which has them unsigned for a Safe. */
+export function findProfileFields(kept: unknown): ProfileFields | undefined {
+  return profileSchema.safeParse(kept).data?.body ?? fieldsSchema.safeParse(kept).data;
+}
+
+/**
+ * What `provider.json` stores for a Safe, whose agent signs the profile.
+ *
+ * @throws FatalError `INVALID_PROFILE`
+ */
+export function createUnsignedProfile({ name, url }: ProfileFields): ProfileFields {
+  const body = { name, url, agents: [], engines: [], endpoints: [] };
+  const sample = { provider: zeroAddress, body, createdAt: 1, expiry: 2, signature: `0x${"1".repeat(128)}1b` };
+  parseWire(profileSchema, sample, "INVALID_PROFILE", "The profile");
+  return { name, url };
+}
 
 /** Signs the profile that relays publish, in the form that `provider.json` stores. */
 export async function createSignedProfile(

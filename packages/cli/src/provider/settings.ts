@@ -26,7 +26,7 @@ export type ProviderSettings = {
   readonly formerAgents?: readonly Address[] | undefined;
   readonly isolation: "process" | "bubblewrap";
   readonly health: { readonly host: string; readonly port: number };
-  /** The signed profile for relays. Absent if the provider publishes none. */
+  /** The signed profile for relays, or a Safe's name and site. Absent if the provider publishes none. */
   readonly profile?: unknown;
 };
 

@@ -27,7 +27,7 @@ import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem } from "./memory.ts";
 import { awaitsFounders, describeFraming } from "./panel.ts";
 import { warnOfPolicy } from "./policy-warnings.ts";
-import { createSignedProfile, getProfileUpdate } from "./profile.ts";
+import { createSignedProfile, createUnsignedProfile, findProfileFields, getProfileUpdate } from "./profile.ts";
 import {
   findRotationWarning,
   hasProvider,
@@ -55,6 +55,18 @@ export type SetupOptions = GuidedOptions & {
 
 /** How long the agent may sign. */
 const AUTHORIZATION_LIFETIME_S = 90 * 86_400;
+
+/** A Safe's agent signs the profile, with the name that it had when it started. */
+function nameSafe({ home, output, next }: Context, name: string | undefined): void {
+  const settings = readProvider(home);
+  const known = findProfileFields(settings.profile);
+  if (name !== undefined && name !== known?.name) {
+    writeProvider(home, { ...settings, profile: createUnsignedProfile({ name, url: known?.url }) });
+    output.step("your agent publishes that name from its next start");
+  } else if (known === undefined) {
+    output.warn(`Relays don't list you until you have a name: ${next("provider setup --name NAME")}`);
+  }
+}
 
 /**
  * Sets up everything a provider needs to get paid jobs. A rerun does only what is missing.
@@ -115,6 +127,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     writeProvider(home, { ...settings, profile: await createSignedProfile(context, profile, agent, repriced) });
     output.step("signed your profile again");
   }
+  if (isSafe(home, provider)) nameSafe(context, options.name);
 
   // After the profile, because a running agent publishes both as soon as the price changes.
   if (base !== terms.prices.base) {

@@ -56,7 +56,8 @@ export type AgentConfig = {
   /** Time between polls of the chain while there is work. With the default, it follows the chain's block time. */
   readonly pollIntervalMs: number;
   /**
-   * What relays show about the provider: a signed profile, or a `name` and `url` if the agent has the provider's key.
+   * What relays show about the provider: a signed profile. If the agent has the provider's key, or the provider is a
+   * contract account, a `name` and `url` are enough.
    */
   readonly profile?: Profile | { readonly name: string; readonly url?: string | undefined } | undefined;
 };

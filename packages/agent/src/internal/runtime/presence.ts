@@ -16,10 +16,12 @@ import {
   type Profile,
   profileSchema,
   type RelayClient,
+  signAgentProfile,
   signPresence,
   signProfile,
   signTerms,
 } from "@quorate/wire";
+import { isAddressEqual } from "viem";
 import type { AgentConfig } from "../config/config.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";
 import type { LivePrices } from "../config/live-prices.ts";
@@ -82,14 +84,18 @@ export async function publishPresence(
 
       // A relay that was still starting shouldn't have to wait for the next heartbeat.
       misses = failed.length === 0 ? 0 : misses + 1;
-      if (misses > 0) waitMs = Math.min(RETRY_MS * 2 ** (misses - 1), HEARTBEAT_MS);
+      if (misses > 0) waitMs = getRetryMs(misses);
     } catch (error) {
       if (signal.aborted) return;
       logger.warn("presence_not_shown", { error });
-      waitMs = RETRY_MS;
+      // Relays refuse an agent's own profile until it's authorized, and older ones always do.
+      waitMs = isSignedByAgent(input) ? getRetryMs(++misses) : RETRY_MS;
       sent = undefined;
     }
+    const before = input.status?.current;
     await input.prices.changed.wait(signal, waitMs);
+    // A relay may learn of a new authorization a little later than the agent.
+    if (before?.notReady === "authorization" && input.status?.current?.notReady !== "authorization") misses = 0;
     // Relays tell newer terms by their time in seconds.
     await pause(1_000, signal).catch(() => {});
   }
@@ -130,6 +136,14 @@ export function getProfilePrices({ tokens }: Policy): NonNullable<Profile["body"
   return Object.entries(tokens).map(([token, { prices }]) => ({ token: token as Address, from: prices.base }));
 }
 
+function getRetryMs(misses: number): number {
+  return Math.min(RETRY_MS * 2 ** (misses - 1), HEARTBEAT_MS);
+}
+
+function isSignedByAgent({ profile, config, signer }: Parameters<typeof publishPresence>[0]): boolean {
+  return !("signature" in profile) && !isAddressEqual(signer.address, config.provider);
+}
+
 async function resolveProfile(input: Parameters<typeof publishPresence>[0], now: number): Promise<Profile> {
   const { profile, config, policy, signer, domain, engines } = input;
   if ("signature" in profile) {
@@ -140,5 +154,7 @@ async function resolveProfile(input: Parameters<typeof publishPresence>[0], now:
       : profile;
   }
   const body = { ...profile, agents: [], engines, endpoints: config.relays, prices: getProfilePrices(policy) };
+  if (isSignedByAgent(input))
+    return signAgentProfile({ provider: config.provider, body, createdAt: now }, signer, domain);
   return signProfile({ body, createdAt: now, expiry: now + PROFILE_LIFETIME_S }, signer, domain);
 }

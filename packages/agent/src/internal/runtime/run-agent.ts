@@ -12,10 +12,12 @@ import {
 } from "@quorate/cluster";
 import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
+import { isContractAccount } from "@quorate/sdk";
+import { confirmAgents } from "@quorate/sdk/internal";
 import { fileRunStore } from "@quorate/sdk/node";
 import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
-import { createPublicClient } from "viem";
+import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
 import { type Agent, createAgent } from "../agent.ts";
 import type { AgentConfig } from "../config/config.ts";
 import { LivePrices } from "../config/live-prices.ts";
@@ -134,9 +136,18 @@ async function lead(
     const sources = config.rpcUrls.map((url) => viemBlockSource(url, { limits }));
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, config.pollIntervalMs, inner);
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
-    const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
 
     const client = { ...domain, public: createPublicClient({ transport: rpcTransport(config.rpcUrls, rpcOptions) }) };
+    await checkProfile(config, account, client.public);
+    const relays = createRelayClient({
+      urls: config.relays,
+      domain,
+      confirmAgents: (profiles) => confirmAgents(client, profiles),
+      clock,
+      logger,
+      signal: inner,
+    });
+
     const formats = new TokenFormats(client.public);
     // The status page tries again.
     for (const token of Object.keys(policy.tokens)) formats.load(token as Address).catch(() => {});
@@ -284,15 +295,23 @@ async function loadAccount({ keystore }: AgentConfig): Promise<KeyAccount> {
 /**
  * An agent's key can't withdraw or sign for the provider, so a policy that needs this requires the provider's own key.
  */
-function checkKey({ policy, provider, profile }: ReadConfig, account: KeyAccount): void {
+function checkKey({ policy, provider }: ReadConfig, account: KeyAccount): void {
   if (account.address.toLowerCase() === provider.toLowerCase()) return;
   if (policy.treasury.sweep.length > 0)
     throw configError(
       "policy.treasury.sweep needs the provider's own key: an agent can never withdraw. " +
         "Remove it, or start with that key.",
     );
-  if (profile !== undefined && !("signature" in profile))
+}
+
+/** Relays and readers take an agent's signature only for a contract account. They ask the chain themselves. */
+async function checkProfile({ provider, profile }: ReadConfig, account: KeyAccount, node: PublicClient): Promise<void> {
+  if (profile === undefined || "signature" in profile || isAddressEqual(account.address, provider)) return;
+
+  // An endpoint that is down mustn't keep the agent from starting.
+  if (!(await isContractAccount(node, provider).catch(() => true)))
     throw configError(
-      "An agent can't sign the provider's profile. Sign it with the provider's key, and pass the signed one.",
+      `An agent only signs the profile of a contract account, and there's none at ${provider}. ` +
+        "Sign it with the provider's key, and pass the signed one.",
     );
 }
