@@ -107,8 +107,11 @@ function pack(transaction: SafeBatchTransaction): Hex {
   );
 }
 
-function encodeCall({ data, contractMethod: method, contractInputsValues: values }: SafeBatchTransaction): Hex {
+/** A call's data, as the Transaction Builder encodes it. */
+export function encodeCall({ data, contractMethod: method, contractInputsValues: values }: SafeBatchTransaction): Hex {
   if (data !== null || method === null) return data ?? "0x";
-  const args = method.inputs.map(({ name }) => values?.[name]);
+  const args = method.inputs.map(({ name, type }) =>
+    type === "tuple" ? JSON.parse(String(values?.[name])) : values?.[name],
+  );
   return encodeFunctionData({ abi: [{ ...method, type: "function" }], args });
 }

@@ -18,7 +18,7 @@ export type SafeStep = {
  * Writes the steps as one batch, and prints the command's result.
  *
  * @param command - Such as `account deposit`. It names the batch and its file.
- * @param more - Further members of the JSON result, and a last line.
+ * @param more - Further members of the JSON result, lines to add to the batch's description, and a last line.
  * @throws FatalError `CONTRACT_MISSING`, `FILE_EXISTS`; the revert of a step that would fail.
  */
 export async function writeSafeFile(
@@ -26,12 +26,12 @@ export async function writeSafeFile(
   safe: Address,
   command: string,
   steps: readonly SafeStep[],
-  more: { readonly result?: object; readonly next?: string } = {},
+  more: { readonly result?: object; readonly details?: readonly string[]; readonly next?: string } = {},
 ): Promise<void> {
   const { chainId } = context.network().network;
   await simulate(context, safe, steps);
 
-  const file = context.options.safeFile ?? `${command.replaceAll(" ", "-")}.safe.json`;
+  const file = getSafeFile(context, command);
   if (existsSync(file) && !isBatchOf(file, safe)) {
     throw new FatalError(
       "FILE_EXISTS",
@@ -39,16 +39,23 @@ export async function writeSafeFile(
     );
   }
 
-  const description = `This will ${new Intl.ListFormat("en").format(steps.map((step) => step.description))}.`;
+  const summary = `This will ${new Intl.ListFormat("en").format(steps.map((step) => step.description))}.`;
+  const { details = [] } = more;
+  const description = [summary, ...details].join("\n");
   const calls = steps.flatMap((step) => step.calls);
   const batch = createSafeBatch({ chainId, safe, name: `quorate ${command}`, description, calls });
   safeWriteFile(file, `${JSON.stringify(batch, null, 2)}\n`, SHARED);
 
   context.output.result({ ...more.result, safe, safeFile: file }, [
     `Wrote ${file}. Nothing was sent yet.`,
-    `Load it into the Transaction Builder of the Safe ${safe} on chain ${chainId}, and execute it once. ${description}`,
+    `Load it into the Transaction Builder of the Safe ${safe} on chain ${chainId}, and execute it once. ${summary}`,
+    ...details,
     ...(more.next === undefined ? [] : [more.next]),
   ]);
+}
+
+export function getSafeFile({ options }: Context, command: string): string {
+  return options.safeFile ?? `${command.replaceAll(" ", "-")}.safe.json`;
 }
 
 /** Spares the owners from signing what would revert. A step's later calls depend on its first, so they aren't tried. */

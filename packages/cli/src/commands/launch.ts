@@ -1,4 +1,5 @@
 import { type Command, Option } from "commander";
+import { createSafeOption } from "../account/safe-option.ts";
 import { lazyAction } from "../framework/action.ts";
 import { PUBLIC_RPC, withChainOptions, withWebOptions } from "../network/options.ts";
 
@@ -43,7 +44,8 @@ export function serveCommand(command: Command): void {
     .option("--url <url>", PUBLIC_URL)
     .option("--host <address>", "address to listen on (default: 127.0.0.1 behind a TLS proxy, or from the URL)")
     .option("--port <number>", "port to listen on (default: 7400 behind a TLS proxy, or from the URL)")
-    .option("--public-rpc <url...>", WEB_RPC);
+    .option("--public-rpc <url...>", WEB_RPC)
+    .addOption(createSafeOption());
   withWebOptions(command).action(lazyAction(async () => (await import("../launch/serve.ts")).serve));
 }
 

@@ -149,6 +149,7 @@ export function networkCommand(command: Command): void {
     .argument("[id]", "the proposal to vote for (default: list the open ones)")
     .description("as a founder, vote for a change of the founders, members or query keys")
     .option("--ceremony <folder>", "the ceremony of the proposal's keys. Without a proposal, propose its keys")
+    .option("--explain <data>", "only say what a vote changes, from the data of a Safe's transaction")
     .option("--withdraw", "take back your open vote")
     .option("-y, --yes", "vote without asking first")
     .addOption(createSafeOption())

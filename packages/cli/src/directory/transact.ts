@@ -3,8 +3,11 @@ import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { isQuorateError, pause, RetryableError } from "@quorate/core";
 import type { EncodedCall } from "@quorate/sdk/actions";
 import { directoryCalls, readServer, sendCall } from "@quorate/sdk/internal/directory";
+import { isSafe } from "../account/external-accounts.ts";
+import { getSafeFile, writeSafeFile } from "../account/safe-file.ts";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
+import { withoutResult } from "../framework/subcommand.ts";
 import { readDirectory } from "./store.ts";
 import { syncListing } from "./sync.ts";
 
@@ -38,17 +41,30 @@ export async function waitUntilVisible<T>(context: Context, read: () => Promise<
   );
 }
 
-/** Puts a server's URL on the chain. If that fails, the server still works for those who join through it. */
-export async function announceServer(context: Context, url: string): Promise<void> {
-  if (readDirectory(context).listing === undefined) return;
+/**
+ * Puts a server's URL on the chain. If that fails, the server still works for those who join through it.
+ *
+ * @returns For a Safe, the batch file that does so.
+ */
+export async function announceServer(context: Context, url: string): Promise<string | undefined> {
+  if (readDirectory(context).listing === undefined) return undefined;
 
   try {
     const client = await context.reader();
-    if ((await readServer(client, context.address())) === url) return;
-    await sendToDirectory(context, "listing your server on the chain", directoryCalls.setServer(client.market, url));
+    const account = context.address();
+    if ((await readServer(client, account)) === url) return undefined;
+
+    const call = directoryCalls.setServer(client.market, url);
+    if (isSafe(context.home, account)) {
+      const step = { description: `list ${url} as its server`, calls: [call] };
+      await writeSafeFile(withoutResult(context, "as steps"), account, "serve", [step]);
+      return getSafeFile(context, "serve");
+    }
+    await sendToDirectory(context, "listing your server on the chain", call);
     await syncListing(context);
   } catch (error) {
     if (context.signal.aborted || !isQuorateError(error)) throw error;
     context.output.warn(`Your server may not be listed on the chain. ${error.message}`);
   }
+  return undefined;
 }

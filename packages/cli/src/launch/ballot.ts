@@ -24,6 +24,7 @@ import { saveListing } from "../directory/sync.ts";
 import { sendToDirectory, waitUntilVisible } from "../directory/transact.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { countMajority, describeVoters } from "./describe-roster.ts";
+import { explainVote } from "./explain-vote.ts";
 
 /** What a vote would change. */
 export type Base = {
@@ -77,7 +78,8 @@ export async function publishAmendment(context: Context, base: Base, network: Ne
 }
 
 /** Votes, and says how the vote stands. For a Safe, it prints the batch file as the command's result instead. */
-export async function castVote(context: Context, { listing }: Base, roster: VotedRoster): Promise<Tally | undefined> {
+export async function castVote(context: Context, base: Base, roster: VotedRoster): Promise<Tally | undefined> {
+  const { listing } = base;
   const client = await context.reader();
   const account = getAddress(context.address());
   const proposal = getRosterId(roster);
@@ -90,8 +92,16 @@ export async function castVote(context: Context, { listing }: Base, roster: Vote
   updateMembership(context, { vote: { base: listing.rosterId, proposal } });
   const call = directoryCalls.vote(client.market, listing.rosterId, roster);
   if (isSafe(context.home, account)) {
+    const { changes } = await explainVote(context, base, call.data);
     const step = { description: `vote for the proposal ${proposal}`, calls: [call] };
-    return void (await writeSafeFile(context, account, "network vote", [step], { result: { proposal } }));
+    const details = [
+      ...changes.map((change) => `It ${change}`),
+      "To check this, each owner copies the transaction's data from the Safe: quorate network vote --explain DATA",
+    ];
+    return void (await writeSafeFile(context, account, "network vote", [step], {
+      result: { proposal, changes },
+      details,
+    }));
   }
 
   if (earlier !== proposal) await sendVote(context, listing, call);

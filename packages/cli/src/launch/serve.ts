@@ -1,6 +1,7 @@
 import { isLoopbackUrl } from "@quorate/core";
 import { formatLink, listAdmitted, listUrls, parseOrigin } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
+import { isSafe } from "../account/external-accounts.ts";
 import { runRelay } from "../commands/relay.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { syncDirectory, updateEntry } from "../directory/sync.ts";
@@ -19,6 +20,7 @@ import { choosePublicRpc } from "./public-rpc.ts";
 export type ServeOptions = WebOptions & {
   readonly url?: string;
   readonly host?: string;
+  readonly safeFile?: string;
   readonly port?: string | undefined;
 };
 
@@ -40,19 +42,21 @@ export async function serve(context: Context, options: ServeOptions): Promise<vo
 
   const link = formatLink(url, deployment);
   await runRelay(reloadContext(context), {}, async (listening) => {
-    if (isSetup) await announceServer(reloadContext(context), url);
-    output.result({ url, link, listening }, [
+    const safeFile = isSetup ? await announceServer(reloadContext(context), url) : undefined;
+    output.result({ url, link, listening, safeFile }, [
       `Serving the relay and the web app at ${listening}. Press Ctrl-C to stop.`,
       ...(url.startsWith("https:") ? [`Your TLS proxy has to pass ${url} on to it.`] : []),
       `Members join with: quorate join ${link}`,
-      describeUse(context, url),
+      safeFile === undefined
+        ? describeUse(context, url)
+        : `Those who have joined use it once you're admitted, and your Safe has executed ${safeFile}.`,
     ]);
   });
 }
 
 /** Saves a server's settings, and signs its URL into the member's entry. */
 export async function setUpServer(context: Context, options: ServeOptions & { readonly url: string }): Promise<void> {
-  const { url, host, port, ...given } = options;
+  const { url, host, port, safeFile: _, ...given } = options;
   const saved = readMembership(context);
   requireUrls(given.publicRpc, "--public-rpc");
   const publicRpc = choosePublicRpc(context.network().network, given.publicRpc ?? saved.web?.publicRpc);
@@ -67,7 +71,11 @@ export async function setUpServer(context: Context, options: ServeOptions & { re
     port: port === undefined ? undefined : parsePort(context.output, port, "--port"),
   });
 
-  await updateEntry(context, { server: url });
+  // A Safe can't sign an entry. In a listed market, only the URL on the chain counts anyway.
+  const needsEntry = !isSafe(context.home, context.address()) || readDirectory(context).listing === undefined;
+  if (needsEntry) await updateEntry(context, { server: url });
+  else updateMembership(context, { account: context.address() });
+
   safeWriteFile(relaySettingsFile(context.home), `${JSON.stringify({ ...known, ...listener, ...chosen }, null, 2)}\n`);
   updateMembership(context, { server: url, web });
 }

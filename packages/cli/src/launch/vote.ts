@@ -4,6 +4,7 @@ import {
   cleanFounders,
   directoryCalls,
   getRosterId,
+  MARKET_DIRECTORY,
   type Proposal,
   readProposals,
 } from "@quorate/sdk/internal/directory";
@@ -23,18 +24,27 @@ import {
   listChangedSettings,
 } from "./describe-roster.ts";
 import { describeVoterChanges } from "./describe-voters.ts";
+import { explainVote } from "./explain-vote.ts";
 import { proposeKeys, requireCeremony } from "./new-keys.ts";
 
-export type VoteOptions = { readonly ceremony?: string; readonly withdraw?: boolean; readonly yes?: boolean };
+export type VoteOptions = {
+  readonly ceremony?: string;
+  readonly explain?: string;
+  readonly withdraw?: boolean;
+  readonly yes?: boolean;
+};
 
 /** `quorate network vote`: lists the open proposals, votes for one, or proposes a ceremony's keys. */
 export async function vote(context: Context, id: string | undefined, options: VoteOptions): Promise<void> {
-  const { ceremony, withdraw } = options;
+  const { ceremony, explain, withdraw } = options;
   if (withdraw && (id ?? ceremony) !== undefined)
     throw new FatalError("USAGE_COMMAND_LINE", "You have one vote at a time, so --withdraw takes no proposal.");
+  if (explain !== undefined && (id !== undefined || withdraw))
+    throw new FatalError("USAGE_COMMAND_LINE", "--explain only reads a vote, so it takes no proposal or --withdraw.");
 
   readDirectory(context);
   const base = await readBase(context);
+  if (explain !== undefined) return await showVote(context, base, explain, ceremony);
   if (id === undefined && ceremony === undefined && !withdraw) return await listProposals(context, base);
 
   requireVoter(context, base.listing);
@@ -46,6 +56,17 @@ export async function vote(context: Context, id: string | undefined, options: Vo
       ? await proposeKeys(context, base, ceremony as string, options)
       : await approve(context, base, id, options);
   if (tally !== undefined) context.output.result({ proposal: tally.proposal, isAdopted: tally.isAdopted }, tally.lines);
+}
+
+/** For a Safe's owner, who has neither its state folder nor its batch file. */
+async function showVote(context: Context, base: Base, data: string, ceremony: string | undefined): Promise<void> {
+  const { proposal, changes } = await explainVote(context, base, data);
+  await verifySettings(context, base, proposal, ceremony);
+  context.output.result({ proposal: proposal.id, changes, to: MARKET_DIRECTORY }, [
+    `This data votes for the proposal ${proposal.id}. It`,
+    ...changes.map((change) => `  ${change}`),
+    `Sign it only as a call to ${MARKET_DIRECTORY} on chain ${base.network.chainId}, with a value of 0.`,
+  ]);
 }
 
 async function listProposals(context: Context, base: Base): Promise<void> {
@@ -99,17 +120,26 @@ async function approve(context: Context, base: Base, typed: string, options: Vot
   const changes = [...describeChanges(base, proposal), ...describeVoterChanges(base, proposal.roster.founders)];
   for (const change of changes) context.output.step(`it ${change}`);
 
+  await verifySettings(context, base, proposal, options.ceremony);
+  await confirm(context, "Check any new address with its owner. Vote for this?", "Nothing was sent.", options);
+  return await castVote(context, base, proposal.roster);
+}
+
+/** Verifies a proposal's keys and contracts. */
+async function verifySettings(
+  context: Context,
+  base: Base,
+  proposal: Proposal,
+  ceremony: string | undefined,
+): Promise<void> {
   const changed = listChangedSettings(base.network, proposal.network);
-  if (options.ceremony !== undefined || changed.some((name) => KEY_SETTINGS.includes(name)))
-    await requireCeremony(context, base, proposal, options.ceremony);
+  if (ceremony !== undefined || changed.some((name) => KEY_SETTINGS.includes(name)))
+    await requireCeremony(context, base, proposal, ceremony);
   if (changed.length > 0) {
     const network = { ...context.network().network, ...proposal.network };
     const doubt = describeUnconfirmed(network, await verifyBytecode(context, network));
     if (doubt !== undefined) context.output.warn(doubt);
   }
-
-  await confirm(context, "Check any new address with its owner. Vote for this?", "Nothing was sent.", options);
-  return await castVote(context, base, proposal.roster);
 }
 
 async function withdrawVote(context: Context): Promise<void> {

@@ -1,7 +1,8 @@
-import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
+import { jobMarketAbi, marketDirectoryAbi, queryMarketAbi } from "@quorate/abi";
 import {
   type Abi,
   type AbiFunction,
+  type AbiParameter,
   type Address,
   decodeAbiParameters,
   encodeFunctionData,
@@ -15,6 +16,14 @@ import {
 } from "viem";
 import type { EncodedCall } from "../internal/sending/types.ts";
 
+type Input = {
+  readonly internalType: string;
+  readonly name: string;
+  readonly type: string;
+  /** A tuple's members. */
+  readonly components?: readonly Input[];
+};
+
 /** One call in a {@link SafeBatch}. It has either `data`, or a method with its arguments, or neither for a transfer. */
 export type SafeBatchTransaction = {
   readonly to: Address;
@@ -23,7 +32,7 @@ export type SafeBatchTransaction = {
   readonly data: Hex | null;
   readonly contractMethod: {
     readonly name: string;
-    readonly inputs: readonly { readonly internalType: string; readonly name: string; readonly type: string }[];
+    readonly inputs: readonly Input[];
     readonly payable: boolean;
   } | null;
   readonly contractInputsValues: Readonly<Record<string, string>> | null;
@@ -73,10 +82,17 @@ export function createSafeBatch(parameters: CreateSafeBatchParameters): SafeBatc
 }
 
 /** The types whose values the Transaction Builder reads exactly as JavaScript prints them. */
-const SIMPLE_TYPE = /^(address|uint\d+|bytes32)$/;
+const SIMPLE_TYPE = /^(address|uint\d+|bytes20|bytes32|string)$/;
 
-/** What a sponsor calls in contracts/examples/RewardDistributor.sol. */
-const SPONSOR_CALLS = ["function agreeOn(bytes32 contentHash)", "function takeBack()"] as const;
+/** It reads a tuple as JSON arrays. Numbers are left out, since they could lose digits there. */
+const MEMBER_TYPE = /^(address|bytes20|string|tuple)(\[\])?$/;
+
+/** What a sponsor calls in the batches of examples/rewards. */
+const SPONSOR_CALLS = [
+  "function agreeOn(bytes32 contentHash)",
+  "function takeBack()",
+  "function commit(bytes32 nameKey, string name, bytes32 digest, uint32 delay)",
+] as const;
 
 function toTransactions({ to, data, value }: EncodedCall): readonly SafeBatchTransaction[] {
   const empty = {
@@ -91,18 +107,40 @@ function toTransactions({ to, data, value }: EncodedCall): readonly SafeBatchTra
   const { method, args = [] } = decode(data) ?? {};
   if (method?.name === "multicall" && value === 0n)
     return (args[0] as readonly Hex[]).flatMap((each) => toTransactions({ to, data: each, value }));
-  if (method === undefined || !method.inputs.every(({ type }) => SIMPLE_TYPE.test(type))) return [{ ...empty, data }];
+  if (method === undefined || !method.inputs.every(isReadable)) return [{ ...empty, data }];
 
-  const inputs = method.inputs.map(({ name = "", type }) => ({ internalType: type, name, type }));
+  const inputs = method.inputs.map(toInput);
   const contractInputsValues = Object.fromEntries(
-    inputs.map(({ name }, index) => [name || index, String(args[index])]),
+    inputs.map(({ name }, index) => [name || index, formatValue(args[index])]),
   );
   return [{ ...empty, contractMethod: { name: method.name, inputs, payable: value > 0n }, contractInputsValues }];
 }
 
+function isReadable(input: AbiParameter): boolean {
+  const isMember = (member: AbiParameter): boolean =>
+    MEMBER_TYPE.test(member.type) && (!("components" in member) || member.components.every(isMember));
+  return input.type === "tuple" ? isMember(input) : SIMPLE_TYPE.test(input.type);
+}
+
+function toInput(input: AbiParameter): Input {
+  const { name = "", type } = input;
+  return {
+    internalType: type,
+    name,
+    type,
+    ...("components" in input && { components: input.components.map(toInput) }),
+  };
+}
+
+/** viem decodes a tuple to an object, with its members in order. */
+function formatValue(value: unknown): string {
+  if (typeof value !== "object") return String(value);
+  return JSON.stringify(value, (_, each) => (typeof each === "object" ? Object.values(each) : each));
+}
+
 /** Undefined unless encoding the arguments again gives the same bytes. */
 function decode(data: Hex): { readonly method: AbiFunction; readonly args: readonly unknown[] } | undefined {
-  const abi: Abi = [...erc20Abi, ...jobMarketAbi, ...queryMarketAbi, ...parseAbi(SPONSOR_CALLS)];
+  const abi: Abi = [...erc20Abi, ...jobMarketAbi, ...queryMarketAbi, ...marketDirectoryAbi, ...parseAbi(SPONSOR_CALLS)];
   const method = abi.find((each) => each.type === "function" && data.startsWith(toFunctionSelector(each)));
   if (method?.type !== "function") return undefined;
   try {

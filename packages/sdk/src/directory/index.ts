@@ -51,7 +51,16 @@ export { followMarket, type Market } from "./follow-market.ts";
 export { testTokenBuild } from "./generated/builds.ts";
 export { formatLink, getFingerprint, parseLink, parseOrigin } from "./link.ts";
 export { cleanFounders, type Listing, pickLater } from "./listing.ts";
-export { directoryCalls, type Proposal, readIsHandedOver, readProposals, readServer, readVotes } from "./proposals.ts";
+export {
+  decodeVote,
+  directoryCalls,
+  type Proposal,
+  readIsHandedOver,
+  readProposals,
+  readProposedNetwork,
+  readServer,
+  readVotes,
+} from "./proposals.ts";
 export { readListing } from "./read-listing.ts";
 export { createDirectoryReader } from "./reader.ts";
 export { resolveLink } from "./resolve-link.ts";

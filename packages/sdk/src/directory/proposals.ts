@@ -1,7 +1,7 @@
 // Reads the founders' open votes, and encodes the calls that change a listing.
 import { marketDirectoryAbi as abi } from "@quorate/abi";
 import type { Address, Hex } from "@quorate/core";
-import { encodeFunctionData } from "viem";
+import { decodeFunctionData, encodeFunctionData } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import type { NetworkFile } from "../client/network.ts";
 import { read } from "../internal/reading/read.ts";
@@ -40,6 +40,30 @@ export async function readProposals(client: MarketClient, { fingerprint }: Listi
     proposals.push({ id, roster, votes, network: await applyAmendments(client, first, roster.amendments) });
   }
   return proposals;
+}
+
+/** The arguments of a call of `vote`. Undefined unless encoding them again gives the same bytes. */
+export function decodeVote(
+  data: Hex,
+): { readonly market: Address; readonly base: Hex; readonly roster: VotedRoster } | undefined {
+  try {
+    const { functionName, args } = decodeFunctionData({ abi, data });
+    if (functionName !== "vote") return undefined;
+
+    const [market, base, roster] = args;
+    return directoryCalls.vote(market, base, roster).data === data ? { market, base, roster } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The network file that a roster would lead to. */
+export async function readProposedNetwork(
+  client: MarketClient,
+  { fingerprint }: Listing,
+  { amendments }: VotedRoster,
+): Promise<NetworkFile> {
+  return await applyAmendments(client, await readFirstNetwork(client, `0x${fingerprint}`), amendments);
 }
 
 /** Whether the founders vote, and no longer the launcher. */
