@@ -252,7 +252,7 @@ function safeCannotSign(name: string): FatalError {
   return new FatalError(
     "USAGE_KEY_FILE_NEEDED",
     `The account "${name}" is a Safe, but this command needs a key file or an external signer. Nothing was sent. ` +
-      "Name another account with --account, or open the web app in your Safe.",
+      "Name another account with --account. The Safe can pay for its jobs: quorate account deposit AMOUNT --for ADDRESS",
   );
 }
 
