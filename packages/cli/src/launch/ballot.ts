@@ -1,16 +1,14 @@
 // Casts one founder's vote.
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, type Hex, isQuorateError } from "@quorate/core";
-import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import type { NetworkFile } from "@quorate/sdk";
 import type { EncodedCall } from "@quorate/sdk/actions";
 import {
   directoryCalls,
   getDocumentId,
   getRosterId,
   type Listing,
-  readIsHandedOver,
   readListing,
-  readRoster,
   readVotes,
   toAmendment,
   type VotedRoster,
@@ -23,16 +21,9 @@ import { updateMembership } from "../directory/store.ts";
 import { saveListing } from "../directory/sync.ts";
 import { sendToDirectory, waitUntilVisible } from "../directory/transact.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
+import type { Base } from "./base.ts";
 import { countMajority, describeVoters } from "./describe-roster.ts";
 import { explainVote } from "./explain-vote.ts";
-
-/** What a vote would change. */
-export type Base = {
-  readonly listing: Listing;
-  readonly roster: VotedRoster;
-  readonly network: NetworkFile;
-  readonly isHandedOver: boolean;
-};
 
 export type Tally = {
   readonly proposal: Hex;
@@ -40,24 +31,6 @@ export type Tally = {
   /** What happened, and what's next. */
   readonly lines: readonly string[];
 };
-
-/**
- * Reads the chain itself, since a saved copy may be behind. The contract refuses a vote on a false base.
- *
- * @throws FatalError `USAGE_NETWORK` if the market isn't listed.
- */
-export async function readBase(context: Context): Promise<Base> {
-  const client = await context.reader();
-  const { value: listing } = await readListing(client);
-  if (listing === undefined)
-    throw new FatalError(
-      "USAGE_NETWORK",
-      "This market isn't listed on its chain, so nobody votes. Its launcher can list it with: quorate network adopt",
-    );
-
-  const [roster, isHandedOver] = await Promise.all([readRoster(client, listing.rosterId), readIsHandedOver(client)]);
-  return { listing, roster, isHandedOver, network: parseNetworkFile(listing.network) };
-}
 
 /** @throws FatalError `USAGE_WRONG_KEY` */
 export function requireVoter(context: Context, { voters }: Listing): void {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import type { Base } from "./ballot.ts";
+import type { Base } from "./base.ts";
 import { describeVoterChanges } from "./describe-voters.ts";
 
 const toFounders = (names: readonly string[]) =>

@@ -1,7 +1,7 @@
 // Who would decide after a proposal. The contract compares names byte by byte, so names alone don't show that.
 import { type Address, nameKey } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
-import type { Base } from "./ballot.ts";
+import type { Base } from "./base.ts";
 import { countMajority } from "./describe-roster.ts";
 
 /** As in `MarketDirectory`. */

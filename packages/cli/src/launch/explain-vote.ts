@@ -10,7 +10,7 @@ import {
 } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import type { Context } from "../framework/context.ts";
-import type { Base } from "./ballot.ts";
+import type { Base } from "./base.ts";
 import { describeChanges } from "./describe-roster.ts";
 import { describeVoterChanges } from "./describe-voters.ts";
 

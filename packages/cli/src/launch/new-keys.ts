@@ -10,7 +10,8 @@ import { deployKeys } from "../network/deploy.ts";
 import { openDeployments } from "../network/deployments.ts";
 import { keepKeyFiles } from "../network/key-files.ts";
 import { verifyBytecode } from "../network/verify.ts";
-import { type Base, castVote, publishAmendment, type Tally } from "./ballot.ts";
+import { castVote, publishAmendment, type Tally } from "./ballot.ts";
+import type { Base } from "./base.ts";
 
 /** Deploys a ceremony's verifiers, and votes for them. */
 export async function proposeKeys(

@@ -17,7 +17,8 @@ import { confirm, requireYes } from "../job/request/panel.ts";
 import { signRoster } from "../legacy/sign-roster.ts";
 import type { Ceremony } from "../network/ceremony.ts";
 import { DIRECTORY_CODE, listMarket, NO_DIRECTORY } from "./adopt.ts";
-import { castVote, publishAmendment, readBase } from "./ballot.ts";
+import { castVote, publishAmendment } from "./ballot.ts";
+import { readBase } from "./base.ts";
 import { describeChanges } from "./describe-roster.ts";
 
 /** How many of an account's transactions a lagging endpoint may have missed. */

@@ -15,7 +15,8 @@ import { sendToDirectory } from "../directory/transact.ts";
 import type { Context } from "../framework/context.ts";
 import { confirm, requireYes } from "../job/request/panel.ts";
 import { describeUnconfirmed, verifyBytecode } from "../network/verify.ts";
-import { type Base, castVote, readBase, requireVoter, type Tally } from "./ballot.ts";
+import { castVote, requireVoter, type Tally } from "./ballot.ts";
+import { type Base, readBase } from "./base.ts";
 import {
   countMajority,
   describeChanges,
