@@ -36,7 +36,12 @@ export function openAdmission(
   const quotas = { limits: { ...config.limits, strangerShare }, trustedLimits: config.trustedLimits, getDiskRoom };
 
   const db = createSqliteDatabase(file);
-  const trust = createTrust(db, config.trustedSenders, () => members);
+  const trust = createTrust(
+    db,
+    config.trustedSenders,
+    () => members,
+    () => 0,
+  );
   // Nothing expires during the fill, however long it takes.
   const messages = openMessages(db, { quotas, trust, getEpoch: () => "", onStored: () => {}, nowS: () => 0 });
 

@@ -2,7 +2,10 @@
 export { mintTestTokens } from "./actions/mint-test-tokens.ts";
 export { readAnnouncement, writeAnnouncement } from "./certificates/announcement.ts";
 export type { CheckHooks } from "./checks/types.ts";
-export { confirmAgents } from "./client/confirm-agents.ts";
+export { createChainClient, toViemChain } from "./client/public-client.ts";
+export { confirmAgents } from "./directory/confirm-agents.ts";
+export { listMissing } from "./directory/list-missing.ts";
+export type { Listing } from "./directory/listing.ts";
 export {
   connectRelays,
   createNetworkClients,
@@ -10,10 +13,7 @@ export {
   type NetworkSettings,
   type NetworkSigner,
   withSigner,
-} from "./client/network-clients.ts";
-export { createChainClient, toViemChain } from "./client/public-client.ts";
-export { listMissing } from "./directory/list-missing.ts";
-export type { Listing } from "./directory/listing.ts";
+} from "./directory/network-clients.ts";
 export { updateListing } from "./directory/update-listing.ts";
 export { replaceServers } from "./directory/urls.ts";
 export { PLACEHOLDERS } from "./draws/seed-placeholders.ts";

@@ -3,7 +3,7 @@ import { type Address, addressSetting, type Logger, type Store, silentLogger, ur
 import * as z from "zod";
 import type { CheckHooks } from "../checks/types.ts";
 import type { Paymaster } from "../client/market-client.ts";
-import { createNetworkClients, type NetworkClients, withSigner } from "../client/network-clients.ts";
+import { createNetworkClients, type NetworkClients, withSigner } from "../directory/network-clients.ts";
 import { checkOptions } from "../internal/check-options.ts";
 import type { JobSettings } from "../jobs/open-job-client.ts";
 import { type Amount, loadToken, requireToken, type Token, toBaseUnits, withTokenFormat } from "./amounts.ts";

@@ -1,11 +1,12 @@
 // Former names of `internal.ts`.
+
+import { createChainClient } from "../client/public-client.ts";
 import {
   createNetworkClients,
   type NetworkClients,
   type NetworkSettings,
   type NetworkSigner,
-} from "../client/network-clients.ts";
-import { createChainClient } from "../client/public-client.ts";
+} from "../directory/network-clients.ts";
 
 /** @deprecated Use {@link NetworkClients}. */
 export type MarketConnection = NetworkClients;

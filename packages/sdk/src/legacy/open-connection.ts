@@ -1,7 +1,7 @@
-import type { NetworkClients } from "../client/network-clients.ts";
 import { bindConnection, type Connection } from "../connect/connect.ts";
 import type { ConnectionContext } from "../connect/context.ts";
 import type { FrontEndCalls } from "../connect/front-end.ts";
+import type { NetworkClients } from "../directory/network-clients.ts";
 
 /** @deprecated Use {@link bindConnection}. */
 export function openConnection(

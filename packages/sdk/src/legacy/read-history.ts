@@ -1,6 +1,6 @@
 import type { Address } from "viem";
 import { getMarketDomain } from "../client/market-client.ts";
-import type { NetworkClients } from "../client/network-clients.ts";
+import type { NetworkClients } from "../directory/network-clients.ts";
 import { readJobs } from "../requester/tracking/read-jobs.ts";
 import { buildHistory, type TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";

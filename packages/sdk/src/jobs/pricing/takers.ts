@@ -1,6 +1,7 @@
 import { readGasPrice } from "@quorate/chain";
 import { encryptedBytes, FatalError, Pulse, RetryableError, requirementsOf } from "@quorate/core";
 import { encodeFiles } from "../../internal/encode-files.ts";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import { getFeeLimit } from "../../internal/sending/fee-limit.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
 import {
@@ -10,7 +11,6 @@ import {
   type TermsChange,
   type TermsComparison,
 } from "../../requester/request/compare-terms.ts";
-import { shareRead } from "../../requester/tracking/shared-reads.ts";
 import type { JobClient } from "../client.ts";
 import { formatAmount } from "../engine/checks.ts";
 import type { RunOptions, RunParameters } from "../types.ts";

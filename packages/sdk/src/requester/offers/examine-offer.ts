@@ -22,11 +22,12 @@ import { verifySigner } from "../../actions/verify-signer.ts";
 import type { MarketClient } from "../../client/market-client.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import { read } from "../../internal/reading/read.ts";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import { getProviderHistory, type ProviderHistory } from "../../trust/history.ts";
 import { judgeOffer, type OfferBacking, type OfferFacts, type OfferJudgement } from "../../trust/judge-offer.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";
-import { estimateChainTime, getSharedHead, shareRead } from "../tracking/shared-reads.ts";
+import { estimateChainTime, getSharedHead } from "../tracking/shared-reads.ts";
 import { confirmHistory } from "./confirm-history.ts";
 
 /** The current on-chain state of an offer's provider. */

@@ -1,10 +1,10 @@
 import { type Address, isQuorateError, type Request } from "@quorate/core";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import type { OfferFacts } from "../../trust/judge-offer.ts";
 import { getKnownAccounts } from "../../trust/track-record.ts";
 import { DOUBTS } from "../../trust/unread-jobs.ts";
 import { verifyRecord } from "../../trust/verify-record.ts";
 import { explain, type RequesterContext } from "../context.ts";
-import { shareRead } from "../tracking/shared-reads.ts";
 import { listProviders } from "./list-providers.ts";
 
 const LISTING_MS = 5_000;

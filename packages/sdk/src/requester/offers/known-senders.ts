@@ -1,8 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { type Address, getAbiItem, pad, toEventSelector } from "viem";
 import { findLogs } from "../../internal/reading/find-log.ts";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import { explain, type RequesterContext } from "../context.ts";
-import { shareRead } from "../tracking/shared-reads.ts";
 
 /** Whether a sender speaks for a provider on the trust list, for another one with a profile, or for nobody known. */
 export type SenderKind = "listed" | "unlisted" | "unknown";

@@ -1,10 +1,10 @@
 import { untilAborted } from "@quorate/core";
 import type { JobReference } from "@quorate/wire";
 import { type Address, isAddressEqual } from "viem";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import { getProviderHistory, type ProviderHistory } from "../../trust/history.ts";
 import { readTrackRecord, type TrackRecordQuery, type TrackRecordStore } from "../../trust/read-track-record.ts";
 import { explain, type RequesterContext } from "../context.ts";
-import { shareRead } from "../tracking/shared-reads.ts";
 import { type KnownProvider, listProviders } from "./list-providers.ts";
 
 const LISTING_MS = 5_000;

@@ -11,6 +11,7 @@ import {
 import { type Address, bytesToBigInt, bytesToHex, type Hex, hexToBytes, isAddressEqual } from "viem";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { read } from "../../internal/reading/read.ts";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";
 import type { PreparedPackage } from "../../programs/make-package.ts";
 import type { RequesterContext } from "../context.ts";
@@ -19,7 +20,6 @@ import { deriveJobKeys, publicSecret } from "../storage/derive-job-keys.ts";
 import type { JobRecord } from "../storage/record.ts";
 import { assertNotCanceled, updateRecord } from "../storage/update-record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
-import { shareRead } from "../tracking/shared-reads.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { JobOptions } from "./job-options.ts";
 import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";

@@ -2,8 +2,9 @@ import { chainOf, getChainTimeouts, parseRpcLimitError } from "@quorate/chain";
 import { pause } from "@quorate/core";
 import type { Hex } from "viem";
 import { type BlockHead, getBlockHead } from "../../internal/reading/head.ts";
+import { shareRead } from "../../internal/reading/share-read.ts";
 import { explain, type RequesterContext } from "../context.ts";
-import { getSharedHead, shareRead } from "../tracking/shared-reads.ts";
+import { getSharedHead } from "../tracking/shared-reads.ts";
 
 /** What a settled job's result is waiting for. */
 export type ChainWait = {

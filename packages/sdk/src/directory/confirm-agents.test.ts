@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import type { Profile } from "@quorate/wire";
+import type { MarketClient } from "../client/market-client.ts";
 import { confirmAgents } from "./confirm-agents.ts";
-import type { MarketClient } from "./market-client.ts";
 
 test("an endpoint that hangs or fails confirms no agent, and is asked once per provider", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });

@@ -3,10 +3,10 @@ import { type BlockSource, viemBlockSource } from "@quorate/chain";
 import { type Logger, silentLogger } from "@quorate/core";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import type { PublicClient, WalletClient } from "viem";
+import type { MarketClient, Paymaster } from "../client/market-client.ts";
+import type { Network } from "../client/network.ts";
+import type { SendingStore } from "../client/sending-store.ts";
 import { confirmAgents } from "./confirm-agents.ts";
-import type { MarketClient, Paymaster } from "./market-client.ts";
-import type { Network } from "./network.ts";
-import type { SendingStore } from "./sending-store.ts";
 
 /** The settings of a network that its clients use. */
 export type NetworkSettings = Omit<Network, "tokens">;

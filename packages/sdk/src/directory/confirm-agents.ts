@@ -3,10 +3,10 @@ import { pause } from "@quorate/core";
 import type { Profile } from "@quorate/wire";
 import { type Address, isAddressEqual } from "viem";
 import { getAuthorization } from "../actions/get-authorization.ts";
+import type { MarketClient } from "../client/market-client.ts";
 import { getBlockHead } from "../internal/reading/head.ts";
+import { shareRead } from "../internal/reading/share-read.ts";
 import { isContractAccount } from "../internal/wallets/is-contract-account.ts";
-import { shareRead } from "../requester/tracking/shared-reads.ts";
-import type { MarketClient } from "./market-client.ts";
 
 /** Anyone can claim to be an agent, and each claim takes RPC calls to check. */
 const MAX_STRANGERS = 16;
