@@ -17,6 +17,7 @@ const PUBLISHED = [
   "contracts/JobOrders",
   "contracts/examples/BatchAuction",
   "contracts/examples/MortgageDesk",
+  "contracts/examples/RewardDistributor",
   "test/contracts/tokens/TestToken",
 ];
 /** By circuit. GPL, like the tools that generate them. */

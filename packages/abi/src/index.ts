@@ -6,4 +6,5 @@ export { jobOrdersAbi } from "./job-orders.ts";
 export { marketDirectoryAbi } from "./market-directory.ts";
 export { queryMarketAbi } from "./query-market.ts";
 export { mortgageDeskAbi } from "./mortgage-desk.ts";
+export { rewardDistributorAbi } from "./reward-distributor.ts";
 export { testTokenAbi } from "./test-token.ts";
