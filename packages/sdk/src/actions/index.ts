@@ -274,6 +274,7 @@ export {
   type SafeBatch,
   type SafeBatchTransaction,
 } from "./safe-batch.ts";
+export { type SendCallParameters, sendCall } from "./send-call.ts";
 export {
   encodeSendGasMoney,
   type SendGasMoneyErrorType,
