@@ -15,6 +15,7 @@ export {
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
 export type { ReadySetting } from "./ready-description.ts";
 export { getHolderReward, type Reward, rewardOf } from "./reward-proof.ts";
+export { getRewardTree } from "./reward-trees.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
 export { getSettingName } from "./setting-aliases.ts";
 export { findSettingWarnings } from "./setting-warnings.ts";

@@ -12,7 +12,7 @@ const LEAVES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The tree that these arguments of `reward-root` choose. */
-export function getTree(args: readonly string[]): string {
+export function getRewardTree(args: readonly string[]): string {
   // A program takes the first of a repeated setting.
   return normalize(settingsOf(args.toReversed()).tree) || "standard";
 }

@@ -1,12 +1,12 @@
 import type { ProgramDescription } from "./program.ts";
-import { getLeafFormula, getTree } from "./reward-trees.ts";
+import { getLeafFormula, getRewardTree } from "./reward-trees.ts";
 
 const PACKED_SETTING = "tree=packed";
 const USUAL_SETTING = "tree=merkletreejs";
 
 /** Warns about settings that may not do what their user expects. */
 export function findSettingWarnings({ name }: ProgramDescription, args: readonly string[]): readonly string[] {
-  if (name !== "reward-root" || getTree(args) !== "packed") return [];
+  if (name !== "reward-root" || getRewardTree(args) !== "packed") return [];
 
   const leaf = getLeafFormula("packed");
   return [

@@ -1,7 +1,7 @@
 // The web app's build translates this file, so each sentence is written whole.
 import { programOfHash } from "./catalog.ts";
 import { readDrawSource } from "./draw-note.ts";
-import { getLeafFormula, getTree } from "./reward-trees.ts";
+import { getLeafFormula, getRewardTree } from "./reward-trees.ts";
 import { parseSeedSource } from "./seed-source.ts";
 
 /** A ready program's result for people. Every string may contain text from the input, so show it as text. */
@@ -282,7 +282,7 @@ function summarizeRoot(result: Uint8Array, { number }: Format): ResultSummary {
 
 /** A contract that hashes another leaf can't pay from the root. */
 function withLeaf(summary: ResultSummary, { args }: SummaryOptions): ResultSummary {
-  const leaf = args && getLeafFormula(getTree(args));
+  const leaf = args && getLeafFormula(getRewardTree(args));
   if (leaf === undefined) return summary;
 
   const lead = { answer: summary.headline, note: `Each leaf is ${leaf}.` };

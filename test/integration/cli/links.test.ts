@@ -3,6 +3,13 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { encodeLinkFile } from "@quorate/sdk/internal/links";
+import { testAddress } from "@quorate/testkit";
+import { encodeLinkBlock } from "@quorate/wire";
+import { sha256 } from "viem";
+import { generateLinkKey } from "../../../packages/sdk/src/links/link.ts";
+import { encodeRewardAnnouncement } from "../../../packages/sdk/src/links/reward-announcement.ts";
+import { seal } from "../../../packages/sdk/src/links/seal.ts";
 import { type CliOptions, fails, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
 import { createWeakKey } from "../../e2e/support/keys.ts";
 import { step } from "../../support/fixtures.ts";
@@ -203,4 +210,18 @@ test("a link shows its rules, and then its organizer's results", async (t) => {
     assert.match(refused.message, /operator has removed the link/);
     assert.equal(((await ok(["check", file], reader)) as Checked).results.length, 2);
   });
+});
+
+test("commands that take a link say what a reward link is for", async (t) => {
+  const { market, folder, user } = await startCliMarket(t);
+  const [distributor, key] = [testAddress(1), generateLinkKey()];
+  const json = encodeRewardAnnouncement({ ...market.network, distributor, publisher: testAddress(2) });
+  const block = encodeLinkBlock({ kind: "announcement" }, (await seal(json, key)) ?? assert.fail());
+  const file = join(folder, "link.json");
+  writeFileSync(file, encodeLinkFile({ link: { hash: sha256(block), key }, block, results: [] }));
+
+  for (const command of [["check"], ["job", "run"], ["job", "preview"], ["job", "announce"]]) {
+    const { message } = await fails([...command, file], { code: "LINK_INVALID", exit: 4 }, user);
+    assert.match(message, new RegExp(`for claiming rewards from the contract ${distributor}.*in a browser`, "i"));
+  }
 });

@@ -15,7 +15,16 @@ import {
   publishRewardLink,
   revealJob,
 } from "@quorate/sdk";
-import { isPaidResult, openLink, openRewardLink, parseLink, parseLinkFile } from "@quorate/sdk/internal/links";
+import {
+  claimReward,
+  findReward,
+  isPaidResult,
+  openLink,
+  openRewardLink,
+  parseLink,
+  parseLinkFile,
+  planRewardClaim,
+} from "@quorate/sdk/internal/links";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire";
 import { type Abi, type Address, bytesToHex, getAddress, hexToBytes, sha256 } from "viem";
@@ -398,4 +407,60 @@ test("a link is refused for another distributor, another market, or a contract t
   await assert.rejects(publish(client, file), { code: "LINK_INVALID", message: /is for the distributor/ });
   distributor = chain.token;
   await assert.rejects(publish(client), { code: "REWARD_DISTRIBUTOR_MISSING" });
+});
+
+test("a claim concludes only a due proposal that is on the link and pays more, also if another is faster", async () => {
+  await deploy(bytecode);
+  const publisher = createPublisher();
+  const member = chain.client(ANYBODY);
+  const [first, second] = [makeList([1, 2]), makeList([1, 5])];
+  const { url, file } = await publish(publisher, undefined, first);
+
+  const plan = async (person: number) => {
+    const opened = await openRewardLink(publisher, parseLink(url));
+    const [active, proposed] = await Promise.all(
+      [opened.active, opened.proposed].map((each) =>
+        each?.state === "found" ? findReward(each.list, people[person]) : undefined,
+      ),
+    );
+    const planned = await planRewardClaim(member, opened, { active, proposed });
+    return planned && { ...planned, distributor, token: chain.token };
+  };
+  const describe = async (person: number) => {
+    const planned = await plan(person);
+    return planned && [planned.concludes, planned.preview.payable];
+  };
+
+  await propose(await buildPackage("reward-root", first));
+  assert.equal(await describe(1), undefined, "too early");
+  await chain.advance(OBJECTION_TIME);
+  assert.equal(await describe(3), undefined, "not in the list");
+  const stale = (await plan(0)) ?? assert.fail();
+  assert.equal(await claimReward(member, (await plan(1)) ?? assert.fail()), 2_000_000n);
+
+  const prepared = await buildPackage("reward-root", second);
+  await propose(prepared);
+  await chain.advance(OBJECTION_TIME);
+  assert.deepEqual(await describe(1), [false, 0n], "not on the link");
+  await publish(publisher, file, second);
+  assert.deepEqual(await describe(0), [false, 1_000_000n], "no more than before");
+  assert.equal(await claimReward(member, stale), 1_000_000n, "its list was concluded by another");
+  assert.deepEqual(await describe(1), [true, 3_000_000n]);
+
+  const planned = (await plan(1)) ?? assert.fail();
+  await objectTo(await propose(prepared));
+  await chain.advance(3_600);
+  assert.deepEqual(await describe(1), [false, 0n], "an objection is open");
+  await assert.rejects(claimReward(member, planned), { message: /nothing was sent/ });
+
+  await propose(prepared);
+  await chain.advance(OBJECTION_TIME);
+  let overtaking: Promise<void> | undefined;
+  const simulate = async (parameters: never) => {
+    overtaking ??= call(OBJECTOR, "conclude");
+    await overtaking;
+    return await chain.public.call(parameters);
+  };
+  const overtaken = { ...member, public: { ...chain.public, call: simulate } } as typeof member;
+  assert.equal(await claimReward(overtaken, planned), 3_000_000n);
 });

@@ -15,11 +15,11 @@ import { findApp } from "../checks/discover.ts";
 import { read } from "../internal/reading/read.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import { untilMined } from "../internal/sending/until-mined.ts";
-import type { JobClient } from "../jobs/client.ts";
+import type { Requester } from "../requester/index.ts";
 import { uploadLink } from "./announce.ts";
 import { formatLink, generateLinkKey, type Link } from "./link.ts";
 import { encodeLinkFile, parseLinkFile } from "./link-file.ts";
-import { keepLink, recordBlock } from "./publish-result.ts";
+import { keepLink, type PublishClient, recordBlock } from "./publish-result.ts";
 import { getKeptUntil, type LinkSource } from "./read-link.ts";
 import { getRecordKey, isAccepted, MAX_RESULTS, readResultRecords, requireRegistry } from "./result-registry.ts";
 import { encodeRewardAnnouncement } from "./reward-announcement.ts";
@@ -34,6 +34,13 @@ import {
   type RewardList,
 } from "./reward-link.ts";
 import { seal } from "./seal.ts";
+
+/** The parts of a `JobClient` that {@link publishRewardLink} uses. */
+type PublisherClient = PublishClient & {
+  readonly requester: Pick<Requester, "listJobs">;
+  readonly secret?: Uint8Array | undefined;
+  readonly earlierSecrets?: readonly Uint8Array[] | undefined;
+};
 
 /** Parameters of {@link publishRewardLink}. */
 export type PublishRewardLinkParameters = {
@@ -76,7 +83,7 @@ type Call = { readonly signal: AbortSignal | undefined };
  *   a write action.
  */
 export async function publishRewardLink(
-  client: JobClient,
+  client: PublisherClient,
   parameters: PublishRewardLinkParameters,
 ): Promise<PublishedRewardLink> {
   const { distributor, file, list, signal } = parameters;
@@ -107,7 +114,7 @@ export async function publishRewardLink(
 }
 
 /** With the account's secret, a call whose file was never saved is followed by the same link, not by a second one. */
-async function createLink(context: JobClient, distributor: Address): Promise<LinkSource> {
+async function createLink(context: PublisherClient, distributor: Address): Promise<LinkSource> {
   const { client, secret = context.earlierSecrets?.[0] } = context;
   const { chainId, market } = client;
   const json = encodeRewardAnnouncement({ chainId, market, distributor, publisher: requireAccount(client).address });
@@ -141,7 +148,7 @@ export async function sealList({ key }: Link, { text, decimals }: RewardList): P
 }
 
 async function addList(
-  context: JobClient,
+  context: PublisherClient,
   source: LinkSource & { readonly block: Uint8Array; readonly publisher: Address },
   { root, sealed }: SealedList,
   { signal }: Call,
@@ -183,7 +190,10 @@ async function addList(
   return added;
 }
 
-async function findAcceptedRequest({ client, requester }: JobClient, account: Address): Promise<Request | undefined> {
+async function findAcceptedRequest(
+  { client, requester }: PublisherClient,
+  account: Address,
+): Promise<Request | undefined> {
   for (const { request } of (await requester.listJobs()).toReversed()) {
     const isOwn = isAddressEqual(request.requester, account);
     if (isOwn && (await read(isAccepted(client.public, client, request)))) return request;
@@ -203,7 +213,10 @@ function getEmptyRequest(requester: Address): Request {
   return { ...Object.fromEntries(fields), requester };
 }
 
-async function chooseApp({ client, relays }: JobClient, { app, signal }: PublishRewardLinkParameters): Promise<string> {
+async function chooseApp(
+  { client, relays }: PublisherClient,
+  { app, signal }: PublishRewardLinkParameters,
+): Promise<string> {
   if (app !== undefined) return app;
   try {
     return await findApp({ network: { chainId: client.chainId }, jobMarket: client.market, relays }, signal);

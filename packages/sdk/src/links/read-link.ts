@@ -48,7 +48,7 @@ export type OpenedLink = {
 export type LinkBlocks = {
   readonly block: Uint8Array;
   readonly results: readonly (
-    | { readonly state: "found"; readonly block: Uint8Array }
+    | { readonly state: "found"; readonly hash: Hex; readonly block: Uint8Array }
     | { readonly state: "missing" | "foreign" }
   )[];
 };
@@ -193,8 +193,8 @@ function notAJob({ distributor }: RewardAnnouncement): FatalError {
   return new FatalError(
     "LINK_INVALID",
     `This link is for claiming rewards from the contract ${distributor}, and announces no job. Open it in a browser ` +
-      "to see your amount, claim it, or download the list. Its publisher renews it with publishRewardLink.",
-    { docsPath: "integrate/rewards.md" },
+      "to claim your amount, download the list, or renew the link.",
+    { docsPath: "use/links.md#reward-links" },
   );
 }
 

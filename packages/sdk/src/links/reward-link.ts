@@ -55,24 +55,28 @@ const listSchema = z.strictObject({ text: z.string(), decimals: z.int().min(0).m
 /**
  * Fetches a rewards link, its contract's state, and the lists of that contract's roots.
  *
+ * @param call Lists in its `earlier` state of this link aren't fetched and hashed again.
  * @throws RetryableError `LINK_NOT_FOUND`; FatalError `LINK_INVALID`, `REWARD_DISTRIBUTOR_MISSING`; the errors of a
  *   chain read.
  */
 export async function openRewardLink(
   context: LinkClient,
   source: LinkSource,
-  call: Call = {},
+  call: Call & { readonly earlier?: OpenedRewardLink | undefined } = {},
 ): Promise<OpenedRewardLink> {
   const { json, block } = await fetchLinkContent(context.relays, source, call);
   const announcement = parseRewardAnnouncement(json);
   requireMarket(announcement, context.client);
 
   const contract = await readDistributor(context.client, announcement.distributor);
-  const [active, proposed] = await Promise.all(
-    [contract.root, contract.proposal?.root].map(
-      (root) => root && fetchList(context, source, { publisher: announcement.publisher, root }, call),
-    ),
-  );
+  const findList = async (root: Hex | undefined): Promise<LinkedList | undefined> => {
+    if (root === undefined) return undefined;
+    const known = [call.earlier?.active, call.earlier?.proposed].find((each) => each?.root === root);
+    if (known?.state === "found") return known;
+    return await fetchList(context, source, { publisher: announcement.publisher, root }, call);
+  };
+
+  const [active, proposed] = await Promise.all([findList(contract.root), findList(contract.proposal?.root)]);
   return { link: { hash: source.hash, key: source.key }, announcement, block, contract, active, proposed };
 }
 

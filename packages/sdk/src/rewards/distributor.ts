@@ -1,6 +1,7 @@
 import { FatalError, isQuorateError } from "@quorate/core";
 import { type Address, type ParseAbi, parseAbi } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
+import { ContractRefused } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
 
 const signatures = [
@@ -35,7 +36,7 @@ export async function readDistributorToken(client: MarketClient, address: Addres
     await read(client.public.readContract({ ...contract, functionName: "agreedContent" }));
     return await read(client.public.readContract({ ...contract, functionName: "token" }));
   } catch (error) {
-    throw isQuorateError(error, "CONTRACT_ERROR_UNKNOWN") ? distributorMissing(address, error) : error;
+    throw isRefusal(error) ? distributorMissing(address, error) : error;
   }
 }
 
@@ -46,4 +47,9 @@ export function distributorMissing(address: Address, cause?: unknown): FatalErro
     `There is no reward distributor at ${address} on this chain. Check the address and the network.`,
     { cause },
   );
+}
+
+/** Whether the contract reverted or gave no answer, as opposed to the endpoint. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ContractRefused || isQuorateError(error, "CONTRACT_ERROR_UNKNOWN");
 }

@@ -1,8 +1,8 @@
 import { type Address, decodeErrorResult, type Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
-import { ContractRefused, getRevertData, toContractError } from "../errors/errors.ts";
+import { getRevertData, toContractError } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
-import { distributorAbi, readDistributorToken } from "./distributor.ts";
+import { distributorAbi, distributorMissing, isRefusal, readDistributorToken } from "./distributor.ts";
 
 /** Parameters of {@link previewRewardClaim}. */
 export type PreviewRewardClaimParameters = {
@@ -62,7 +62,9 @@ export async function previewRewardClaim(
       client.public.readContract({ ...contract, functionName: "paid" }),
       client.public.readContract({ ...contract, functionName: "claimedBy", args: [reward.account] }),
     ]),
-  );
+  ).catch((error: unknown) => {
+    throw isRefusal(error) ? distributorMissing(distributor, error) : error;
+  });
 
   const due = reward.amount > claimed ? reward.amount - claimed : 0n;
   const preview = (status: RewardClaimPreview["status"], payable = 0n): RewardClaimPreview => {
@@ -78,7 +80,7 @@ export async function previewRewardClaim(
     await client.public.simulateContract({ ...contract, functionName: "claim", args });
   } catch (error) {
     const refusal = toContractError(error);
-    if (!(refusal instanceof ContractRefused) && refusal.code !== "CONTRACT_ERROR_UNKNOWN") throw refusal;
+    if (!isRefusal(refusal)) throw refusal;
 
     const name = decodeErrorName(getRevertData(error));
     if (name === "NotInTheList") return preview("other-list");

@@ -1,8 +1,8 @@
-import { FatalError, isQuorateError, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
+import { FatalError, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
-import { distributorAbi, distributorMissing, readDistributorToken } from "./distributor.ts";
+import { distributorAbi, distributorMissing, isRefusal, readDistributorToken } from "./distributor.ts";
 
 /** A root that doesn't count yet. */
 export type RewardProposal = {
@@ -21,6 +21,7 @@ export type DistributorState = {
   /** Undefined before the first list counts, and after the sponsor has taken the rest back. */
   readonly root: Hex | undefined;
   readonly total: bigint;
+  readonly paid: bigint;
   /** From when the sponsor can take the rest back, in Unix seconds. Zero before the first list counts. */
   readonly claimableUntil: number;
   readonly proposal: RewardProposal | undefined;
@@ -38,17 +39,18 @@ export async function readDistributor(client: MarketClient, address: Address): P
 
   const block = await read(client.public.getBlock());
   const contract = { address, abi: distributorAbi, blockNumber: block.number } as const;
-  const [market, sponsor, root, total, claimableUntil, proposal] = await read(
+  const [market, sponsor, root, total, paid, claimableUntil, proposal] = await read(
     Promise.all([
       client.public.readContract({ ...contract, functionName: "market" }),
       client.public.readContract({ ...contract, functionName: "sponsor" }),
       client.public.readContract({ ...contract, functionName: "root" }),
       client.public.readContract({ ...contract, functionName: "total" }),
+      client.public.readContract({ ...contract, functionName: "paid" }),
       client.public.readContract({ ...contract, functionName: "claimableUntil" }),
       client.public.readContract({ ...contract, functionName: "proposal" }),
     ]),
   ).catch((error: unknown) => {
-    throw isQuorateError(error, "CONTRACT_ERROR_UNKNOWN") ? distributorMissing(address, error) : error;
+    throw isRefusal(error) ? distributorMissing(address, error) : error;
   });
 
   if (!isAddressEqual(market, client.market)) {
@@ -59,17 +61,28 @@ export async function readDistributor(client: MarketClient, address: Address): P
   }
 
   const [, proposedRoot, proposedTotal, countsFrom, objector, decideBy] = proposal;
-  const proposed = { root: proposedRoot, total: proposedTotal, countsFrom };
+  const proposed = { root: proposedRoot, total: proposedTotal, countsFrom: toTime(countsFrom) };
   return {
     sponsor,
     token,
     root: root === ZERO_HASH ? undefined : root,
     total,
-    claimableUntil: Number(claimableUntil),
+    paid,
+    claimableUntil: toTime(claimableUntil),
     proposal:
       proposedRoot === ZERO_HASH
         ? undefined
-        : { ...proposed, decideBy: objector === ZERO_ADDRESS ? undefined : decideBy },
+        : { ...proposed, decideBy: objector === ZERO_ADDRESS ? undefined : toTime(decideBy) },
     time: Number(block.timestamp),
   };
+}
+
+/** Whether `conclude` would make the proposal count. With an open objection, it would drop it. */
+export function isProposalDue({ proposal, time }: DistributorState): boolean {
+  return proposal !== undefined && proposal.decideBy === undefined && time >= proposal.countsFrom;
+}
+
+/** Another contract could state a time that no `Date` can hold. */
+function toTime(seconds: bigint | number): number {
+  return Math.min(Number(seconds), 2 ** 40);
 }

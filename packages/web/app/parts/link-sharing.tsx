@@ -1,4 +1,11 @@
-import { encodeLinkFile, formatLinkPart, getKeptUntil, type OpenedLink, uploadLink } from "@quorate/sdk/internal/links";
+import {
+  encodeLinkFile,
+  formatLinkPart,
+  getKeptUntil,
+  type Link,
+  type LinkBlocks,
+  uploadLink,
+} from "@quorate/sdk/internal/links";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useSession } from "../connection/index.ts";
@@ -10,16 +17,12 @@ import { Button, ErrorNote } from "../ui/index.ts";
 import { SharedLink } from "./shared-link.tsx";
 
 /** A link with its QR code and file, and how long the servers keep it. */
-export function LinkSharing({
-  opened,
-}: {
-  readonly opened: Pick<OpenedLink, "link" | "block" | "results">;
-}): ReactNode {
+export function LinkSharing({ opened }: { readonly opened: LinkBlocks & { readonly link: Link } }): ReactNode {
   const { link, results } = opened;
   const { relays, networkKey } = useSession();
   const upload = useTask();
   const kept = useQuery({
-    queryKey: ["link kept until", networkKey, link.hash, results.map(({ hash, state }) => [hash, state])],
+    queryKey: ["link kept until", networkKey, link.hash, results.map((each) => each.state === "found" && each.hash)],
     gcTime: 0,
     queryFn: async ({ signal }) => ({ until: await getKeptUntil(relays, opened, { signal }) }),
   });

@@ -1,31 +1,44 @@
-import { FatalError, isQuorateError, systemClock, unixSeconds } from "@quorate/core";
-import { isDraw, type OpenedLink, openLink, parseLink, parseLinkFile } from "@quorate/sdk/internal/links";
+import { isQuorateError, systemClock, unixSeconds } from "@quorate/core";
+import {
+  fetchLinkContent,
+  isDraw,
+  isRewardAnnouncement,
+  type OpenedLink,
+  openLink,
+  parseLink,
+} from "@quorate/sdk/internal/links";
 import { useQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode, Suspense } from "react";
 import { useParams } from "wouter";
 import { type Session, useSession } from "../../connection/index.ts";
 import { blocksFromFiles, readSeenAt, saveSeenAt } from "../../data/links.ts";
-import { useTask } from "../../lib/use-task.ts";
 import { LinkRules } from "../../parts/link-rules.tsx";
 import { LinkSharing } from "../../parts/link-sharing.tsx";
 import { UnpublishedJob } from "../../parts/unpublished-job.tsx";
 import { routes } from "../../routes.ts";
-import { ButtonLink, Card, Disclosure, ErrorNote, FileDrop, Moment, Note, Page, Wait } from "../../ui/index.ts";
+import { ButtonLink, Card, Disclosure, ErrorNote, Moment, Note, Page, Wait } from "../../ui/index.ts";
+import { LinkFileDrop } from "./link-file-drop.tsx";
 import { LinkResults } from "./link-results.tsx";
 import { OrganizerCard } from "./organizer-card.tsx";
+
+const RewardPage = lazy(() => import("./reward-page.tsx"));
+
+type Loaded =
+  | { readonly opened: OpenedLink; readonly seenAt: number | undefined }
+  | { readonly rewardBlock: Uint8Array };
 
 /** How often an open page looks for a new result. */
 const REFRESH_MS = 30_000;
 
-/** An announcement's link: its rules at first, and later its results. */
+/** A short link. An announcement shows its rules at first, and later its results. Rewards have their own page. */
 export default function LinkPage(): ReactNode {
   const { part = "" } = useParams<{ part?: string }>();
   const session = useSession();
-  const { data, error, refetch } = useQuery({
+  const { data, error, refetch } = useQuery<Loaded>({
     queryKey: ["link", session.networkKey, part],
     retry: false,
     gcTime: 0,
-    refetchInterval: REFRESH_MS,
+    refetchInterval: ({ state }) => (state.data && "rewardBlock" in state.data ? false : REFRESH_MS),
     structuralSharing: false,
     queryFn: ({ signal }) => loadLink(session, part, signal),
   });
@@ -39,6 +52,14 @@ export default function LinkPage(): ReactNode {
           <Unavailable part={part} error={error} onRetry={() => void refetch()} />
         )}
       </Page>
+    );
+  }
+
+  if ("rewardBlock" in data) {
+    return (
+      <Suspense fallback={<Wait isBrief>Opening the link</Wait>}>
+        <RewardPage key={part} part={part} block={data.rewardBlock} />
+      </Suspense>
     );
   }
 
@@ -72,13 +93,13 @@ export default function LinkPage(): ReactNode {
   );
 }
 
-async function loadLink(
-  { jobs: client, relays }: Session,
-  part: string,
-  signal: AbortSignal,
-): Promise<{ readonly opened: OpenedLink; readonly seenAt: number | undefined }> {
+async function loadLink({ jobs: client, relays }: Session, part: string, signal: AbortSignal): Promise<Loaded> {
   const link = parseLink(part);
-  const opened = await openLink({ client, relays }, { ...link, blocks: blocksFromFiles.get(link.hash) }, { signal });
+  const blocks = blocksFromFiles.get(link.hash) ?? [];
+  const { json, block } = await fetchLinkContent(relays, { ...link, blocks }, { signal });
+  if (isRewardAnnouncement(json)) return { rewardBlock: block };
+
+  const opened = await openLink({ client, relays }, { ...link, blocks: [block, ...blocks] }, { signal });
 
   const seenAt = await readSeenAt(link.hash);
   const isBeforeLock = isDraw(opened.announcement.program) && opened.lockedAt === undefined;
@@ -122,14 +143,6 @@ function Unavailable({
   readonly onRetry: () => void;
 }): ReactNode {
   const { networks } = useSession();
-  const reading = useTask();
-
-  const takeFile = async (file: File): Promise<void> => {
-    const { hash, blocks } = parseLinkFile(await file.text());
-    if (hash !== parseLink(part).hash) throw new FatalError("FORM_INCOMPLETE", "That's the file of another link.");
-    blocksFromFiles.set(hash, blocks);
-    onRetry();
-  };
 
   return (
     <>
@@ -140,15 +153,7 @@ function Unavailable({
           </ButtonLink>
         )}
       </ErrorNote>
-      {isQuorateError(error, "LINK_NOT_FOUND") && (
-        <FileDrop
-          label="Have the link's file? Drop it here."
-          button="Choose a file"
-          accept={[".json", "application/json"]}
-          onFiles={([file]) => file && void reading.run(() => takeFile(file))}
-        />
-      )}
-      {reading.error !== undefined && <ErrorNote error={reading.error} />}
+      {isQuorateError(error, "LINK_NOT_FOUND") && <LinkFileDrop part={part} onTaken={onRetry} />}
     </>
   );
 }
