@@ -50,6 +50,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e launch": { after: ["packed"] },
   "e2e presets": { after: ["packed"], conflicts: MARKET_STEPS },
   "e2e queries": { after: ["web build"] },
+  "e2e rewards": { after: ["packed"], conflicts: MARKET_STEPS },
   "e2e start": { after: ["packed", "git install"], isolation: "process" },
   "integration agent/kill": {},
   "integration agent/orders": {},
@@ -66,7 +67,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
 };
 
 /** Steps in which one test or suite walks through a whole guide or market, or through every call of a release. */
-const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|start|tutorials)$|^integration releases/;
+const LONG_SCENARIOS = /^e2e (acceptance|cli|launch|presets|queries|rewards|start|tutorials)$|^integration releases/;
 
 /** The packages whose unit tests are light enough for `npm test`. The others are in the core tier. */
 const QUICK_PACKAGES = ["agent", "core", "programs", "proofs", "receipt-check", "relay", "sdk", "tables", "wire"];

@@ -8,6 +8,7 @@ import { PASSPHRASE } from "../presets/member.ts";
 import { followInBrowser, payInBrowser, runPythonOnStaticHost } from "./browser.ts";
 import { composeUp } from "./containers.ts";
 import { find, type Launched, playGuide } from "./play.ts";
+import { payRewards } from "./rewards.ts";
 
 const PROVIDERS = ["Aurora", "Borealis", "Cirrus", "Dorado"];
 
@@ -101,6 +102,7 @@ test("launches a market as the guide says", async (t) => {
     await t.test("a static export reruns a paid pandas job, and downloads only what it runs", () =>
       runPythonOnStaticHost(market.chain, market.getParty("Lender")),
     );
+    await t.test("a Safe pays out rewards with four providers", () => payRewards(t, market));
     await t.test("jobs and joining go on after the first server is killed", () => outliveFirstServer(market));
     await t.test("a rotation asks for a restart", () => rotateKey(market));
   });
