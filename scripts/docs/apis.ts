@@ -98,7 +98,13 @@ the cursor as its ID. A \`Last-Event-ID\` header takes precedence over \`after\`
       response: "text/event-stream",
     },
     getProfiles: { summary: "List providers' profiles", query: nextPage, response: "ProfilePage" },
-    getProfile: { summary: "Get a provider's profile", response: "ProfileRecord" },
+    getProfile: {
+      summary: "Get a provider's profile",
+      query: {
+        signer: { description: "`any` also returns a profile that an agent signed.", schema: { enum: ["any"] } },
+      },
+      response: "ProfileRecord",
+    },
     putProfile: {
       summary: "Publish a profile",
       description:

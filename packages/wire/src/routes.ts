@@ -16,7 +16,7 @@ export const routes = {
   streamMessages: { method: "GET", path: "/v1/topics/:topic/events" },
   /** Query: `after` (provider address). Answer: {@link ProfilePage}. */
   getProfiles: { method: "GET", path: "/v1/profiles" },
-  /** Answer: a profile record. */
+  /** Query: `signer=any`, to also get a profile that an agent signed. Answer: a profile record. */
   getProfile: { method: "GET", path: "/v1/profiles/:provider" },
   /** Body: a profile of the provider in the path, signed by it, or by its agent if it's a contract account. */
   putProfile: { method: "PUT", path: "/v1/profiles/:provider" },

@@ -53,7 +53,9 @@ export function mountProfiles(router: Router, context: RelayContext): void {
     .get(async (req, res) => {
       const provider = parseAddress(req.params.provider);
       const json = await context.profiles.get(provider, unixSeconds(context.clock));
-      if (json === undefined) throw relayError("PROFILE_NOT_FOUND", `This relay has no profile for ${provider}.`);
+      // Clients up to 0.5.0 throw for an agent's signature.
+      if (json === undefined || (req.query.signer !== "any" && (await isSignedByAgent(json, context.markets))))
+        throw relayError("PROFILE_NOT_FOUND", `This relay has no profile for ${provider}.`);
       res.set("Cache-Control", "no-store").type("application/json").send(json);
     })
     .put(async (req, res) => {
@@ -101,6 +103,15 @@ export function mountProfiles(router: Router, context: RelayContext): void {
       res.status(200).json({ stored: true });
     })
     .all(methodNotAllowed("PUT"));
+}
+
+/** @param json A stored profile record. */
+async function isSignedByAgent(json: string, markets: readonly MarketDomain[]): Promise<boolean> {
+  const profile = profileSchema.parse(JSON.parse(json).profile);
+  for (const market of markets) {
+    if (await verifyAgentProfile(profile, market)) return !(await verifyProfile(profile, market));
+  }
+  return false;
 }
 
 function parseAfter({ query: { after } }: Request): Address | undefined {

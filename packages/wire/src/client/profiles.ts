@@ -168,7 +168,7 @@ export async function newestTerms(
  * @throws QuorateError `PROFILE_NOT_FOUND` as the relay says, or `RELAY_BAD_RESPONSE`
  */
 export async function readProfile(request: ProfileRequest, provider: Address): Promise<SignedRecord> {
-  const url = routeUrl(request.url, routes.getProfile, { provider });
+  const url = routeUrl(request.url, routes.getProfile, { provider }, { signer: "any" });
   const record = await checkRecord(await getJson(request, url, MAX_RECORD_BYTES), request);
   if (record === undefined || !isAddressEqual(record.profile.provider, provider)) {
     throw badResponse(url, "it isn't a valid profile for this provider");
