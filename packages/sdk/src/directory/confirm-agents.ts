@@ -16,7 +16,10 @@ const MAX_TOKENS = 4;
 const MAX_AGE_MS = 60_000;
 
 /** The other providers' profiles shouldn't wait longer for an endpoint that hangs. */
-const TIMEOUT_MS = 3_000;
+const STRANGER_TIMEOUT_MS = 3_000;
+
+/** A founder also has to be seen over a slow link. */
+const FOUNDER_TIMEOUT_MS = 15_000;
 
 /**
  * Of profiles that pass `verifyAgentProfile`, selects those whose provider is a contract account that authorizes the
@@ -36,9 +39,11 @@ export async function confirmAgents(
   const claims = [...unique.filter(isFounder), ...strangers];
 
   const answered = new AbortController();
-  const timeout = pause(TIMEOUT_MS, answered.signal).catch(() => {});
   const verdicts = await Promise.all(
-    claims.map((profile) => Promise.race([isAuthorized(client, profile).catch(() => false), timeout])),
+    claims.map((profile) => {
+      const timeout = pause(isFounder(profile) ? FOUNDER_TIMEOUT_MS : STRANGER_TIMEOUT_MS, answered.signal);
+      return Promise.race([isAuthorized(client, profile), timeout]).catch(() => false);
+    }),
   );
   answered.abort();
   return claims.filter((_, index) => verdicts[index] === true);
