@@ -45,6 +45,12 @@ test("a batch shows arguments as strings, and keeps the bytes of a call that it 
   assert.deepEqual(transactions[0]?.contractInputsValues, { token, to: safe, amount: "1237940039285380274899124224" });
 });
 
+test("a batch decodes a call whatever the case of its digits", () => {
+  const data = concat([toFunctionSelector("agreeOn(bytes32)"), `0x${"aB".repeat(32)}`]);
+  const { transactions } = createSafeBatch({ ...parameters, calls: [{ to: market, data, value: 0n }] });
+  assert.deepEqual(transactions[0]?.contractInputsValues, { contentHash: `0x${"ab".repeat(32)}` });
+});
+
 test("a batch names a sponsor's calls, also one without arguments", () => {
   const contentHash = toHex(7, { size: 32 });
   const takeBack = toFunctionSelector("takeBack()");

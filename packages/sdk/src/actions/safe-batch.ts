@@ -91,6 +91,7 @@ const MEMBER_TYPE = /^(address|bytes20|string|tuple)(\[\])?$/;
 const SPONSOR_CALLS = [
   "function agreeOn(bytes32 contentHash)",
   "function takeBack()",
+  "function takeBackUpTo(uint256 limit)",
   "function commit(bytes32 nameKey, string name, bytes32 digest, uint32 delay)",
 ] as const;
 
@@ -104,7 +105,7 @@ function toTransactions({ to, data, value }: EncodedCall): readonly SafeBatchTra
   };
   if (data === "0x") return [empty];
 
-  const { method, args = [] } = decode(data) ?? {};
+  const { method, args = [] } = decode(data.toLowerCase() as Hex) ?? {};
   if (method?.name === "multicall" && value === 0n)
     return (args[0] as readonly Hex[]).flatMap((each) => toTransactions({ to, data: each, value }));
   if (method === undefined || !method.inputs.every(isReadable)) return [{ ...empty, data }];
