@@ -58,7 +58,7 @@ export function RewardClaim({
         {children}
         {claiming.isPending && <Wait>Waiting for your wallet, then for the chain</Wait>}
       </div>
-      {jobs.wallet === undefined && <p className="soft">Connect a wallet to claim.</p>}
+      {isPayable && jobs.wallet === undefined && <p className="soft">Connect a wallet to claim.</p>}
       {claiming.error !== null && <ClaimError error={claiming.error} />}
     </>
   );
