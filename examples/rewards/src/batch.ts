@@ -11,9 +11,9 @@ import {
   getAccount,
   type SafeBatch,
 } from "quorate/sdk/actions";
-import { type Address, encodeFunctionData, erc20Abi, type Hex, parseAbi, zeroHash } from "viem";
+import { type Address, encodeFunctionData, erc20Abi, type Hex, pad, parseAbi, zeroHash } from "viem";
 import * as z from "zod";
-import { getBatchKey, type State } from "./distributor.ts";
+import { getBatchKey, getNameKey, getShortfall, type State } from "./distributor.ts";
 import { readJson, writeJsonAtomic } from "./files.ts";
 import type { List } from "./lists.ts";
 import { formatAmount, type Payout, parseAmount } from "./project.ts";
@@ -24,6 +24,8 @@ type Terms = {
   readonly nonce: bigint;
   /** What the distributor gets. */
   readonly funding: bigint;
+  /** What a correction takes back from it. */
+  readonly refund: bigint;
   /** What the operator's market account gets. */
   readonly deposit: bigint;
   readonly createdAt: number;
@@ -69,7 +71,7 @@ export async function ensureBatch(
   if (saved !== undefined) {
     const terms = readTerms(saved);
     const batch = buildBatch(payout, state, list, terms);
-    const isSame = isDeepStrictEqual(saved, batch) && isWithinLimits(payout, list, terms);
+    const isSame = isDeepStrictEqual(saved, batch) && isWithinLimits(payout, state, list, terms);
     if (isSame) return { ...terms, path, description: batch.meta.description, isNew: false };
   }
 
@@ -101,60 +103,87 @@ export async function readSafeNonce({ client, settings: { safe } }: Payout): Pro
 async function chooseTerms(payout: Payout, state: State, list: List | undefined): Promise<Terms> {
   const { client, operator, feeToken, settings } = payout;
   const common = { nonce: await readSafeNonce(payout), createdAt: state.now * 1_000 };
-  if (list === undefined) return { ...common, funding: 0n, deposit: 0n };
+  if (list === undefined) return { ...common, funding: 0n, refund: 0n, deposit: 0n };
 
   const { free } = await getAccount(client, { token: feeToken.address, account: operator });
-  const deposit = parseAmount(settings.deposit, feeToken) - free;
-  const funding = list.total - state.paid - state.funds;
-  return { ...common, funding: funding > 0n ? funding : 0n, deposit: deposit > 0n ? deposit : 0n };
+  const deposit = max(parseAmount(settings.deposit, feeToken) - free, 0n);
+
+  const shortfall = getShortfall(state, list);
+  const refund = state.agreedContent === undefined ? 0n : max(-shortfall, 0n);
+  return { ...common, funding: max(shortfall, 0n), refund, deposit };
 }
 
-/** Anyone can change the two balances by sending tokens, so a file's amounts are only held to their limits. */
-function isWithinLimits({ settings, feeToken }: Payout, list: List | undefined, terms: Terms): boolean {
-  return terms.deposit <= parseAmount(settings.deposit, feeToken) && terms.funding <= (list?.total ?? 0n);
+/** Anyone can raise the two balances by sending tokens, so a file's amounts are only held to their limits. */
+function isWithinLimits(payout: Payout, state: State, list: List | undefined, terms: Terms): boolean {
+  if (list === undefined) return true;
+
+  const shortfall = getShortfall(state, list);
+  return (
+    terms.deposit <= parseAmount(payout.settings.deposit, payout.feeToken) &&
+    terms.funding <= max(list.total - state.total, shortfall) &&
+    terms.refund <= max(-shortfall, 0n)
+  );
+}
+
+function max(a: bigint, b: bigint): bigint {
+  return a > b ? a : b;
 }
 
 function readTerms({ createdAt, meta, transactions }: z.infer<typeof batchSchema>): Terms {
   const toNumber = (text = ""): bigint => (/^\d{1,77}$/.test(text) ? BigInt(text) : 0n);
-  const readAmount = (method: string): bigint =>
-    toNumber(transactions.find(({ contractMethod }) => contractMethod?.name === method)?.contractInputsValues?.amount);
+  const read = (method: string, input: string): bigint =>
+    toNumber(transactions.find(({ contractMethod }) => contractMethod?.name === method)?.contractInputsValues?.[input]);
 
-  const nonce = toNumber(/Safe nonce (\d+)$/.exec(meta.name)?.[1]);
-  return { nonce, funding: readAmount("transfer"), deposit: readAmount("deposit"), createdAt };
+  return {
+    nonce: toNumber(/Safe nonce (\d+)$/.exec(meta.name)?.[1]),
+    funding: read("transfer", "amount"),
+    refund: read("takeBackUpTo", "limit"),
+    deposit: read("deposit", "amount"),
+    createdAt,
+  };
 }
 
 function buildBatch(payout: Payout, state: State, list: List | undefined, terms: Terms): SafeBatch {
   const { client, distributor, token, settings } = payout;
   const number = state.batches.length + 1;
-  const subject = list
-    ? `${list.accounts} accounts, ${formatAmount(list.total, token)} in total`
-    : "take back the rest";
+  const subject = list ? `${countAccounts(list)}, ${formatAmount(list.total, token)} in total` : "take back the rest";
   const name = `Rewards batch ${number} (${subject}), for Safe nonce ${terms.nonce}`;
 
-  const args = [getBatchKey(distributor, number), name, list?.id ?? zeroHash, 0] as const;
-  const record = toCall(RESULT_REGISTRY, encodeFunctionData({ abi: drawRegistryAbi, functionName: "commit", args }));
+  const records = [
+    record(getBatchKey(distributor, number), name, list?.id ?? zeroHash),
+    ...(number === 1 ? [record(getNameKey(settings.name), "Rewards distributor", pad(distributor))] : []),
+  ];
   const { calls, description } = list === undefined ? takeBack(payout, state) : agree(payout, list, terms);
 
-  const { chainId } = client;
-  const { createdAt } = terms;
-  return createSafeBatch({ chainId, safe: settings.safe, name, description, calls: [record, ...calls], createdAt });
+  const batch = { chainId: client.chainId, safe: settings.safe, name, description, createdAt: terms.createdAt };
+  return createSafeBatch({ ...batch, calls: [...records, ...calls] });
+}
+
+function record(key: Hex, label: string, value: Hex): EncodedCall {
+  const data = encodeFunctionData({ abi: drawRegistryAbi, functionName: "commit", args: [key, label, value, 0] });
+  return toCall(RESULT_REGISTRY, data);
 }
 
 type Action = { readonly calls: readonly EncodedCall[]; readonly description: string };
 
-function agree(payout: Payout, list: List, { funding, deposit }: Terms): Action {
+function agree(payout: Payout, list: List, { funding, refund, deposit }: Terms): Action {
   const { client, distributor, operator, token, feeToken } = payout;
   const transfer = encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [distributor, funding] });
+  const takeBackSurplus = encodeFunctionData({ abi, functionName: "takeBackUpTo", args: [refund] });
   const fee = { market: client.market, token: feeToken.address, amount: deposit };
 
   const calls = [
     ...(funding > 0n ? [toCall(token.address, transfer)] : []),
     agreeOn(distributor, list.prepared.contentHash),
+    ...(refund > 0n ? [toCall(distributor, takeBackSurplus)] : []),
     ...(deposit > 0n ? [encodeApproveToken(fee), encodeDeposit({ ...fee, account: operator })] : []),
   ];
   const description =
-    `Agrees on a list of ${list.accounts} accounts and ${formatAmount(list.total, token)} in total, with the Merkle root ${list.root}. ` +
+    `Agrees on a list of ${countAccounts(list)} and ${formatAmount(list.total, token)} in total, with the Merkle root ${list.root}. ` +
     `Sends ${formatAmount(funding, token)} to the distributor ${distributor}. ` +
+    (refund > 0n
+      ? `Takes back ${formatAmount(refund, token)} that this list doesn't need, which ends a claim period that is over. `
+      : "") +
     `Deposits ${formatAmount(deposit, feeToken)} for job fees, which the operator ${operator} can spend or withdraw.`;
   return { calls, description };
 }
@@ -165,6 +194,10 @@ function takeBack({ distributor }: Payout, { agreedContent }: State): Action {
   if (agreedContent === undefined) return { calls: [call], description };
 
   return { calls: [agreeOn(distributor, zeroHash), call], description: `Withdraws the agreed list. ${description}` };
+}
+
+function countAccounts({ accounts }: List): string {
+  return accounts === 1 ? "1 account" : `${accounts} accounts`;
 }
 
 function agreeOn(distributor: Address, contentHash: Hex): EncodedCall {

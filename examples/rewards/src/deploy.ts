@@ -2,18 +2,11 @@ import { existsSync } from "node:fs";
 import { rewardDistributorArtifact } from "quorate/abi/artifacts";
 import { deployResultRegistry } from "quorate/sdk";
 import { sendCall } from "quorate/sdk/actions";
-import {
-  type Address,
-  concat,
-  encodeDeployData,
-  getAddress,
-  getCreate2Address,
-  type Hex,
-  keccak256,
-  toHex,
-} from "viem";
+import { type Address, concat, encodeDeployData, getCreate2Address, type Hex, keccak256, toHex } from "viem";
+import { readNamedDistributor } from "./distributor.ts";
 import { writeJsonAtomic } from "./files.ts";
 import { type Payout, type Project, parseAmount, readDeployment, toPayout } from "./project.ts";
+import { listFounders } from "./providers.ts";
 
 /** To deploy your own version of the contract, use its artifact here. */
 const { abi, bytecode } = rewardDistributorArtifact;
@@ -41,6 +34,7 @@ export async function deployOnce(project: Project): Promise<Payout> {
 
   // On a new local chain, this also installs the proxy.
   await deployResultRegistry(client);
+  await requireOwnName(project, address);
   if (!(await hasCode(address))) await sendCall(client, { to: CREATE2_PROXY, data, value: 0n });
   writeJsonAtomic(`${folder}/deployment.json`, deployment);
 
@@ -48,30 +42,30 @@ export async function deployOnce(project: Project): Promise<Payout> {
   return toPayout(project, deployment);
 }
 
-/** Refuses a distributor that doesn't have this project's code and settings. */
-export function requireOwnContract(payout: Payout): void {
+/** Refuses a distributor that doesn't have this project's code, settings and name. */
+export async function requireOwnContract(payout: Payout): Promise<void> {
   const { providers, settings, distributor } = payout;
   const hasSameProviders = String(settings.providers ?? providers) === String(providers);
-  if (hasSameProviders && getCreation(payout, providers).address === distributor) return;
+  if (!hasSameProviders || getCreation(payout, providers).address !== distributor) {
+    throw new Error(
+      `The distributor at ${distributor} doesn't have the code and the settings of this project. Don't sign ` +
+        "anything for it. Its rules are permanent, so restore rewards.json, or deploy another from a new project.",
+    );
+  }
 
-  throw new Error(
-    `The distributor at ${distributor} doesn't have the code and the settings of this project. Don't sign ` +
-      "anything for it. Its rules are permanent, so restore rewards.json, or deploy another from a new project.",
-  );
+  await requireOwnName(payout, distributor);
 }
 
-/** What the number of providers costs in safety. */
-export function describeSafety({ providers: { length }, settings: { quorum } }: Payout): string {
-  const recommended = 3 * quorum + 1;
-  const sentences = [
-    `Any ${quorum} of the ${length} providers can propose a false root together, so check each root in its objection period.`,
-    length < recommended && "A job has no spare.",
-    length <= 2 * quorum + 1 && "One absent or dishonest provider makes it fail.",
-    length === 2 * quorum &&
-      "An objection needs all of the others: while one is offline, anyone can get a correct root dropped, and keep their bond.",
-    length < recommended && `Name ${recommended} providers if you can.`,
-  ];
-  return sentences.filter(Boolean).join(" ");
+/** Amounts are cumulative, so a second distributor would pay the same lists again. */
+async function requireOwnName(project: Project, distributor: Address): Promise<void> {
+  const named = await readNamedDistributor(project);
+  if (named === undefined || named === distributor) return;
+
+  throw new Error(
+    `The Safe already uses the distributor ${named} under this "name", and another would pay its lists again. ` +
+      `Restore ${project.folder}, or the settings and "providers" that it was deployed with. For other rewards, ` +
+      'choose another "name" in a new project.',
+  );
 }
 
 function getCreation({ settings, client, token }: Project, providers: readonly Address[]): Creation {
@@ -98,10 +92,4 @@ function getCreation({ settings, client, token }: Project, providers: readonly A
   const code = encodeDeployData({ abi, bytecode, args: [rules, providers] });
   const salt = keccak256(toHex(settings.name));
   return { address: getCreate2Address({ from: CREATE2_PROXY, salt, bytecode: code }), data: concat([salt, code]) };
-}
-
-/** One account for each organization. */
-function listFounders({ quorate }: Project): Address[] {
-  const founders = quorate.network.foundingProviders ?? [];
-  return [...new Map(founders.map(({ name, provider }) => [name, getAddress(provider)])).values()];
 }

@@ -10,12 +10,14 @@ import {
   encodeFunctionData,
   encodePacked,
   erc20Abi,
+  getAddress,
   type Hex,
   keccak256,
+  slice,
   zeroAddress,
   zeroHash,
 } from "viem";
-import type { Payout } from "./project.ts";
+import type { Payout, Project } from "./project.ts";
 
 /** A batch that the Safe has executed. */
 export type ExecutedBatch = {
@@ -96,6 +98,23 @@ export function readBalance({ client }: Payout, token: Address, owner: Address, 
  */
 export function getBatchKey(distributor: Address, number: number): Hex {
   return keccak256(encodePacked(["string", "address", "uint32"], ["rewards batch", distributor, number]));
+}
+
+/** The first batch also records its distributor under the project's name, so that a lost file can't fund a second. */
+export function getNameKey(name: string): Hex {
+  return keccak256(encodePacked(["string", "string"], ["rewards name", name]));
+}
+
+/** The distributor that the Safe has recorded under this project's name. */
+export async function readNamedDistributor({ client, settings }: Project): Promise<Address | undefined> {
+  const call = { address: RESULT_REGISTRY, abi: drawRegistryAbi, functionName: "commitments" } as const;
+  const [digest] = await client.public.readContract({ ...call, args: [settings.safe, getNameKey(settings.name)] });
+  return unlessZero(digest) && getAddress(slice(digest, 12));
+}
+
+/** What the distributor lacks for a list, or if it's negative, its surplus. Claims don't change it. */
+export function getShortfall({ paid, funds }: State, list: { readonly total: bigint }): bigint {
+  return list.total - paid - funds;
 }
 
 type WriteName = ContractFunctionName<typeof abi, "nonpayable">;

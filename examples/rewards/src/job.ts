@@ -1,21 +1,17 @@
 // Gets a registered job whose result the distributor takes. One command pays for at most one.
 import { rewardDistributorAbi as abi } from "quorate/abi";
-import { type Request, termsOf } from "quorate/core";
-import { checkRewardJob, FatalError } from "quorate/sdk";
-import { getFunds } from "quorate/sdk/actions";
+import { termsOf } from "quorate/core";
+import { checkRewardJob } from "quorate/sdk";
 import { cancelJob, estimateJob, gatherOffers, type JobEstimate, waitForSettlement } from "quorate/sdk/jobs";
-import type { Selection } from "quorate/sdk/steps";
 import type { Address, Hex } from "viem";
 import { type State, send } from "./distributor.ts";
 import { type FoundJob, findJobs, readJob, readPanel } from "./find-jobs.ts";
 import type { List } from "./lists.ts";
+import { ensureDeposit, pay, readNonce, resumePayment } from "./payment.ts";
 import { formatAmount, formatTime, type Payout, parseAmount } from "./project.ts";
 
 /** After this many seconds, a job's default windows are over. */
 const JOB_LIFETIME_S = 3 * 3_600;
-
-/** `register` can't be estimated before its job is open. It takes about a third of this. */
-const REGISTER_GAS = 400_000n;
 
 /** @param excluded The disputed job's providers, if this job answers an objection. */
 export async function getCorrectJob(
@@ -26,6 +22,7 @@ export async function getCorrectJob(
 ): Promise<Hex> {
   await finishOwnJobs(payout, list);
 
+  const nonce = await readNonce(payout);
   const jobs = await findJobs(payout, list, state.batches.at(-1)?.executedAt ?? 0);
   const eligible = jobs.filter(({ panel }) => panel?.voters.every((voter) => !excluded.includes(voter)));
   const correct = eligible.find(({ status }) => status === "correct");
@@ -46,7 +43,7 @@ export async function getCorrectJob(
     console.log(`Job ${jobId} can't be used: it settled before it was registered, or its proposal was dropped.`);
 
   const avoid = jobs.flatMap(({ status, panel }) => (status === "failed" ? (panel?.voters ?? []) : []));
-  const jobId = await openJob(payout, list, { excluded, avoid });
+  const jobId = await openJob(payout, list, { excluded, avoid, nonce });
   await registerAndWait(payout, jobId);
 
   const job = await readJob(payout, list, jobId);
@@ -86,26 +83,18 @@ async function finishOwnJobs(payout: Payout, list: List): Promise<void> {
   }
 }
 
-/** False if the payment can no longer be made, as when its offers have expired. */
-async function resumePayment(payout: Payout, jobId: Hex): Promise<boolean> {
-  try {
-    await payout.jobs.requester.openJob(jobId);
-    return true;
-  } catch (error) {
-    if (error instanceof FatalError) return false;
-    throw error;
-  }
-}
+type JobToOpen = {
+  readonly excluded: readonly Address[];
+  readonly avoid: readonly Address[];
+  /** The key's nonce before the search that found no job. */
+  readonly nonce: number;
+};
 
-async function openJob(
-  payout: Payout,
-  list: List,
-  { excluded, avoid }: { readonly excluded: readonly Address[]; readonly avoid: readonly Address[] },
-): Promise<Hex> {
+async function openJob(payout: Payout, list: List, { excluded, avoid, nonce }: JobToOpen): Promise<Hex> {
   const { quorate, client, distributor, feeToken } = payout;
   const { requester } = payout.jobs;
   const { options: wishes, maxCost } = await estimateRewardJob(payout, list, excluded.length > 0);
-  await requireFunds(payout, maxCost);
+  const paymentNonce = (await ensureDeposit(payout, maxCost)) ? await readNonce(payout) : nonce;
 
   // The SDK gives a package a new key if it has seen that very array before.
   const prepared = { ...list.prepared, packageKey: Uint8Array.from(list.prepared.packageKey) };
@@ -129,54 +118,9 @@ async function openJob(
   }
 
   await checkRewardJob(client, { distributor, request, selection });
-  await queueRegistration(payout, request, selection);
-  await requester.openJob(jobId, selection);
+  await pay(payout, { jobId, request, selection }, paymentNonce);
   console.log("Paid for the job.");
   return jobId;
-}
-
-async function requireFunds({ client, quorate, feeToken }: Payout, needed: bigint): Promise<void> {
-  const { free, wallet } = await getFunds(client, { token: feeToken.address, account: quorate.address });
-  if (free + wallet >= needed) return;
-
-  throw new Error(
-    `The job can cost ${formatAmount(needed, feeToken)}, but ${quorate.address} has ${formatAmount(free + wallet, feeToken)}. ` +
-      "Nothing was paid. Use the operator's key, or send this one the difference.",
-  );
-}
-
-/**
- * A job can only be registered until it settles, which can take seconds. So `register` is broadcast first, with the
- * nonce after the payment's. It then follows the payment even if this process dies. Some endpoints refuse a nonce gap.
- */
-async function queueRegistration(
-  { client, quorate, distributor }: Payout,
-  request: Request,
-  { spares, chosen }: Selection,
-): Promise<void> {
-  const offers = chosen.map(({ offer }) => offer);
-  const args = [request, termsOf(request, spares, offers)] as const;
-  const call = { address: distributor, abi, functionName: "register", args, gas: REGISTER_GAS } as const;
-
-  const { wallet } = client;
-  if (wallet === undefined) return;
-
-  const nonce = (await client.public.getTransactionCount({ address: quorate.address, blockTag: "pending" })) + 1;
-  const { maxFeePerGas, maxPriorityFeePerGas } = await client.public.estimateFeesPerGas();
-
-  // A command that died before it paid has left a registration at this nonce, which only a higher fee replaces.
-  for (const factor of [2n, 4n, 8n]) {
-    const fees = { maxFeePerGas: factor * maxFeePerGas, maxPriorityFeePerGas: factor * maxPriorityFeePerGas };
-    const sending = wallet.writeContract({
-      ...call,
-      ...fees,
-      nonce,
-      account: wallet.account ?? null,
-      chain: wallet.chain,
-    });
-    if (await sending.catch(() => undefined)) return;
-  }
-  console.warn("Warning: your RPC endpoint won't queue the registration. Don't interrupt until the job is registered.");
 }
 
 async function registerAndWait(payout: Payout, jobId: Hex): Promise<void> {

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { encodePackage, type Package } from "quorate/core";
-import { loadProgram, previewOwn } from "quorate/sdk/node";
+import { loadProgram, previewOwn, type TableOptions } from "quorate/sdk/node";
 import { makePackage, type PreparedPackage } from "quorate/sdk/steps";
 import { describeReport } from "quorate/tables";
 import { bytesToHex, concat, type Hex, hexToBigInt, hexToBytes, keccak256, slice, toHex } from "viem";
@@ -13,9 +14,14 @@ const MAX_ACCOUNTS = 20_000;
 
 export type ListFile = {
   readonly path: string;
-  /** Hash of its content, by which the Safe's batches name it. */
+  /** How to read it, if rewards.json says so. */
+  readonly options?: TableOptions | undefined;
+  /** Hash of its content and options, by which the Safe's batches name it. */
   readonly id: Hex;
 };
+
+/** The list whose root became active last, if any. Its file is undefined if it was edited or removed. */
+export type Concluded = { readonly file: ListFile | undefined } | undefined;
 
 type Table = {
   /** What becomes public: the headings, and the accounts and amounts. */
@@ -37,18 +43,20 @@ export type List = ListFile &
   };
 
 /** The files in `lists`, in the order of their names. */
-export function findLists(): readonly ListFile[] {
+export function findLists({ settings }: Payout): readonly ListFile[] {
   const names = existsSync("lists") ? readdirSync("lists") : [];
   // Systems and spreadsheet programs leave hidden files and lock files.
   const visible = names.filter((name) => !/^[.~]/.test(name));
 
   return visible.sort(new Intl.Collator("en", { numeric: true }).compare).map((name) => {
     const path = `lists/${name}`;
-    if (!/^[\w-][\w. -]*\.csv$/i.test(name))
+    if (!/\.csv$/i.test(name) || /\p{C}/u.test(name))
       throw new Error(`${JSON.stringify(path)} isn't a list. Save it as CSV, with a name such as 2027-01.csv.`);
 
     // Git can change line endings between machines.
-    return { path, id: keccak256(toHex(readFileSync(path, "latin1").replaceAll("\r\n", "\n"))) };
+    const content = readFileSync(path, "latin1").replaceAll("\r\n", "\n");
+    const options = settings.tables[name.normalize()];
+    return { path, options, id: keccak256(toHex(JSON.stringify([content, options ?? {}]))) };
   });
 }
 
@@ -74,8 +82,17 @@ export async function computeList(payout: Payout, file: ListFile): Promise<List>
 }
 
 /** Refuses a list in which an amount fell or vanished, since claimed tokens don't come back. */
-export async function requireNoLowerAmounts(payout: Payout, list: List, previous: ListFile): Promise<void> {
-  if (payout.settings.allowLower.some((name) => [name, `lists/${name}`].includes(list.path))) return;
+export async function requireNoLowerAmounts(payout: Payout, list: List, concluded: Concluded): Promise<void> {
+  const isAllowed = payout.settings.allowLower.some((name) => [name, `lists/${name}`].includes(list.path));
+  if (concluded === undefined || isAllowed) return;
+
+  const previous = concluded.file;
+  if (previous === undefined) {
+    throw new Error(
+      `The list that became active last was edited or removed, so ${list.path} can't be compared with it. An active ` +
+        "list can't be corrected. Restore it as the Safe signed it, and save any change as a new file.",
+    );
+  }
 
   const { manifest, files } = list.prepared.package;
   const { text } = await loadList(payout, previous);
@@ -90,22 +107,24 @@ export async function requireNoLowerAmounts(payout: Payout, list: List, previous
 }
 
 /** Other columns, line endings and the name of the file stay out of the package. */
-async function loadList({ token, settings }: Payout, { path }: ListFile): Promise<Table & { readonly pkg: Package }> {
-  const decimals = String(token.decimals);
+async function loadList({ token }: Payout, file: ListFile): Promise<Table & { readonly pkg: Package }> {
+  const { path, options } = file;
+  const settings = { decimals: String(token.decimals) };
+  const loading = loadProgram({ program: PROGRAM, data: path, settings, table: options });
   const {
     manifest,
     files,
-    tables = [],
-  } = await loadProgram({
-    program: PROGRAM,
-    data: path,
-    settings: { decimals },
-    table: settings.table,
+    tables: [table] = [],
+  } = await loading.catch((error: Error) => {
+    throw new Error(error.message.replaceAll("table: {", `${nameOptions(file)} {`));
   });
 
-  const [table] = tables;
-  if (table === undefined || table.unconfirmed?.guessed.length)
-    throw new Error(`${path} needs the headings "account" and "amount".`);
+  if (table === undefined || table.unconfirmed?.guessed.length) {
+    throw new Error(
+      `${path} needs the headings "account" and "amount". Or name yours with ${nameOptions(file)} ` +
+        '{"columns":{"account":"Wallet","amount":"Reward"}}',
+    );
+  }
 
   const [, bytes] = [...files].find(([name]) => name !== manifest.program) ?? [];
   const text = new TextDecoder().decode(bytes).replaceAll("\r\n", "\n");
@@ -120,6 +139,10 @@ async function loadList({ token, settings }: Payout, { path }: ListFile): Promis
   return { pkg, text, accounts: text.match(/0x[0-9a-f]{40}/gi)?.length ?? 0, report: describeReport(table) };
 }
 
+function nameOptions({ path }: ListFile): string {
+  return `this under "tables" in rewards.json: ${JSON.stringify(basename(path))}:`;
+}
+
 /** @param sources The files behind the package's names, for errors. */
 async function run(pkg: Package, sources: Readonly<Record<string, ListFile>>): Promise<Hex> {
   const outcome = await previewOwn(pkg, new AbortController().signal);
@@ -129,5 +152,6 @@ async function run(pkg: Package, sources: Readonly<Record<string, ListFile>>): P
     outcome.kind === "failed"
       ? outcome.diagnostics.trim()
       : `This machine couldn't compute rewards.csv: ${outcome.detail}`;
-  throw new Error(reason.replaceAll(/\b(rewards|previous)\.csv/g, (name) => sources[name]?.path ?? name));
+  const advice = reason.replace("add them up with twice=add", "add them up in one line");
+  throw new Error(advice.replaceAll(/\b(rewards|previous)\.csv/g, (name) => sources[name]?.path ?? name));
 }

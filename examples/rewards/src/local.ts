@@ -17,6 +17,9 @@ import { readState } from "./distributor.ts";
 import { openProject } from "./project.ts";
 import { STAND_IN_SAFE } from "./settings.ts";
 
+/** Relays refuse what expires more than 45 days from now, and a job's data is kept for two weeks. */
+const MAX_DAYS_AHEAD = 30;
+
 const [action, days] = process.argv.slice(2);
 const project = await openProject(true);
 const transport = http(project.quorate.network.rpc[0]);
@@ -32,6 +35,10 @@ async function skipDays(count: number): Promise<void> {
   await chain.increaseTime({ seconds: Math.ceil(count * 86_400) });
   await chain.mine({ blocks: 1 });
   console.log(`Moved the chain's clock ahead by ${count} days.`);
+
+  const { timestamp } = await chain.getBlock();
+  if (Number(timestamp) > Date.now() / 1_000 + MAX_DAYS_AHEAD * 86_400)
+    console.warn("Warning: relays keep the real date, so this market can run no more jobs until you restart it.");
 }
 
 async function executeBatch(): Promise<void> {

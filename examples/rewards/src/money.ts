@@ -2,7 +2,7 @@
 import { rewardDistributorAbi as abi } from "quorate/abi";
 import { getAccount, sendCall, withdraw } from "quorate/sdk/actions";
 import { type Address, encodeFunctionData, erc20Abi } from "viem";
-import { type Proposal, readBalance, send } from "./distributor.ts";
+import { type Proposal, readBalance, readState, send } from "./distributor.ts";
 import { formatAmount, type Payout } from "./project.ts";
 
 export function readObjectionBond({ client, distributor }: Payout): Promise<bigint> {
@@ -49,6 +49,11 @@ export async function collectBonds(payout: Payout): Promise<void> {
 export async function returnFunds(payout: Payout): Promise<void> {
   const { client, quorate, token, feeToken, operator, settings } = payout;
   if (quorate.address !== operator) throw new Error(`The Safe's deposits went to ${operator}. Use that key.`);
+  if ((await readState(payout)).agreedContent !== undefined)
+    throw new Error(
+      "The deposit may still have to pay for a job or answer an objection. Wait until the list is active.",
+    );
+
   await collectBonds(payout);
 
   const { free } = await getAccount(client, { token: feeToken.address, account: operator });

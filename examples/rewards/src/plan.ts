@@ -1,25 +1,26 @@
 // Decides which step is due. It only looks at the chain and the files, so any machine can resume a payout.
 import type { Hex } from "viem";
 import type { Proposal, State } from "./distributor.ts";
-import type { List, ListFile } from "./lists.ts";
+import type { Concluded, List, ListFile } from "./lists.ts";
 
 /** Where each file in `lists` stands. */
 export type Lists = {
-  /** The list whose root became active last. Its file is undefined if it was edited or removed. */
-  readonly concluded: { readonly file: ListFile | undefined } | undefined;
+  readonly concluded: Concluded;
   /** The file of the list that is agreed or pending. */
   readonly agreed: ListFile | undefined;
   /** The first list that the Safe has yet to sign. */
   readonly next: ListFile | undefined;
 };
 
+/** The proposed root isn't the list's. */
+export type WrongRoot = { readonly type: "wrongRoot"; readonly proposal: Proposal; readonly canObject: boolean };
+
 export type Step =
   /** The Safe agrees on a list and funds it, or without a list takes back what isn't owed. */
   | { readonly type: "sign"; readonly list: ListFile | undefined }
   | { readonly type: "propose"; readonly list: List }
   | { readonly type: "answer"; readonly list: List; readonly proposal: Proposal }
-  /** The proposed root isn't the list's. */
-  | { readonly type: "wrongRoot"; readonly proposal: Proposal; readonly canObject: boolean }
+  | WrongRoot
   | { readonly type: "objectionPeriod"; readonly until: number }
   | { readonly type: "conclude"; readonly drops: boolean }
   | { readonly type: "claimPeriod"; readonly until: number }
@@ -56,7 +57,7 @@ export function plan(state: State, facts: Facts): Step {
   }
   if (agreed.prepared.contentHash !== state.agreedContent) {
     throw new Error(
-      `${agreed.path} gives another content hash than the Safe agreed on. Restore the "table" setting and the ` +
+      `${agreed.path} gives another content hash than the Safe agreed on. Restore the ` +
         "version of quorate that wrote the batch, or have the Safe agree again: npm start -- --correct",
     );
   }
@@ -66,7 +67,18 @@ export function plan(state: State, facts: Facts): Step {
     : planProposal(state.proposal, agreed, state.now);
 }
 
-export function isWrong(proposal: Proposal, list: List): boolean {
+/** The step for a wrong proposed root. It's due even while the owners sign a correction, which takes days. */
+export function findWrongRoot(
+  { proposal, agreedContent, now }: State,
+  agreed: List | undefined,
+): WrongRoot | undefined {
+  if (proposal === undefined || agreed === undefined || agreed.prepared.contentHash !== agreedContent) return undefined;
+
+  const step = planProposal(proposal, agreed, now);
+  return step.type === "wrongRoot" ? step : undefined;
+}
+
+function isWrong(proposal: Proposal, list: List): boolean {
   return proposal.root !== list.root || proposal.total !== list.total;
 }
 

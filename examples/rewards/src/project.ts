@@ -56,6 +56,9 @@ export async function openProject(isReview: boolean): Promise<Project> {
 
   const feeToken = quorate.token;
   if (feeToken === undefined) throw new Error("This network names no token to pay for jobs.");
+  if (settings.token !== undefined && (await client.public.getCode({ address: settings.token })) === undefined)
+    throw new Error(`There's no token at ${settings.token} on chain ${client.chainId}. Check "token" in rewards.json.`);
+
   const token =
     settings.token === undefined
       ? feeToken

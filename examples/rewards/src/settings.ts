@@ -1,4 +1,3 @@
-import type { TableOptions } from "quorate/sdk/node";
 import { type Address, getAddress, isAddress } from "viem";
 import * as z from "zod";
 import { readJson } from "./files.ts";
@@ -16,6 +15,19 @@ const amount = z.string().regex(/^\d+(\.\d+)?$/, 'expected whole tokens, such as
 /** Relays keep a list for a year. */
 const days = z.number().positive().max(365);
 
+const tableSchema = z
+  .strictObject({
+    columns: z.record(z.string(), z.string()),
+    where: z.record(z.string(), z.union([z.string(), z.array(z.string())])),
+    encoding: z.string(),
+    delimiter: z.string(),
+    decimal: z.enum([".", ","]),
+    header: z.int(),
+    keepLines: z.array(z.int()),
+    skipLines: z.array(z.int()),
+  })
+  .partial();
+
 const settingsSchema = z.strictObject({
   name: z.string().min(1),
   network: z.string().min(1),
@@ -29,7 +41,7 @@ const settingsSchema = z.strictObject({
   objectionBond: amount,
   maxPrice: amount,
   deposit: amount,
-  table: z.custom<TableOptions>().optional(),
+  tables: z.record(z.string().regex(/^[^/]+\.csv$/i), tableSchema).default({}),
   allowLower: z.array(z.string()).default([]),
 });
 

@@ -1,21 +1,21 @@
 // Checks a list, and tells the Safe's owners what they sign.
-import { type Batch, ensureBatch, readSafeNonce } from "./batch.ts";
-import { describeSafety, requireOwnContract } from "./deploy.ts";
-import { readBalance, type State } from "./distributor.ts";
+import { type Batch, ensureBatch, getBatchPath, isBatchWaiting, readSafeNonce } from "./batch.ts";
+import { requireOwnContract } from "./deploy.ts";
+import { getShortfall, readBalance, type State } from "./distributor.ts";
 import { estimateRewardJob } from "./job.ts";
-import { computeList, type List, type ListFile, requireNoLowerAmounts } from "./lists.ts";
-import type { Lists } from "./plan.ts";
+import { type Concluded, computeList, type List, type ListFile, requireNoLowerAmounts } from "./lists.ts";
 import { formatAmount, formatTime, type Payout, parseAmount } from "./project.ts";
+import { describeProviders, describeSafety, requireChosenProviders } from "./providers.ts";
 
 type Request = {
   /** Undefined to take back what isn't owed. */
   readonly file: ListFile | undefined;
-  readonly concluded: Lists["concluded"];
+  readonly concluded: Concluded;
   readonly mayReplace: boolean;
 };
 
 export async function askSafe(payout: Payout, state: State, { file, concluded, mayReplace }: Request): Promise<void> {
-  requireOwnContract(payout);
+  await requireOwnContract(payout);
   const list = file && (await computeList(payout, file));
   if (list !== undefined) await checkList(payout, state, list, concluded);
 
@@ -40,17 +40,15 @@ export async function askSafe(payout: Payout, state: State, { file, concluded, m
 }
 
 /** Refuses a list that the distributor or its providers would refuse after the owners have signed. */
-async function checkList(payout: Payout, state: State, list: List, concluded: Lists["concluded"]): Promise<void> {
+async function checkList(payout: Payout, state: State, list: List, concluded: Concluded): Promise<void> {
   const { token, feeToken, settings } = payout;
-  if (concluded !== undefined) {
-    if (concluded.file === undefined) {
-      throw new Error(
-        "The last list that became active is no longer in lists/, or was edited, so no new list can be compared with " +
-          "it. Restore it, and save each new list as a new file.",
-      );
-    }
-    await requireNoLowerAmounts(payout, list, concluded.file);
-  }
+  requireChosenProviders(payout);
+
+  await requireNoLowerAmounts(payout, list, concluded).catch((error: Error) => {
+    // A correction can lose its race with the list that it should replace.
+    const warning = isBatchWaiting(payout, state) ? `Don't sign or execute ${getBatchPath(payout, state)}. ` : "";
+    throw new Error(warning + error.message);
+  });
 
   const cumulative = "Amounts are all that an account has ever earned, not only this month's.";
   if (list.root === state.root) throw new Error(`${list.path} gives nobody more than the active list. ${cumulative}`);
@@ -64,24 +62,51 @@ async function checkList(payout: Payout, state: State, list: List, concluded: Li
   }
 
   if (providers.takers.length < payout.providers.length) {
-    const reasons = providers.reasons.join(" ") || "The others aren't online.";
+    const price = formatAmount(parseAmount(settings.maxPrice, feeToken), feeToken);
     console.warn(
-      `Warning: ${providers.takers.length} of the ${payout.providers.length} providers would take the job now. ${reasons}`,
+      `Warning: ${providers.takers.length} of the ${payout.providers.length} providers would take the job now, at a ` +
+        `"maxPrice" of ${price}.\n${providers.reasons.join("\n") || "The others aren't online."}`,
     );
   }
   if (token.address === feeToken.address && parseAmount(settings.objectionBond, token) < maxCost)
     console.warn("Warning: the objection bond is less than an answer can cost, so objections can drain the deposit.");
 }
 
-async function describeList(payout: Payout, state: State, list: List, { funding, deposit }: Batch): Promise<void> {
-  const { settings, token, feeToken, providers } = payout;
+async function describeList(payout: Payout, state: State, list: List, batch: Batch): Promise<void> {
+  const { settings, token } = payout;
+  const { objectionDays, decisionDays, claimDays } = settings;
   console.log(`List:         ${list.path}, of which ${formatAmount(list.total - state.total, token)} is new`);
   console.log(`Read as:      ${list.report}`);
   console.log(`Content hash: ${list.prepared.contentHash}`);
   console.log(`Token:        ${token.address}`);
-  console.log(`Providers:    ${providers.join("\n              ")}`);
+  console.log(`Providers:    ${describeProviders(payout).join("\n              ")}`);
+  console.log(`Days:         ${objectionDays} to object, ${decisionDays} to answer, and ${claimDays} to claim`);
   console.log(`\n${describeSafety(payout)}`);
 
+  warnOfMistakes(payout, state, list, batch);
+  await warnOfLowBalance(payout, batch);
+}
+
+function warnOfMistakes({ token, distributor }: Payout, state: State, list: List, batch: Batch): void {
+  if (state.root === undefined && state.concludedAt !== undefined)
+    console.warn("Warning: amounts are cumulative, so this list also pays what the Safe took back from its accounts.");
+
+  for (const contract of [token.address, distributor]) {
+    if (list.text.toLowerCase().includes(contract.toLowerCase()))
+      console.warn(`Warning: the list pays the contract ${contract}, where nobody can get the tokens.`);
+  }
+
+  const surplus = batch.funding - batch.refund - getShortfall(state, list);
+  if (surplus > 0n) {
+    console.warn(
+      `Warning: this leaves the distributor ${formatAmount(surplus, token)} more than the list needs. Either someone ` +
+        "has sent it that much, or the batch was changed. The next list uses it.",
+    );
+  }
+}
+
+async function warnOfLowBalance(payout: Payout, { funding, deposit }: Batch): Promise<void> {
+  const { settings, token, feeToken } = payout;
   const needs =
     token.address === feeToken.address
       ? [{ token, amount: funding + deposit }]
@@ -98,8 +123,10 @@ async function describeList(payout: Payout, state: State, list: List, { funding,
   }
 }
 
-function describeDeadline({ proposal }: State, list: List | undefined): string {
-  if (proposal !== undefined)
-    return `It drops the pending root only if it's executed before anyone concludes, which they can from ${formatTime(proposal.countsFrom)}.`;
+function describeDeadline({ proposal, now }: State, list: List | undefined): string {
+  if (proposal !== undefined) {
+    const when = now < proposal.countsFrom ? `from ${formatTime(proposal.countsFrom)}` : "NOW";
+    return `It drops the pending root only if it's executed before anyone concludes, which they can ${when}.`;
+  }
   return list === undefined ? "There's no deadline, and members can claim until then." : "There's no deadline.";
 }

@@ -1,20 +1,27 @@
 // Takes the steps that are due, until it's someone else's turn.
 import { bytesToHex, type Hex } from "viem";
-import { isBatchWaiting } from "./batch.ts";
-import { type Proposal, readState, type State, send } from "./distributor.ts";
+import { getBatchPath, isBatchWaiting } from "./batch.ts";
+import { getShortfall, type Proposal, readState, type State, send } from "./distributor.ts";
 import { readPanel } from "./find-jobs.ts";
 import { getCorrectJob } from "./job.ts";
 import { publishLink } from "./link.ts";
-import { computeList, findLists, type List } from "./lists.ts";
+import { computeList, findLists, type List, requireNoLowerAmounts } from "./lists.ts";
 import { collectBonds, object, readObjectionBond } from "./money.ts";
-import { type Lists, plan, type Step, sortLists } from "./plan.ts";
+import { findWrongRoot, type Lists, plan, type Step, sortLists } from "./plan.ts";
 import { formatAmount, formatTime, type Payout } from "./project.ts";
 import { askSafe } from "./sign.ts";
 
 /** What the user has stated on the command line. */
 export type Choices = { readonly correct: boolean; readonly object: boolean };
 
-type Turn = { readonly state: State; readonly lists: Lists; readonly agreed: List | undefined; readonly step: Step };
+type Turn = {
+  readonly state: State;
+  readonly lists: Lists;
+  readonly agreed: List | undefined;
+  /** The list that should have given the active root. */
+  readonly active: List | undefined;
+  readonly step: Step;
+};
 
 /** @returns False if a root is wrong, so that a scheduler can raise the alarm. */
 export async function takeSteps(payout: Payout, choices: Choices): Promise<boolean> {
@@ -35,7 +42,7 @@ export async function takeSteps(payout: Payout, choices: Choices): Promise<boole
     if (taken.has(key)) throw new Error("The chain doesn't show the last step yet. Repeat this command in a minute.");
     taken.add(key);
 
-    if (step.type === "propose") await propose(payout, state, step.list);
+    if (step.type === "propose") await propose(payout, turn, step.list);
     else if (step.type === "answer") await answer(payout, state, step.list, step.proposal);
     else await conclude(payout, step.drops);
   }
@@ -43,12 +50,17 @@ export async function takeSteps(payout: Payout, choices: Choices): Promise<boole
 
 async function readTurn(payout: Payout, choices: Choices): Promise<Turn> {
   const state = await readState(payout);
-  const lists = sortLists(findLists(), state);
+  const lists = sortLists(findLists(payout), state);
   const agreed = lists.agreed && (await computeList(payout, lists.agreed));
+
+  // A wrong active root is replaced by the next list, or else by its own again.
+  const file = state.root && lists.concluded?.file;
+  const active = file && (await computeList(payout, file));
+  const next = lists.next ?? (active?.root !== state.root && state.agreedContent === undefined ? file : undefined);
 
   // A wrong root can still be objected to while the owners sign its correction.
   const isCorrection = !choices.object && (choices.correct || isBatchWaiting(payout, state));
-  return { state, lists, agreed, step: plan(state, { agreed, next: lists.next, isCorrection }) };
+  return { state, lists, agreed, active, step: plan(state, { agreed, next, isCorrection }) };
 }
 
 async function objectIfWrong(payout: Payout, { step, state }: Turn): Promise<void> {
@@ -60,11 +72,13 @@ async function objectIfWrong(payout: Payout, { step, state }: Turn): Promise<voi
   );
 }
 
-async function propose(payout: Payout, state: State, list: List): Promise<void> {
+async function propose(payout: Payout, { state, lists }: Turn, list: List): Promise<void> {
+  // A correction doesn't expire, so the list that it should replace may have become active first.
+  await requireNoLowerAmounts(payout, list, lists.concluded);
   if (list.total < state.total)
     throw new Error(`${list.path} totals less than the active list. Raise it, and run: npm start -- --correct`);
 
-  const shortfall = list.total - state.paid - state.funds;
+  const shortfall = getShortfall(state, list);
   if (shortfall > 0n) {
     const amount = formatAmount(shortfall, payout.token);
     throw new Error(`The distributor lacks ${amount} for ${list.path}. Send it that much, and repeat this command.`);
@@ -101,12 +115,20 @@ function toResult(jobId: Hex, list: List): readonly [Hex, Hex, Hex] {
 }
 
 async function report(payout: Payout, turn: Turn, choices: Choices): Promise<boolean> {
-  const { state, lists, agreed, step } = turn;
-  const file = state.root && lists.concluded?.file;
-  const active = file && (await computeList(payout, file));
+  const { state, lists, agreed, active, step } = turn;
 
   const isActiveWrong = active !== undefined && active.root !== state.root;
-  if (isActiveWrong) console.error(`The active root isn't that of ${active.path}. Add a new list, which replaces it.`);
+  if (isActiveWrong) console.error(`The active root is WRONG: it isn't that of ${active.path}. Replace it at once.`);
+
+  const wrongRoot = findWrongRoot(state, agreed);
+  if (wrongRoot !== undefined && step.type === "sign") console.log(`${await describeWait(payout, turn, wrongRoot)}\n`);
+
+  if (step.type !== "sign" && isBatchWaiting(payout, state) && state.agreedContent === undefined) {
+    console.warn(
+      `Warning: don't sign or execute ${getBatchPath(payout, state)}, since its list is gone. Reject it in the Safe, ` +
+        "and delete the file.",
+    );
+  }
 
   // The next step is reported even if the servers are down.
   try {
@@ -126,7 +148,7 @@ async function report(payout: Payout, turn: Turn, choices: Choices): Promise<boo
     else console.log(await describeWait(payout, turn, step));
   }
 
-  return !isActiveWrong && step.type !== "wrongRoot";
+  return !isActiveWrong && wrongRoot === undefined;
 }
 
 async function describeWait(payout: Payout, turn: Turn, step: Exclude<Step, { type: "sign" }>): Promise<string> {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Proposal, State } from "../src/distributor.ts";
 import type { List, ListFile } from "../src/lists.ts";
-import { plan, sortLists } from "../src/plan.ts";
+import { findWrongRoot, plan, sortLists } from "../src/plan.ts";
 
 const january: ListFile = { path: "lists/01.csv", id: "0x01" };
 const february: ListFile = { path: "lists/02.csv", id: "0x02" };
@@ -71,6 +71,13 @@ test("offers to object to a wrong root or total, and never concludes it", () => 
   assert.equal(canObject(propose({ total: 99n })), true);
   assert.equal(canObject(propose({ root: "0xbb" }, 2_000)), false);
   assert.equal(canObject(propose({ root: "0xbb", objection: { isOpen: false, decideBy: 1_500 } })), false);
+});
+
+test("finds a wrong root whatever else is due, but only by the list that the Safe agreed on", () => {
+  const wrong = propose({ root: "0xbb" });
+  assert.equal(findWrongRoot(wrong, list)?.canObject, true);
+  assert.equal(findWrongRoot(propose({}), list), undefined);
+  assert.equal(findWrongRoot({ ...wrong, agreedContent: "0xdd" }, list), undefined);
 });
 
 test("answers an objection until its deadline, and then drops the proposal", () => {

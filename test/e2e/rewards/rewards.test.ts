@@ -1,6 +1,6 @@
 // The rewards template from the installed package: two months of a treasury whose Safe needs three of five owners.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { type Address, getAddress, keccak256, slice, toHex } from "viem";
@@ -34,6 +34,16 @@ test("a treasury pays out two months of rewards, and takes back the rest", async
     await chain.mine({ blocks: 1 });
   }
 
+  /** Runs a check while one of the project's files is changed. */
+  async function withEdit(path: string, edit: (text: string) => string, check: () => Promise<void>): Promise<void> {
+    const text = readFileSync(path, "utf8");
+    writeFileSync(path, edit(text));
+    await check().finally(() => writeFileSync(path, text));
+  }
+
+  const settingsFile = join(treasury.folder, "rewards.json");
+  const withoutProviders = (text: string) => JSON.stringify({ ...JSON.parse(text), providers: undefined });
+
   const [early, late] = [await treasury.createKey(), await treasury.createKey()];
   const others = Array.from({ length: MEMBERS - 2 }, (_, index) => getAddress(slice(keccak256(toHex(index)), 12)));
   const members = [early.address, late.address, ...others];
@@ -66,8 +76,12 @@ test("a treasury pays out two months of rewards, and takes back the rest", async
     assert.ok(kills >= 1);
     distributor = find(/(?<=to the distributor )0x\w{40}/, log) as Address;
 
+    await withEdit(settingsFile, withoutProviders, async () => {
+      assert.match(await run("npm run review", { code: 1 }), /this market has no such founder/);
+    });
+
     const calls = await signInTwoDays(log, /300 accounts and 56437\.5 tUSD in total/);
-    assert.deepEqual(calls, ["commit", "transfer", "agreeOn", "approve", "deposit"]);
+    assert.deepEqual(calls, ["commit", "commit", "transfer", "agreeOn", "approve", "deposit"]);
     await assert.rejects(safe.execute(batch));
     assert.equal(await balanceOf(distributor), sum(january.values()));
   });
@@ -82,10 +96,19 @@ test("a treasury pays out two months of rewards, and takes back the rest", async
   await t.test("the next list waits while one is pending", async () => {
     treasury.saveList("2027-02.csv", february);
     assert.match(await start(), /2027-02\.csv waits until this list is active/);
+    assert.match(await start("-- --return-funds", 1), /Wait until the list is active/);
     assert.deepEqual(
       readdirSync(dirname(batch)).filter((name) => name.endsWith(".safe.json")),
       ["batch-1.safe.json"],
     );
+  });
+
+  await t.test("a lost deployment doesn't fund a second distributor", async () => {
+    renameSync(dirname(batch), join(user.folder, "lost"));
+    await withEdit(settingsFile, withoutProviders, async () => {
+      assert.match(await start("", 1), new RegExp(`The Safe already uses the distributor ${distributor}`));
+    });
+    renameSync(join(user.folder, "lost"), dirname(batch));
   });
 
   await t.test("a member concludes and claims in a browser", async () => {
@@ -101,7 +124,9 @@ test("a treasury pays out two months of rewards, and takes back the rest", async
 
   await t.test("a member objects to a false root, and the answer replaces it", async () => {
     await colluders.proposeFalseRoot(distributor, sum(february.values()));
+    const correction = treasury.findBatch(await start("-- --correct", 2));
     assert.match(await run("npm run review", { code: 2 }), /WRONG.*npm start -- --object/s);
+    rmSync(correction);
 
     await treasury.mint(late.address, BOND);
     assert.match(await run("npm start -- --object", { key: late.key }), /Objected, with a bond of 50 tUSD/);
@@ -122,6 +147,42 @@ test("a treasury pays out two months of rewards, and takes back the rest", async
     await claimInBrowser(treasury, link, late.key, "rewards-late");
     assert.equal(await balanceOf(early.address), february.get(early.address));
     assert.equal((await balanceOf(late.address)) - BOND, february.get(late.address));
+  });
+
+  const saveMarch = (increase: bigint) =>
+    treasury.saveList("März.csv", new Map([...february, [operator.address, increase]]));
+
+  await t.test("the owners hear of a batch whose list is gone", async () => {
+    saveMarch(70_000n * DOLLAR);
+    batch = treasury.findBatch(await start());
+    rmSync(join(treasury.folder, "lists", "März.csv"));
+    assert.match(await run("npm run review"), /don't sign or execute \S+batch-3/);
+  });
+
+  await t.test("a correction returns what a typo funded", async () => {
+    await safe.execute(batch);
+    const funded = await balanceOf(distributor);
+
+    saveMarch(70n * DOLLAR);
+    await safe.execute(treasury.findBatch(await start("-- --correct")));
+    assert.equal(funded - (await balanceOf(distributor)), 69_930n * DOLLAR);
+  });
+
+  await t.test("two machines with one key pay for one job", async () => {
+    const second = join(user.folder, "second-machine");
+    cpSync(market.home, second, { recursive: true });
+
+    const logs = await Promise.all(
+      [market.home, second].map((home) => run("npm start || true", { key: operator.key, home })),
+    );
+    assert.equal((await treasury.listJobs()).length, 3, logs.join(""));
+    assert.match(await start(), /The proposed root matches/);
+  });
+
+  await t.test("the Safe withdraws a pending list", async () => {
+    rmSync(join(treasury.folder, "lists", "März.csv"));
+    const calls = await safe.execute(treasury.findBatch(await start("-- --correct")));
+    assert.deepEqual(calls, ["commit", "agreeOn", "takeBack"]);
   });
 
   await t.test("the Safe takes back the rest, and the money adds up", async () => {

@@ -33,6 +33,8 @@ export type Market = {
   readonly env?: Readonly<Record<string, string>>;
 };
 
+type RunOptions = { readonly key?: Hex; readonly code?: number; readonly home?: string };
+
 export type Treasury = Awaited<ReturnType<typeof createTreasury>>;
 
 /** @param settings - What differs from the template's rewards.json. */
@@ -73,8 +75,8 @@ export async function createTreasury(scope: Scope, user: User, market: Market, s
   mkdirSync(join(folder, "lists"));
 
   /** Runs a line in the project. Without a key, that's all an owner has. */
-  async function run(line: string, { key, code = 0 }: { key?: Hex; code?: number } = {}): Promise<string> {
-    const finished = await user.shell(line, { cwd: folder, env: { ...env, PRIVATE_KEY: key } });
+  async function run(line: string, { key, code = 0, home = market.home }: RunOptions = {}): Promise<string> {
+    const finished = await user.shell(line, { cwd: folder, env: { ...env, QUORATE_HOME: home, PRIVATE_KEY: key } });
     assert.equal(finished.code, code, `${line}\n${finished.log}`);
     return finished.log;
   }

@@ -1,5 +1,6 @@
 // Contract calls and reads.
 
+export { limitFees } from "../internal/sending/fee-limit.ts";
 export type {
   CallOrCreation,
   Encodable,
