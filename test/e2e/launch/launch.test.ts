@@ -8,7 +8,7 @@ import { PASSPHRASE } from "../presets/member.ts";
 import { followInBrowser, payInBrowser, runPythonOnStaticHost } from "./browser.ts";
 import { composeUp } from "./containers.ts";
 import { find, type Launched, playGuide } from "./play.ts";
-import { payRewards } from "./rewards.ts";
+import { proposeRewards } from "./rewards.ts";
 
 const PROVIDERS = ["Aurora", "Borealis", "Cirrus", "Dorado"];
 
@@ -102,8 +102,13 @@ test("launches a market as the guide says", async (t) => {
     await t.test("a static export reruns a paid pandas job, and downloads only what it runs", () =>
       runPythonOnStaticHost(market.chain, market.getParty("Lender")),
     );
-    await t.test("a Safe pays out rewards with four providers", () => payRewards(t, market));
+
+    let claim = async (): Promise<void> => assert.fail("Nothing was proposed.");
+    await t.test("a Safe's rewards are proposed by four providers", async () => {
+      claim = await proposeRewards(t, market);
+    });
     await t.test("jobs and joining go on after the first server is killed", () => outliveFirstServer(market));
+    await t.test("a member claims without the first server", () => claim());
     await t.test("a rotation asks for a restart", () => rotateKey(market));
   });
 

@@ -6,10 +6,16 @@ import { claimInBrowser } from "../rewards/claim.ts";
 import { createTreasury, DOLLAR } from "../rewards/treasury.ts";
 import { find, type Launched } from "./play.ts";
 
-const OBJECTION_TIME = 900;
+/** The agents would refuse a chain whose clock is moved, so this passes in real time. */
+const OBJECTION_TIME = 180;
 
-/** A correct root survives an objection, which takes the two providers that the first job left. */
-export async function payRewards(scope: Scope, { user, chain, getParty }: Launched): Promise<void> {
+/**
+ * A correct root survives an objection, which takes the two providers that the first job left.
+ *
+ * @returns A member's claim on the second server, which waits for the end of the objection period.
+ */
+export async function proposeRewards(scope: Scope, launched: Launched): Promise<() => Promise<void>> {
+  const { user, chain, getParty, secondLink } = launched;
   const { home, env, run: runAsLender } = getParty("Lender");
   const { market, token } = JSON.parse(await runAsLender("quorate network export"));
   const settings = { network: "optimism-sepolia", objectionDays: OBJECTION_TIME / 86_400 };
@@ -26,7 +32,8 @@ export async function payRewards(scope: Scope, { user, chain, getParty }: Launch
   await treasury.object(find(/(?<=to the distributor )0x\w{40}/, agreement) as Address, 50n * DOLLAR);
   assert.match(await start(), /The proposed root was confirmed.*Collected 50 /s);
 
-  await treasury.chain.increaseTime({ seconds: OBJECTION_TIME });
-  await claimInBrowser(treasury, link, member.key, "rewards-launched");
-  assert.equal(await treasury.balanceOf(member.address), 12n * DOLLAR);
+  return async () => {
+    await claimInBrowser(treasury, new URL(`/${new URL(link).hash}`, secondLink).href, member.key, "rewards-launched");
+    assert.equal(await treasury.balanceOf(member.address), 12n * DOLLAR);
+  };
 }
