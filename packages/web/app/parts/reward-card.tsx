@@ -44,12 +44,16 @@ export default function RewardCard({
         </Note>
       );
 
-    const amount = <strong className="numeric">{formatNumber(reward.amount, decimals)}</strong>;
+    const amount = formatNumber(reward.amount, decimals);
+
     // Other trees are for other contracts, whose amounts may not be cumulative.
     if (tree !== "standard") {
       return (
         <>
-          <p>The list gives this address {amount}. Claim it on the project's own site.</p>
+          <p>
+            The list gives this address <strong className="numeric">{amount}</strong>. Claim it on the project's own
+            site.
+          </p>
           <div className="row">
             <ProofDownload reward={reward} />
           </div>
@@ -59,7 +63,10 @@ export default function RewardCard({
 
     return (
       <>
-        <p>{amount} in all, since the first list. What you claimed before is taken off.</p>
+        <p>
+          <strong className="numeric">{amount}</strong> in all, since the first list. What you claimed before is taken
+          off.
+        </p>
         <Claim reward={reward} />
       </>
     );

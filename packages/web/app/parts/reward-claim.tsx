@@ -4,7 +4,7 @@ import type { RewardClaimPreview } from "@quorate/sdk";
 import { claimReward, type RewardToken } from "@quorate/sdk/internal/links";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import type { Address } from "viem";
+import { type Address, getAddress } from "viem";
 import { useSession } from "../connection/index.ts";
 import { formatAmount } from "../lib/format.ts";
 import { Button, ErrorNote, Note, Wait } from "../ui/index.ts";
@@ -76,7 +76,7 @@ function Outcome({ claim, paid }: { readonly claim: OfferedClaim; readonly paid:
   return (
     <Note tone="good">
       <p style={{ overflowWrap: "anywhere" }}>
-        The contract paid {formatAmount(paid, claim.token)} to {claim.reward.account}.
+        The contract paid {formatAmount(paid, claim.token)} to {getAddress(claim.reward.account)}.
       </p>
     </Note>
   );
