@@ -116,14 +116,12 @@ async function loadList({ token }: Payout, file: ListFile): Promise<Table & { re
     files,
     tables: [table] = [],
   } = await loading.catch((error: Error) => {
-    throw new Error(error.message.replaceAll("table: {", `${nameOptions(file)} {`));
+    throw new Error(error.message.replaceAll(/table: (\{.*\})/g, (_, json: string) => toSetting(file, json)));
   });
 
   if (table === undefined || table.unconfirmed?.guessed.length) {
-    throw new Error(
-      `${path} needs the headings "account" and "amount". Or name yours with ${nameOptions(file)} ` +
-        '{"columns":{"account":"Wallet","amount":"Reward"}}',
-    );
+    const example = toSetting(file, '{"columns":{"account":"Wallet","amount":"Reward"}}');
+    throw new Error(`${path} needs the headings "account" and "amount". Or name yours, as with ${example}.`);
   }
 
   const [, bytes] = [...files].find(([name]) => name !== manifest.program) ?? [];
@@ -139,8 +137,8 @@ async function loadList({ token }: Payout, file: ListFile): Promise<Table & { re
   return { pkg, text, accounts: text.match(/0x[0-9a-f]{40}/gi)?.length ?? 0, report: describeReport(table) };
 }
 
-function nameOptions({ path }: ListFile): string {
-  return `this under "tables" in rewards.json: ${JSON.stringify(basename(path))}:`;
+function toSetting({ path }: ListFile, options: string): string {
+  return `"tables": {${JSON.stringify(basename(path))}: ${options}} in rewards.json`;
 }
 
 /** @param sources The files behind the package's names, for errors. */
