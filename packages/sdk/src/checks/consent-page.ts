@@ -2,7 +2,7 @@
 import { withTimeout } from "@quorate/chain";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import type { FetchedDataset } from "../queries/fetch-dataset.ts";
-import { findApp } from "./discover.ts";
+import { findApp } from "./find-app.ts";
 import type { CheckRecord } from "./record.ts";
 import type { CheckClient } from "./types.ts";
 

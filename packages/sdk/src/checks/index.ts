@@ -1,6 +1,7 @@
 // For `connect`, the command line, data providers, the local market and the web app. Any release may change these.
-export { findApp } from "./discover.ts";
+
 export { getCheck } from "./end-check.ts";
+export { findApp } from "./find-app.ts";
 export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";
 export { cancelCheck, eraseCheck, finishChecks, listChecks } from "./lifecycle.ts";

@@ -11,7 +11,7 @@ import {
 } from "@quorate/core";
 import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
 import { type Address, type Hex, isAddressEqual, sha256 } from "viem";
-import { findApp } from "../checks/discover.ts";
+import { findApp } from "../checks/find-app.ts";
 import { read } from "../internal/reading/read.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";
 import { untilMined } from "../internal/sending/until-mined.ts";
