@@ -83,19 +83,20 @@ export function withSigner(clients: NetworkClients, signer: NetworkSigner): Netw
 /**
  * Creates the client of a network's relays. It follows changes of `network.relays`.
  *
- * @param getReader Only called for a contract account's profile. Nothing else needs an RPC endpoint.
+ * @param getReader Only called for a contract account's profile. Without it, such profiles are left out.
  */
 export function connectRelays(
   network: NetworkSettings,
   logger: Logger,
-  getReader: () => Promise<MarketClient>,
+  getReader?: () => Promise<MarketClient>,
 ): RelayClient {
   const { relays, chainId, market } = network;
   return createRelayClient({
     urls: relays,
     getUrls: () => network.relays,
     domain: { chainId, market },
-    confirmAgents: async (profiles) => confirmAgents(await getReader(), profiles, network.foundingProviders),
+    confirmAgents: async (profiles) =>
+      getReader ? await confirmAgents(await getReader(), profiles, network.foundingProviders) : [],
     logger,
   });
 }
