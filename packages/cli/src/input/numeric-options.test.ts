@@ -79,7 +79,7 @@ test("every option and argument is classified as a number or as text", async () 
   };
   visit(await createProgram(() => {}));
   // A new placeholder for a number belongs in NUMERIC instead. `number` is here for --document.
-  const known = `address agent character choice circuit=address circuit=file circuit=hash code database date day
+  const known = `address agent character choice circuit=address circuit=file circuit=hash code data database date day
     definition description endpoint example file folder hash hex id issuer job json kind lines link list mark member mode name
     name=address name=column name=value name@version network number order origin path period program provider query reading recipe records reference
     request right-one scopes shell source sql table template text time token tokens url way what where whom`;
