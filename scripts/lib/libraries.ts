@@ -42,6 +42,8 @@ const UNUSED_FILE = /\.map$|\.test\.js$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|cop
 const UNUSED_PATH = /[\\/](node_modules|zod[\\/]v3|fflate[\\/]umd|node_modules[\\/]zod[\\/].*\.d\.ts)$/;
 /** The libraries' declarations don't lead to these. */
 const UNUSED_TYPES = /node_modules[\\/](@hpke[\\/].*script|@jridgewell|@noble|fflate|sucrase)[\\/].*\.d\.[cm]?ts$/;
+/** Second copies of declarations, which an ES module's import doesn't resolve to. */
+const DUPLICATE_TYPES = /(get-tsconfig[\\/].*\.d\.cts|quickjs-emscripten-core[\\/].*\.d\.mts)$/;
 /** Only sucrase's command line and its `require` hook load these. */
 const SUCRASE_TOOLS = ["commander", "mz", "pirates", "tinyglobby"];
 
@@ -120,7 +122,8 @@ function copyDependencies(target: string, names: readonly string[]): void {
   for (const folder of [...folders].filter((each) => !own.includes(each))) {
     const path = relative(root, folder).replace(/^packages[\\/]/, "");
     const filter = (file: string): boolean =>
-      !UNUSED_FILE.test(basename(file)) && !UNUSED_PATH.test(file) && !UNUSED_TYPES.test(file);
+      !UNUSED_FILE.test(basename(file)) &&
+      ![UNUSED_PATH, UNUSED_TYPES, DUPLICATE_TYPES].some((unused) => unused.test(file));
     cpSync(folder, join(target, "packages", path), { recursive: true, filter });
   }
   removeModuleBuild(join(target, "packages", "node_modules", "sucrase"));
