@@ -1,5 +1,5 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import { type Address, type ParseAbi, parseAbi } from "viem";
+import { type Address, BaseError, type ParseAbi, parseAbi } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { ContractRefused } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";
@@ -49,7 +49,13 @@ export function distributorMissing(address: Address, cause?: unknown): FatalErro
   );
 }
 
-/** Whether the contract reverted or gave no answer, as opposed to the endpoint. */
+/** viem's errors for an answer that is empty, or doesn't fit the ABI. */
+const UNDECODABLE = /ZeroData|AbiDecoding|OutOfBounds|IntegerOutOfRange/;
+
+/** Whether the contract reverted or gave no usable answer, as opposed to the endpoint. */
 export function isRefusal(error: unknown): boolean {
-  return error instanceof ContractRefused || isQuorateError(error, "CONTRACT_ERROR_UNKNOWN");
+  if (error instanceof ContractRefused || isQuorateError(error, "CONTRACT_ERROR_UNKNOWN")) return true;
+
+  const cause = isQuorateError(error) ? error.cause : undefined;
+  return cause instanceof BaseError && cause.walk((each) => UNDECODABLE.test(Object(each).name)) !== null;
 }
