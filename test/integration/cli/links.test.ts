@@ -220,7 +220,7 @@ test("commands that take a link say what a reward link is for", async (t) => {
   const file = join(folder, "link.json");
   writeFileSync(file, encodeLinkFile({ link: { hash: sha256(block), key }, block, results: [] }));
 
-  for (const command of [["check"], ["job", "run"], ["job", "preview"], ["job", "announce"]]) {
+  for (const command of [["check"], ["job", "run", "--yes"], ["job", "preview"], ["job", "announce"]]) {
     const { message } = await fails([...command, file], { code: "LINK_INVALID", exit: 4 }, user);
     assert.match(message, new RegExp(`for claiming rewards from the contract ${distributor}.*in a browser`, "i"));
   }

@@ -438,8 +438,8 @@ test("a claim concludes only a due proposal that is on the link and pays more, a
   const stale = (await plan(0)) ?? assert.fail();
   assert.equal(await claimReward(member, (await plan(1)) ?? assert.fail()), 2_000_000n);
 
-  const prepared = await buildPackage("reward-root", second);
-  await propose(prepared);
+  const proposeSecond = async () => propose(await buildPackage("reward-root", second));
+  await proposeSecond();
   await chain.advance(OBJECTION_TIME);
   assert.deepEqual(await describe(1), [false, 0n], "not on the link");
   await publish(publisher, file, second);
@@ -448,12 +448,12 @@ test("a claim concludes only a due proposal that is on the link and pays more, a
   assert.deepEqual(await describe(1), [true, 3_000_000n]);
 
   const planned = (await plan(1)) ?? assert.fail();
-  await objectTo(await propose(prepared));
+  await objectTo(await proposeSecond());
   await chain.advance(3_600);
   assert.deepEqual(await describe(1), [false, 0n], "an objection is open");
   await assert.rejects(claimReward(member, planned), { message: /nothing was sent/ });
 
-  await propose(prepared);
+  await proposeSecond();
   await chain.advance(OBJECTION_TIME);
   let overtaking: Promise<void> | undefined;
   const simulate = async (parameters: never) => {

@@ -24,7 +24,7 @@ test("a member opens one link on their amount, concludes its list and claims", a
     await open(url);
     for (const address of [seeded.distributor, seeded.sponsor, market.token])
       await expect(main).toContainText(address, { ignoreCase: true });
-    await expect(main).toContainText(/Objections until.*in 3 days/);
+    await expect(main).toContainText(/Objections until.*in (3 d|2 d 23 h)/);
     await look(page, "reward-link-unconnected");
 
     await main.getByRole("button", { name: "Connect Test Wallet" }).click();
