@@ -55,7 +55,7 @@ test("a member opens one link on their amount, concludes its list and claims", a
     }
     const calls = ["conclude()", "claim(address,uint256,bytes32[])"];
     expect(sent).toEqual(calls.map((each) => [seeded.distributor.toLowerCase(), toFunctionSelector(each), 0n]));
-    expect(await prompts()).toEqual(["eth_requestAccounts", "eth_sendTransaction", "eth_sendTransaction"]);
+    expect(await prompts()).toEqual(["wallet_requestPermissions", "eth_sendTransaction", "eth_sendTransaction"]);
   });
 
   await test.step("a German reader claims for another address, with their own wallet", async () => {
