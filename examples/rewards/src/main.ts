@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { BaseError } from "viem";
 import { deployOnce } from "./deploy.ts";
 import { returnFunds } from "./money.ts";
+import { readNonce } from "./payment.ts";
 import { openProject, type Project } from "./project.ts";
 import { takeSteps } from "./steps.ts";
 
@@ -39,11 +40,12 @@ async function main(): Promise<void> {
 }
 
 /** An interrupted command may have sent a step that the chain doesn't show yet. */
-async function waitForPendingTransactions({ client, quorate: { address } }: Project): Promise<void> {
+async function waitForPendingTransactions(project: Project): Promise<void> {
   for (let seconds = 0; seconds < PENDING_TIMEOUT_S; seconds++) {
-    const sent = await client.public.getTransactionCount({ address, blockTag: "pending" });
-    if (sent <= (await client.public.getTransactionCount({ address }))) return;
+    if ((await readNonce(project, "pending")) <= (await readNonce(project))) return;
     await sleep(1_000);
   }
-  console.warn(`Warning: an earlier transaction of ${address} is still pending, and later ones wait for it.`);
+  console.warn(
+    `Warning: an earlier transaction of ${project.quorate.address} is still pending, and later ones wait for it.`,
+  );
 }

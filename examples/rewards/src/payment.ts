@@ -6,14 +6,14 @@ import { depositTokens, getFunds, limitFees } from "quorate/sdk/actions";
 import { cancelJob, createJobClient, type JobClient } from "quorate/sdk/jobs";
 import type { Selection } from "quorate/sdk/steps";
 import type { Hex, LocalAccount } from "viem";
-import { formatAmount, type Payout } from "./project.ts";
+import { formatAmount, type Payout, type Project } from "./project.ts";
 
 /** `register` can't be estimated before its job is open. It takes about a third of this. */
 const REGISTER_GAS = 400_000n;
 
 type SelectedJob = { readonly jobId: Hex; readonly request: Request; readonly selection: Selection };
 
-export function readNonce({ client, quorate }: Payout, blockTag: "latest" | "pending" = "latest"): Promise<number> {
+export function readNonce({ client, quorate }: Project, blockTag: "latest" | "pending" = "latest"): Promise<number> {
   return client.public.getTransactionCount({ address: quorate.address, blockTag });
 }
 
