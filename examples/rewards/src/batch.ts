@@ -114,7 +114,7 @@ async function chooseTerms(payout: Payout, state: State, list: List | undefined)
 }
 
 /** Anyone can raise the two balances by sending tokens, so a file's amounts are only held to their limits. */
-function isWithinLimits(payout: Payout, state: State, list: List | undefined, terms: Terms): boolean {
+export function isWithinLimits(payout: Payout, state: State, list: List | undefined, terms: Terms): boolean {
   if (list === undefined) return true;
 
   const shortfall = getShortfall(state, list);
