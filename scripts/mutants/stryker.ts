@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../lib/workspace.ts";
-import type { GuardModule } from "./modules.ts";
+import type { GuardModule } from "./modules/module.ts";
 import type { Report } from "./report.ts";
 
 const VERSION = "10.0.0";
