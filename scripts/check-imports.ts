@@ -1,13 +1,13 @@
 // Checks that imports point one way, packages declare what they import, and front ends leave workflows to the SDK. The
 // sandbox's allowlist is in biome.json.
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { cruise, type ICruiseResult, type IForbiddenRuleType } from "dependency-cruiser";
 import { checkMain } from "./lib/check.ts";
 import { isTestFile } from "./lib/files.ts";
 import { checkFrontEnd } from "./lib/front-ends.ts";
 import { checkTransports } from "./lib/transports.ts";
-import { packageNames, readManifest, root } from "./lib/workspace.ts";
+import { entriesOf, packageNames, readManifest, root } from "./lib/workspace.ts";
 
 /** Packages, lowest first: each imports from lower layers only. */
 const LAYERS = [
@@ -35,6 +35,15 @@ const SDK_LAYERS = [
   ["load", "orders"],
   ["connect"],
 ];
+/** The files of `legacy/` that today's code may import, by package. Entry points also re-export its deprecated names. */
+const LEGACY_GATEWAYS: Readonly<Record<string, readonly string[]>> = {
+  cli: ["deprecated-flags", "encrypt-jobs", "needs-bundling", "runs", "sign-roster", "unlock-key"],
+  "receipt-check": ["released-verifiers"],
+  relay: ["released-store"],
+  runtimes: ["needs-backports"],
+  sdk: ["loader/index", "map-tasks", "markets", "released-packages", "runs"],
+  tables: ["index"],
+};
 /** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
 
@@ -60,26 +69,41 @@ function upward(folder: string, layers: readonly (readonly string[])[], name: st
 
 const rule = (name: string, from: object, to: object): IForbiddenRuleType => ({ name, severity: "error", from, to });
 
-/** Entry points and `legacy/` stand outside the SDK's layers. Every other file is in one. */
-function listSdkRules(): IForbiddenRuleType[] {
+/** Patterns for the files in a package's `exports`. */
+function listEntryPoints(at: string, name: string): string[] {
+  const entries = entriesOf(readManifest(join(at, "packages", name)));
+  return entries.map(({ file }) => `^${posix.join("packages", name, file)}$`);
+}
+
+function createLegacyRule(at: string, name: string): IForbiddenRuleType {
+  const legacy = `^packages/${name}/src/legacy/`;
+  const gateways = (LEGACY_GATEWAYS[name] ?? []).map((file) => `${legacy}${file}[.]ts$`);
+  return rule(
+    "legacy code is imported through its gateways: see docs/contribute/architecture.md",
+    { path: `^packages/${name}/`, pathNot: [TESTS, legacy, ...listEntryPoints(at, name)] },
+    { path: legacy, pathNot: [TESTS, ...gateways] },
+  );
+}
+
+/** `legacy/`, and the entry points that are in no folder, stand outside the SDK's layers. Every other file is in one. */
+function listSdkRules(entryPoints: readonly string[]): IForbiddenRuleType[] {
   const sdk = "^packages/sdk/src/";
   const inFolders = (folders: readonly string[]): string => `${sdk}(${folders.join("|")})/`;
-  const exempt = [TESTS, `${sdk}(index|node|internal|internal-node|[^/]+/index)[.]ts$`];
 
   const downward = SDK_LAYERS.flatMap((layer, at) =>
     layer.map((unit) =>
       rule(
         "imports of the SDK point down: see docs/contribute/architecture.md",
-        { path: inFolders([unit]), pathNot: exempt },
+        { path: inFolders([unit]), pathNot: TESTS },
         { path: sdk, pathNot: inFolders([unit, "legacy", ...SDK_LAYERS.slice(0, at).flat()]) },
       ),
     ),
   );
-  const outside = { path: sdk, pathNot: [...exempt, inFolders(["legacy", ...SDK_LAYERS.flat()])] };
+  const outside = { path: sdk, pathNot: [TESTS, ...entryPoints, inFolders(["legacy", ...SDK_LAYERS.flat()])] };
   return [...downward, rule("the file is in no layer of the SDK", outside, {})];
 }
 
-const forbidden: IForbiddenRuleType[] = [
+const listRules = (at: string): IForbiddenRuleType[] => [
   ...upward("packages", LAYERS, "imports point from high layers to low ones"),
   ...upward("packages/web/app", APP_LAYERS, "imports of the app point down: see docs/contribute/web.md"),
   rule(
@@ -106,7 +130,8 @@ const forbidden: IForbiddenRuleType[] = [
     { path: "^packages/", pathNot: TESTS },
     { path: "^(scripts|bench|test)/" },
   ),
-  ...listSdkRules(),
+  ...listSdkRules(packageNames(at).includes("sdk") ? listEntryPoints(at, "sdk") : []),
+  ...packageNames(at).map((name) => createLegacyRule(at, name)),
   rule("tests are for tests only", { path: "^packages/", pathNot: TESTS }, { path: TESTS }),
   rule("there is no such file or export", {}, { couldNotResolve: true, pathNot: String.raw`\?url$` }),
   rule("imports go in a circle", {}, { circular: true }),
@@ -132,7 +157,7 @@ export async function checkImports(at: string = root): Promise<readonly string[]
     {
       baseDir: at,
       validate: true,
-      ruleSet: { forbidden },
+      ruleSet: { forbidden: listRules(at) },
       doNotFollow: { path: "node_modules" },
       exclude: { path: "^packages/[^/]+/(dist|site|artifacts|examples)/" },
       tsPreCompilationDeps: true,

@@ -164,7 +164,7 @@ describe("imports", () => {
     ]);
   });
 
-  it("holds the SDK's folders to their layers, except for entry points and legacy code", async () => {
+  it("holds the SDK's folders to their layers, even where they have an entry point", async () => {
     const sources = {
       "sdk/src/jobs/run.ts": 'import "../client/a.ts";',
       "sdk/src/client/a.ts": "",
@@ -173,12 +173,35 @@ describe("imports", () => {
       "sdk/src/loose.ts": 'import "./client/a.ts";',
       "sdk/src/draws/index.ts": 'import "../jobs/run.ts";',
       "sdk/src/draws/a.ts": 'import "../rules/a.ts";',
-      "sdk/src/rules/a.ts": 'import "../legacy/a.ts";',
+      "sdk/src/rules/a.ts": "",
+      "sdk/src/index.ts": 'import "./jobs/run.ts";',
       "sdk/src/legacy/a.ts": 'import "../jobs/run.ts";',
     };
     assert.deepEqual(
       (await findings(sources)).map((finding) => finding.replaceAll("packages/sdk/src/", "").split(":")[0]),
-      ["errors/sideways.ts → client/a.ts", "loose.ts → client/a.ts", "requester/up.ts → jobs/run.ts"],
+      [
+        "draws/index.ts → jobs/run.ts",
+        "errors/sideways.ts → client/a.ts",
+        "loose.ts → client/a.ts",
+        "requester/up.ts → jobs/run.ts",
+      ],
+    );
+  });
+
+  it("lets only entry points, tests and legacy code import legacy code past its gateways", async () => {
+    const sources = {
+      "tables/src/legacy/index.ts": 'import "./old.ts";',
+      "tables/src/legacy/old.ts": "",
+      "tables/src/index.ts": 'import "./legacy/old.ts";',
+      "tables/src/a.test.ts": 'import "./legacy/old.ts";',
+      "tables/src/through.ts": 'import "./legacy/index.ts";',
+      "tables/src/past.ts": 'import "./legacy/old.ts";',
+      "wire/src/legacy/index.ts": "",
+      "wire/src/unlisted.ts": 'import "./legacy/index.ts";',
+    };
+    assert.deepEqual(
+      (await findings(sources)).map((finding) => finding.replaceAll("packages/", "").split(":")[0]),
+      ["tables/src/past.ts → tables/src/legacy/old.ts", "wire/src/unlisted.ts → wire/src/legacy/index.ts"],
     );
   });
 

@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import { interpretCell } from "./internal/cells/interpret-cell.ts";
 import { createEvidence } from "./internal/columns/evidence.ts";
 import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
-import type { Release } from "./legacy/released-labels.ts";
+import type { Release } from "./legacy/index.ts";
 import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
 

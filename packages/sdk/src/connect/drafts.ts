@@ -8,7 +8,7 @@ import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { getDrawer, getDrawSettings } from "../jobs/prepare/draw.ts";
 import type { BatchDraft, JobCall, JobDraft } from "../jobs/prepare/types.ts";
 import { getIdentities } from "../jobs/to-draft.ts";
-import { findLockedCopy, findLockedVersion } from "../legacy/locked-version.ts";
+import { findLockedCopy, findLockedVersion } from "../legacy/runs.ts";
 import type { LoadedProgram } from "../load/types.ts";
 import { requireOriginBlocks } from "../origins/recipe.ts";
 import { requireToken, toBaseUnits } from "./amounts.ts";

@@ -3,7 +3,7 @@ import { Mutex } from "@quorate/core";
 import type { MarketClient } from "../client/market-client.ts";
 import type { Network } from "../client/network.ts";
 import type { RunStore } from "../internal/storage/run-store.ts";
-import { mergeCopy } from "../legacy/signed-directory.ts";
+import { mergeCopy } from "../legacy/markets.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { describeNews, type Membership, updateNetwork, updateTrust } from "./apply-news.ts";
 import { type Directory, listMembers } from "./directory.ts";

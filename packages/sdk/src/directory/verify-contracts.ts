@@ -3,7 +3,7 @@ import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause } from "@quorate/core";
 import { BaseError, isAddressEqual, keccak256, type PublicClient } from "viem";
 import type { Network } from "../client/network.ts";
-import { jobOrdersV1Build } from "../legacy/job-orders-v1.ts";
+import { jobOrdersV1Build } from "../legacy/markets.ts";
 import { deploysBuild, matchesBuild } from "./build.ts";
 import { isCreator } from "./deployment.ts";
 import { createDeploymentFinder } from "./find-deployment.ts";

@@ -1,6 +1,6 @@
 import { normalizeName } from "@quorate/programs";
 import { TableProblem } from "../internal/formats/split-csv.ts";
-import { toReleasedFilterKey } from "../legacy/released-filters.ts";
+import { toReleasedFilterKey } from "../legacy/index.ts";
 import type { Cells } from "../read-table.ts";
 import type { RowFilter, RowFilters } from "./types.ts";
 

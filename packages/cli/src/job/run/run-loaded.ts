@@ -4,7 +4,7 @@ import type { FrontEnd } from "@quorate/sdk/internal/node";
 import type { RunOptions, RunOutput } from "@quorate/sdk/jobs";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
-import { openRunNotes } from "../../legacy/noted-run.ts";
+import { openRunNotes } from "../../legacy/runs.ts";
 import { checkStartup } from "../../package/preview.ts";
 import { connectForJobs } from "../client.ts";
 import { explainCap, getDefaultCap } from "../request/default-cap.ts";

@@ -21,7 +21,7 @@ import { chooseToken, readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../../framework/exit-codes.ts";
 import { parseInteger } from "../../input/units.ts";
-import { forgetRun } from "../../legacy/run-note.ts";
+import { forgetRun } from "../../legacy/runs.ts";
 import { getJobClient } from "../client.ts";
 import { chooseCommand, isUnpublished, RUN_LINK } from "../link/unpublished-jobs.ts";
 import { confirm, nobodyTrusted, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";

@@ -2,7 +2,7 @@ import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../../internal/schemas.ts";
 import type { RunStore } from "../../internal/storage/run-store.ts";
-import { migrateRun } from "../../legacy/migrate-run.ts";
+import { migrateRun } from "../../legacy/runs.ts";
 import { markClosed } from "../storage/run-index.ts";
 import { parseTombstone } from "../storage/tombstone.ts";
 import type { Run } from "../types.ts";

@@ -1,6 +1,6 @@
 // The one lookup of saved runs. Jobs, batches and the command line's output folders only differ in where theirs are.
 import type { Package } from "@quorate/core";
-import { toPreviousVersion } from "../../legacy/previous-version.ts";
+import { toPreviousVersion } from "../../legacy/runs.ts";
 import type { RunState } from "../engine/state.ts";
 
 /** What a release loaded. With `isSuperseded`, today's package crashes on that one's interpreter. */

@@ -1,4 +1,4 @@
-import { wasLabel } from "../../legacy/released-labels.ts";
+import { wasLabel } from "../../legacy/index.ts";
 import type { Cells } from "../../read-table.ts";
 import { classifyCell, isValue, type Shape, splitWords } from "../cells/cell-shapes.ts";
 import { holdsLabels } from "./labels.ts";
