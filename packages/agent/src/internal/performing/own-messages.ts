@@ -53,7 +53,11 @@ export class OwnMessages {
       }
     }
     signal.throwIfAborted();
+    return this.list(jobId, place);
+  }
 
+  /** The commitments that a place is known to have made, without asking the relays. */
+  list(jobId: Hex, place: number): readonly Hex[] {
     const { job, facts } = this.#find(jobId);
     return job && facts ? listOwnCommitments({ job, facts, own: place }) : [];
   }

@@ -69,9 +69,10 @@ export async function answer(
   });
 
   signal.throwIfAborted();
-  const isReport = computed.outcome === Outcome.Report;
-  const seen = isReport ? await published.read(jobId, effect.place, "report", signal) : effect.seen;
-  fixVote(ports, jobId, computed, seen);
+  if (computed.outcome === Outcome.Report) await published.read(jobId, effect.place, "report", signal);
+
+  // An earlier vote may have arrived from a relay while the program ran.
+  fixVote(ports, jobId, computed, [...effect.seen, ...published.list(jobId, effect.place)]);
 }
 
 async function enterSlot(
