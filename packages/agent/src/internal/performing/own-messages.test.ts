@@ -1,9 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { commitmentSetDigest, deriveSalt, Flag, hashTerms, silentLogger } from "@quorate/core";
+import {
+  commitmentSetDigest,
+  deriveSalt,
+  Flag,
+  generateEncryptionKeyPair,
+  hashTerms,
+  silentLogger,
+} from "@quorate/core";
 import { testDomain, testHash } from "@quorate/testkit";
+import type { Envelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";
-import { fakeReader, memoryDb } from "../../testing/ports.ts";
+import { TestPerformer } from "../../testing/performer.ts";
+import { FakeRelays, fakeReader, memoryDb } from "../../testing/ports.ts";
 import { seated } from "../../testing/test-agent.ts";
 import { World } from "../../testing/world.ts";
 import type { Message } from "../journal/reduce.ts";
@@ -63,4 +72,76 @@ test("it waits for unreachable relays only while that can't make it late", async
 
   assert.deepEqual(await restore("decline", WINDOW / 8, away), ["transaction-handed-over"]);
   assert.deepEqual(await restore("report", 0.875 * WINDOW, away), ["vote-fixed"]);
+});
+
+const REPORT = { type: "report", place: 1, seen: [] } as const;
+
+test("it reads the relays once per job, and not for a job that it has offered for since it started", async (t) => {
+  const list = t.mock.fn(async () => []);
+  const relays = { ...new FakeRelays().client(), list };
+  const world = new World({ own: 1, encryptionKey: generateEncryptionKeyPair().publicKey });
+  const restored = await new TestPerformer(world, { relays }).open();
+
+  await restored.perform(REPORT);
+  await restored.perform(REPORT);
+  assert.equal(list.mock.callCount(), 1);
+
+  const running = await new TestPerformer(world, { relays }).open();
+  await running.perform({ type: "publish-offer", validUntil: 0 });
+  assert.deepEqual([running.list("offer-published"), running.list("panel-judged")], [[{}], []]);
+  await running.perform(REPORT);
+  assert.equal(list.mock.callCount(), 1);
+});
+
+test("it takes only its own place's valid messages", async () => {
+  const world = new World({ own: 1, flags: Flag.SetVotes });
+  const dispatched: Message[] = [];
+  const subject = await new TestPerformer(world, { dispatch: (message) => dispatched.push(message) }).open();
+  const share = (place: number) => ({
+    kind: "set-commitment",
+    sender: world.settings.provider,
+    body: { place, commitment: world.commitmentOf(place) },
+  });
+  const envelopes = [
+    share(0),
+    { kind: "redelivery", sender: world.request.requester, body: {} },
+    { kind: "delivery", body: { place: 1 } },
+    { kind: "opening", body: { place: 1, opening: world.openingOf(1) } },
+    share(1),
+  ];
+  subject.relays.messages.push(...envelopes.map((each) => ({ ...each, topic: world.jobId }) as Envelope));
+
+  await subject.perform(REPORT);
+
+  assert.deepEqual(dispatched, [{ type: "peer-set-commitment", jobId: world.jobId, commitment: share(1).body }]);
+});
+
+test("it doesn't hold up a step for a job that a reorg has removed", async () => {
+  const world = new World({ own: 1 });
+  const subject = await new TestPerformer(world).open();
+  subject.relays.messages.push({ kind: "commitment", topic: world.jobId, body: { place: 1 } } as Envelope);
+  subject.agent.record(world.rollBack(3));
+
+  await subject.perform(REPORT);
+
+  assert.deepEqual(
+    subject.logger.entries.map(({ event }) => event),
+    ["vote_fixed"],
+  );
+});
+
+test("a spare's patience with the relays starts at its own promotion, and ends 50 seconds early", async () => {
+  const report = async (elapsed: number): Promise<void> => {
+    const world = new World({ own: 4, spares: 2, commitWindow: WINDOW });
+    const relays = { ...new FakeRelays().client(), list: () => Promise.reject(new Error("away")) };
+    const subject = await new TestPerformer(world, { relays }).open();
+    const promote = (seat: number, spare: number) => ({ eventName: "SparePromoted", args: { seat, spare } }) as const;
+    subject.agent.mine([promote(0, 3)], world.now + 100);
+    subject.agent.mine([promote(1, 4)], world.now + 100);
+    subject.agent.mine([], world.now + elapsed);
+    await subject.perform({ ...REPORT, place: 4 });
+  };
+
+  await assert.rejects(report(0.875 * WINDOW - 51), /away/);
+  await report(0.875 * WINDOW - 50);
 });

@@ -110,6 +110,23 @@ describe("the vote guard", () => {
     assert.deepEqual(restored.fix(job, ok, [left.commitment]), left);
   });
 
+  it("keeps returning its recorded vote, whatever else was published in its name", () => {
+    const guard = fresh();
+    const vote = guard.fix(job, ok);
+    assert.deepEqual(guard.fix(job, ok, [testHash(9)]), vote);
+  });
+
+  it("returns no vote or set that its database didn't keep", async () => {
+    const db = new DatabaseSync(":memory:");
+    const guard = open(db);
+    const { commitment } = guard.fix(job, ok);
+    for (const table of ["votes", "sets"])
+      db.exec(`CREATE TRIGGER lose_${table} BEFORE INSERT ON ${table} BEGIN SELECT RAISE(IGNORE); END`);
+
+    await assertCode(() => guard.fix(testHash(9), ok), "VOTE_NOT_DURABLE");
+    await assertCode(() => guard.fixSet(job, [commitment]), "VOTE_NOT_DURABLE");
+  });
+
   it("records one set per vote, keeps it across a restart, and refuses another", async () => {
     const db = new DatabaseSync(":memory:");
     const guard = open(db);
@@ -167,6 +184,7 @@ describe("the vote guard", () => {
       { outcome: Outcome.Ok, resultHash: ZERO_HASH },
       { outcome: Outcome.Report, resultHash: testHash(2) },
       { outcome: 4 as Outcome, resultHash: testHash(2) },
+      { outcome: 4 as Outcome, resultHash: ZERO_HASH },
       { outcome: Outcome.Ok, resultHash: "0x12" as Hex },
     ])
       await assertCode(() => guard.fix(job, answer), "VOTE_MALFORMED");
