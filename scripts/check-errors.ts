@@ -119,7 +119,7 @@ export function findUnknownCodes(
 
 /** Every code on the page, contract reverts included. */
 function listCodes(page: string): readonly string[] {
-  const codes = Array.from(page.matchAll(/^\| `([A-Z0-9_]+)` \|/gm), ([, code = ""]) => code);
+  const codes = Array.from(page.matchAll(/^\| `([A-Z0-9_]+)`/gm), ([, code = ""]) => code);
   return [...new Set(codes)].sort();
 }
 
@@ -134,7 +134,7 @@ ${codes.map((code) => `  | "${code}"`).join("\n")};
 
 /** The cause and remedy of each code on the page, as Markdown. */
 function readCatalog(page: string): ReadonlyMap<string, readonly [cause: string, remedy: string]> {
-  const rows = page.matchAll(/^\| `([A-Z0-9_]+)` \|([^|\n]*)\|([^|\n]*)\| \w+ \|$/gm);
+  const rows = page.matchAll(/^\| `([A-Z0-9_]+)`[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm);
   return new Map(Array.from(rows, ([, code = "", cause = "", remedy = ""]) => [code, [cause.trim(), remedy.trim()]]));
 }
 
@@ -145,12 +145,18 @@ export function findUnexplained(page: string): readonly string[] {
     .map(([code]) => `${PAGE}: write a cause and a remedy for ${code}`);
 }
 
+/** A code, marked if the same call may succeed later in all or some of the places that throw it. */
+function renderCode(code: string, retryable: readonly (boolean | undefined)[]): string {
+  if (!retryable.includes(true)) return asCode(code);
+  return `${asCode(code)} (${retryable.includes(false) ? "sometimes " : ""}retryable)`;
+}
+
 function renderReverts(): string {
   const rows = [contractErrors, queryContractErrors, orderContractErrors, tokenErrors]
     .flatMap((errors) => Object.entries(errors))
     .sort(([, a], [, b]) => (a.code < b.code ? -1 : 1))
-    .map(([name, row]) => [asCode(row.code), asCode(name), `${row.reason}.`, row.advice, row.retry ? "yes" : "no"]);
-  return table(["Code", "Solidity error", "Cause", "Remedy", "Retry"], rows);
+    .map(([name, row]) => [renderCode(row.code, [Boolean(row.retry)]), asCode(name), `${row.reason}.`, row.advice]);
+  return table(["Code", "Solidity error", "Cause", "Remedy"], rows);
 }
 
 /**
@@ -162,21 +168,19 @@ export function renderPage(uses: readonly ErrorUse[], current: string): string {
   const rows = [...Map.groupBy(uses, ({ code }) => code)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([code, same]) => {
-      const kinds = new Set(same.map(({ retryable }) => retryable));
-      const ifRetryable = kinds.has(false) ? "sometimes" : "yes";
-      const retry = kinds.has(true) ? ifRetryable : "no";
-      return [asCode(code), ...(catalog.get(code) ?? ["", ""]), retry];
+      const kinds = same.map(({ retryable }) => retryable);
+      return [renderCode(code, kinds), ...(catalog.get(code) ?? ["", ""])];
     });
   const sections = Array.from(
     Map.groupBy(rows, ([code = ""]) => code.charAt(1)),
-    ([letter, same]) => joinBlocks(`### ${letter}`, table(["Code", "Cause", "Remedy", "Retry"], same)),
+    ([letter, same]) => joinBlocks(`### ${letter}`, table(["Code", "Cause", "Remedy"], same)),
   );
   return joinBlocks(
     `<!-- Write the causes and remedies under "Codes" by hand. \`npm run docs -- --write\` generates the rest. -->
 # Error reference`,
     `Every error is a \`QuorateError\` with a stable \`code\`, so programs should branch on the code, not on the
 message. The message has the specifics, \`details\` has them as plain values, and \`cause\` is the underlying error.
-*Retry* says whether the same call may succeed later, as it may after a \`RetryableError\`.`,
+Only after a code that is marked *retryable* (a \`RetryableError\`) may the same call succeed later.`,
     `The CLI and the web app show anything else as \`UNEXPECTED\`. That's a bug, so please report it. The reasons why a
 provider makes no offer aren't errors, and are listed in [the provider policy](../operate/agent-policy.md#why-the-agent-makes-no-offer).`,
     "## Codes",

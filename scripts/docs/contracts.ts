@@ -1,9 +1,11 @@
 // docs/reference/contracts.md: the contracts' interfaces with their NatSpec, from the compiler's syntax tree.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { contractErrors, queryContractErrors } from "@quorate/sdk";
+import { orderContractErrors } from "@quorate/sdk/orders";
 import solc from "solc";
 import { root } from "../lib/workspace.ts";
-import { banner, code, inline, joinBlocks, table } from "./markdown.ts";
+import { banner, code, findCommonRows, hasRow, inline, joinBlocks, type Row, table } from "./markdown.ts";
 
 type SolidityNode = {
   readonly nodeType: string;
@@ -22,9 +24,13 @@ const MAIN = ["IJobMarket", "IQueryMarket", "IJobOrders", "IJobOrdersV2", "DrawR
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   functions: ["FunctionDefinition", "VariableDeclaration"],
   events: ["EventDefinition"],
-  errors: ["ErrorDefinition"],
   types: ["StructDefinition", "EnumDefinition"],
 };
+
+/** A parameter with the same description in this many entries is described once, at the top of the page. */
+const MIN_COMMON = 4;
+/** The errors whose cause and remedy are in the error reference. */
+const EXPLAINED = new Set([contractErrors, queryContractErrors, orderContractErrors].flatMap(Object.keys));
 
 function parse(files: Readonly<Record<string, string>>): readonly Declaration[] {
   const sources = Object.fromEntries(Object.entries(files).map(([file, content]) => [file, { content }]));
@@ -51,7 +57,13 @@ function getSignature({ src, body, source }: Declaration): string {
     .trim();
 }
 
-function renderNatSpec({ documentation }: SolidityNode): string {
+type NatSpec = {
+  readonly prose: readonly string[];
+  readonly parameters: readonly Row[];
+  readonly returns: readonly string[];
+};
+
+function parseNatSpec({ documentation }: SolidityNode): NatSpec {
   const tags = (documentation?.text ?? "")
     .replaceAll(/\{(?:\w+-)?(\w+)\}/g, (_, name: string) => code(name))
     .replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[$1](../$1)")
@@ -67,29 +79,77 @@ function renderNatSpec({ documentation }: SolidityNode): string {
         .map(inline)
         .join("\n"),
     );
-  const listRows = (wanted: string): readonly (readonly string[])[] =>
-    tags.filter(([, tag]) => tag === wanted).map(([, , text = ""]) => [text]);
-  const parameters = listRows("param").map(([text = ""]) => {
+  const listTexts = (wanted: string): readonly string[] =>
+    tags.filter(([, tag]) => tag === wanted).map(([, , text = ""]) => inline(text));
+  const parameters = listTexts("param").map((text) => {
     const [, name = "", description = ""] = /^(\w+)\s*(.*)$/s.exec(text) ?? [];
     return [code(name), description];
   });
-  // A return value's name is optional, so the first word may be part of the sentence.
-  return joinBlocks(...prose, table(["Parameter", "Description"], parameters), table(["Returns"], listRows("return")));
+  return { prose, parameters, returns: listTexts("return") };
 }
 
-const renderDeclaration = (node: Declaration, level: number): string =>
-  joinBlocks(`${"#".repeat(level)} ${node.name}`, `\`\`\`solidity\n${getSignature(node)}\n\`\`\``, renderNatSpec(node));
+function renderDeclaration(node: Declaration, level: number, common: readonly Row[] = []): string {
+  const signature = getSignature(node);
+  const { prose, parameters, returns } = parseNatSpec(node);
 
-function renderContract(contract: Declaration): string {
-  const { name, file, source, nodes = [] } = contract;
-  const members = nodes.filter((node) => node.name && !/^(private|internal)$/.test(node.visibility ?? ""));
+  // A return value's name is optional, so the first word may be part of the sentence.
+  const [, declared = ""] = signature.split(/\breturns\b/);
+  const values = returns.map((text) =>
+    text.replace(/^(\w+) /, (found, name: string) =>
+      new RegExp(` ${name}\\s*[,)]`).test(declared) ? `${code(name)}: ` : found,
+    ),
+  );
+
+  return joinBlocks(
+    `${"#".repeat(level)} ${node.name}`,
+    `\`\`\`solidity\n${signature}\n\`\`\``,
+    ...prose,
+    table(
+      ["Parameter", "Description"],
+      parameters.filter((row) => !hasRow(common, row)),
+    ),
+    values.length === 0 ? "" : `**Returns** ${values.join(". ")}.`,
+  );
+}
+
+/** An error's signature, and what the error reference doesn't say: what its parameters mean, or else its cause too. */
+function renderError(node: Declaration): Row {
+  const signature = inline(getSignature(node))
+    .replace(/^error |;$/g, "")
+    .replace("( ", "(")
+    .replace(" )", ")");
+  const { prose, parameters } = parseNatSpec(node);
+  const cause = prose.filter((text) => !EXPLAINED.has(node.name) || text.includes("`"));
+  return [code(signature), [...cause, ...parameters.map(([name, text]) => `${name}: ${text}.`)].join(" ")];
+}
+
+const listMembers = ({ nodes = [], file, source }: Declaration): readonly Declaration[] =>
+  nodes
+    .filter((node) => node.name && !/^(private|internal)$/.test(node.visibility ?? ""))
+    .map((node) => ({ ...node, file, source }));
+
+const isError = ({ nodeType }: SolidityNode): boolean => nodeType === "ErrorDefinition";
+
+function renderContract(contract: Declaration, common: readonly Row[]): string {
+  const { name, file } = contract;
+  const members = listMembers(contract);
   const groups = Object.entries(GROUPS).flatMap(([title, types]) => {
     const found = members.filter(({ nodeType }) => types.includes(nodeType));
-    const rendered = found.map((node) => renderDeclaration({ ...node, file, source }, 4));
-    return found.length === 0 ? [] : [`### ${name} ${title}`, ...rendered];
+    return found.length === 0
+      ? []
+      : [`### ${name} ${title}`, ...found.map((node) => renderDeclaration(node, 4, common))];
   });
+  const errors = members.filter(isError).map(renderError);
   const [header = ""] = getSignature(contract).split(" {");
-  return joinBlocks(`## ${name}`, `${code(header)}, in ${code(file)}.`, renderNatSpec(contract), ...groups);
+
+  return joinBlocks(
+    `## ${name}`,
+    `${code(header)}, in ${code(file)}.`,
+    ...parseNatSpec(contract).prose,
+    ...groups,
+    errors.length === 0 ? "" : `### ${name} errors`,
+    table(["Error ([causes and remedies](errors.md#contract-reverts))", "Notes"], errors),
+  );
 }
 
 /**
@@ -98,10 +158,15 @@ function renderContract(contract: Declaration): string {
 export function renderContracts(files: Readonly<Record<string, string>>): string {
   const declarations = parse(files);
   const rank = ({ name }: Declaration): number => (MAIN.includes(name) ? MAIN.indexOf(name) : MAIN.length);
-  const contracts = declarations
+  const definitions = declarations
     .filter(({ nodeType, file }) => nodeType === "ContractDefinition" && !file.includes("/types/"))
-    .sort((a, b) => rank(a) - rank(b))
-    .map(renderContract);
+    .sort((a, b) => rank(a) - rank(b));
+  const entries = definitions.flatMap(listMembers).filter((node) => !isError(node));
+  const common = findCommonRows(
+    entries.flatMap((node) => parseNatSpec(node).parameters),
+    MIN_COMMON,
+  );
+  const contracts = definitions.map((contract) => renderContract(contract, common));
   const shared = declarations
     .filter(({ nodeType }) => /^(StructDefinition|EnumDefinition|VariableDeclaration)$/.test(nodeType))
     .map((node) => ({ ...node, text: renderDeclaration(node, 3) }));
@@ -117,6 +182,9 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
     `The functions, events, errors and types of the smart contracts. \`JobMarket\` implements \`IJobMarket\`, and
 \`QueryMarket\` implements \`IQueryMarket\`. To call them from your own contract, read
 [the integration guide](../integrate/contracts.md).`,
+    "## Common parameters",
+    "These mean the same in every function and event, unless its entry says otherwise.",
+    table(["Parameter", "Description"], common),
     ...contracts,
     "## Types and constants",
     ...shared.map(({ text }) => text).filter((text) => mentioned.has(text)),

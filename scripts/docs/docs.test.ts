@@ -15,7 +15,7 @@ import { renderCli } from "./cli.ts";
 import { renderContracts } from "./contracts.ts";
 import { relocateLinks } from "./markdown.ts";
 import { listMembers, toJsonSchema } from "./schema.ts";
-import { renderMembers } from "./settings.ts";
+import { createSectionRenderer, renderMembers } from "./settings.ts";
 
 describe("links in a copy of the documentation", () => {
   const locate = (path: string): string | undefined =>
@@ -59,7 +59,7 @@ describe("references", () => {
     for (const line of [
       "### tool job run",
       "Deprecated alias: `tool job go`.",
-      "tool job run [options] <file>",
+      "`tool job run <file>`",
       "| `--price <amount>` | (required) a \\| b, unlike `--fee` |",
       "| `--fee <amount>` | deprecated alias of `--price` |",
       "An example.",
@@ -77,7 +77,62 @@ describe("references", () => {
 
     const page = renderCli(program);
     assert.deepEqual(page.match(/(?<=^\| `--)\w/gm), ["a", "b", "c", "d", "a"]);
+    assert.ok(page.includes("Also takes the other options of [`tool first`](#tool-first).\n"));
+  });
+
+  it("name the shared options, or the missing ones if those are fewer", () => {
+    const program = new Command("tool");
+    for (const [name, letters] of Object.entries({ first: "abcdefghi", second: "abcd", third: "bcdefghi" })) {
+      const command = program.command(name);
+      for (const letter of letters) command.option(`--${letter}`, "a switch");
+    }
+
+    const page = renderCli(program);
     assert.ok(page.includes("As for [`tool first`](#tool-first): `--a`, `--b`, `--c`, `--d`."));
+    assert.ok(page.includes("Also takes the other options of [`tool first`](#tool-first), except `--a`."));
+  });
+
+  it("describe an option of many commands once, and name it under each", () => {
+    const program = new Command("tool");
+    for (const name of "abcd") program.command(name).option("--token <token>", "a token");
+    program.command("e").option("--token <token>", "another meaning");
+
+    const page = renderCli(program);
+    assert.deepEqual(page.match(/(?<=<token>` \| )[a-z ]+(?= \|)/g), ["a token", "another meaning"]);
+    assert.equal(page.match(/^\[Common options\]\(#common-options\): `--token`\.$/gm)?.length, 4);
+  });
+
+  it("name a setting that an earlier section has, unless one of its members differs", () => {
+    const listSettings = (cap: number): ReturnType<typeof listMembers> => {
+      const gas = z.object({ cap: z.int().default(cap).describe("The cap.") }).describe("Gas.");
+      return listMembers(toJsonSchema(z.object({ port: z.int().describe("A port."), gas })));
+    };
+    const renderSection = createSectionRenderer();
+    renderSection("First file", listSettings(1));
+
+    const second = renderSection("Second file", listSettings(2));
+    assert.deepEqual(second.match(/(?<=^\| `)[\w.]+/gm), ["gas", "gas.cap"]);
+    assert.ok(second.includes("As under [First file](#first-file): `port`."));
+  });
+
+  it("describe a common parameter once, and leave an error's cause to the error reference if it's there", () => {
+    const functions = Array.from(
+      "abcd",
+      (name) => `/// @param token the token\nfunction ${name}(address token) external;`,
+    );
+    const source = `interface Desk {
+${functions.join("\n")}
+/// @notice Known to the SDK.
+/// @param deadline in Unix seconds
+error SetTooLate(uint40 deadline);
+/// @notice Known only here.
+error Closed();
+}`;
+
+    const page = renderContracts({ "contracts/Desk.sol": source });
+    assert.equal(page.match(/^\| `token` \| the token \|$/gm)?.length, 1);
+    assert.ok(page.includes("| `SetTooLate(uint40 deadline)` | `deadline`: in Unix seconds. |"));
+    assert.ok(page.includes("| `Closed()` | Known only here. |"));
   });
 
   it("show each setting's type and default, and refuse one without a description", () => {

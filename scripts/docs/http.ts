@@ -2,8 +2,8 @@
 import { STATUS_CODES } from "node:http";
 import { type Route, relayErrorBodySchema } from "@quorate/wire";
 import { readManifest, root } from "../lib/workspace.ts";
-import { banner, code, joinBlocks, slugify, table } from "./markdown.ts";
-import { formatType, type JsonSchema, listMembers, toJsonSchema } from "./schema.ts";
+import { banner, code, joinBlocks, type Row, slugify, table } from "./markdown.ts";
+import { formatType, type JsonSchema, listMembers, type Member, toJsonSchema } from "./schema.ts";
 
 /** JSON by the name of its schema, or the media type of anything else. */
 type Content<Name> = Name | `${string}/${string}`;
@@ -100,35 +100,64 @@ export function toOpenApi(api: Api): Record<string, unknown> {
   };
 }
 
-function renderMembers(schema: JsonSchema, keep: (path: string) => boolean = () => true): string {
-  const members = listMembers(schema).filter(({ path }) => keep(path));
-  return table(
-    ["Member", "Type", "Description"],
-    members.map(({ path, schema: member, isRequired }) => [
-      code(path),
-      formatType(member) + (isRequired ? "" : " (optional)"),
-      member.description ?? "",
-    ]),
-  );
+/** The heading under which each list of members was first printed. */
+type Printed = Map<string, string>;
+
+/** The members below `prefix`, as the rows that they'd have at the top of a table. */
+const listRows = (members: readonly Member[], prefix = ""): readonly Row[] =>
+  members
+    .filter(({ path }) => path.startsWith(prefix))
+    .map(({ path, schema, isRequired }) => [
+      code(path.slice(prefix.length)),
+      formatType(schema) + (isRequired ? "" : " (optional)"),
+      schema.description ?? "",
+    ]);
+
+/** The contract reference has the members of a job's request, from the same comments. */
+const REQUEST = { path: "body.request", link: "[Request](contracts.md#request)" };
+
+/** A table of members. An object that an earlier table describes links there, in place of its members. */
+function renderMembers(title: string, members: readonly Member[], printed: Printed): string {
+  const link = `[${title}](#${slugify(title)})`;
+  const links = new Map([[REQUEST.path, REQUEST.link]]);
+  for (const { path } of members) {
+    const nested = listRows(members, `${path}.`);
+    const earlier = printed.get(nested.join());
+    if (earlier !== undefined) links.set(path, earlier);
+    else if (nested.length > 2) printed.set(nested.join(), `${code(path)} of ${link}`);
+  }
+  printed.set(listRows(members).join(), link);
+
+  const shown = members.filter(({ path }) => ![...links.keys()].some((parent) => path.startsWith(`${parent}.`)));
+  const rows = listRows(shown).map(([name = "", type = "", description = ""]) => {
+    const target = links.get(name.slice(1, -1));
+    return [name, type, target === undefined ? description : `${description} See ${target}.`];
+  });
+  return table(["Member", "Type", "Description"], rows);
 }
 
 /** A union's variants differ in `kind` and `body` only, so the rest is shown once. */
-function renderSchema(name: string, schema: JsonSchema): string {
+function renderSchema(name: string, schema: JsonSchema, printed: Printed): string {
   const [first, ...others] = schema.oneOf ?? [];
-  if (first === undefined) return joinBlocks(`### ${name}`, renderMembers(schema));
-  const variants = [first, ...others].map((variant) =>
-    joinBlocks(
-      `#### Kind ${code(String(variant.properties?.kind?.const))}`,
-      renderMembers(variant, (path) => path.startsWith("body.")),
-    ),
+  if (first === undefined) return joinBlocks(`### ${name}`, renderMembers(name, listMembers(schema), printed));
+
+  const variants = [first, ...others].map((variant) => {
+    const title = `Kind ${code(String(variant.properties?.kind?.const))}`;
+    const body = listMembers(variant).filter(({ path }) => path.startsWith("body."));
+    return joinBlocks(`#### ${title}`, renderMembers(title, body, printed));
+  });
+  const shared = renderMembers(
+    name,
+    listMembers(first).filter(({ path }) => !/^(kind|body)\b/.test(path)),
+    printed,
   );
-  const shared = renderMembers(first, (path) => !/^(kind|body)\b/.test(path));
   return joinBlocks(`### ${name}`, "`kind` selects one of the bodies below. All kinds have:", shared, ...variants);
 }
 
 /** The API as a page. */
 export function renderApi(api: Api): string {
   const operations = listOperations(api);
+  const printed: Printed = new Map();
   const link = (content: string): string =>
     isMediaType(content) ? code(content) : `[${content}](#${slugify(content)})`;
   const routes = operations.map(({ method, path, summary, description, parameters, body, response, statuses }) =>
@@ -151,10 +180,6 @@ export function renderApi(api: Api): string {
     api.description,
     `The same API in OpenAPI 3.1: [${api.name}.openapi.json](${api.name}.openapi.json). ${api.links}`,
     "## Routes",
-    table(
-      ["Route", "Purpose"],
-      operations.map(({ method, path, summary }) => [code(`${method} ${path}`), `[${summary}](#${slugify(summary)})`]),
-    ),
     ...routes,
     "## Errors",
     `Every failure has an [Error](#error) body. If it has a \`Retry-After\` header, wait that many seconds. The
@@ -164,6 +189,6 @@ export function renderApi(api: Api): string {
       listErrors(api).map(({ status, codes }) => [`${status} ${STATUS_CODES[status]}`, codes]),
     ),
     "## Schemas",
-    ...Object.entries(getSchemas(api)).map(([name, schema]) => renderSchema(name, schema)),
+    ...Object.entries(getSchemas(api)).map(([name, schema]) => renderSchema(name, schema, printed)),
   );
 }

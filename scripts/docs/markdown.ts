@@ -18,13 +18,26 @@ export function inline(text: string): string {
     .replaceAll(/`[^`]*`|[<*]/g, (found) => ESCAPES[found] ?? found);
 }
 
+/** The cells of one line in a table. */
+export type Row = readonly string[];
+
 /** A table, or nothing if it has no rows. */
-export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(header: Row, rows: readonly Row[]): string {
   if (rows.length === 0) return "";
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => inline(cell).replaceAll("|", "\\|")).join(" | ")} |`;
+  const line = (cells: Row): string => `| ${cells.map((cell) => inline(cell).replaceAll("|", "\\|")).join(" | ")} |`;
   return [line(header), `|${"---|".repeat(header.length)}`, ...rows.map(line)].join("\n");
 }
+
+/** The rows that occur at least `times` times. Of those with the same first cell, only the commonest counts. */
+export function findCommonRows(rows: readonly Row[], times: number): readonly Row[] {
+  const groups = [...Map.groupBy(rows, (row) => row.join()).values()].filter(({ length }) => length >= times);
+  const commonestLast = groups.sort((a, b) => a.length - b.length).flatMap((same) => same.slice(0, 1));
+  const byName = new Map(commonestLast.map((row) => [row[0] ?? "", row]));
+  return [...byName].sort(([a], [b]) => a.localeCompare(b, "en")).map(([, row]) => row);
+}
+
+/** Whether `rows` has one with the same cells. */
+export const hasRow = (rows: readonly Row[], row: Row): boolean => rows.some((each) => each.join() === row.join());
 
 /** Joins paragraphs, tables and headings, and skips the empty ones. */
 export const joinBlocks = (...blocks: readonly string[]): string =>

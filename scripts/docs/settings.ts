@@ -4,7 +4,7 @@ import { domainConfigSchema } from "@quorate/domain";
 import { relayConfigSchema } from "@quorate/relay";
 import { getSharedSettings, networkSchema } from "../../packages/sdk/src/client/network.ts";
 import { networkSchema as webNetworkSchema } from "../../packages/web/src/config.ts";
-import { banner, code, joinBlocks, table } from "./markdown.ts";
+import { banner, code, joinBlocks, type Row, slugify, table } from "./markdown.ts";
 import { formatType, type JsonSchema, listMembers, type Member, toJsonSchema } from "./schema.ts";
 
 function formatDefault({ schema, isRequired }: Member): string {
@@ -13,19 +13,43 @@ function formatDefault({ schema, isRequired }: Member): string {
   return schema.default === undefined || schema.properties ? "" : code(JSON.stringify(schema.default));
 }
 
+const toRow = (member: Member): Row => [
+  code(member.path),
+  formatType(member.schema),
+  formatDefault(member),
+  member.schema.description ?? "",
+];
+
 /** The table of a file's settings. Throws if one of them has no doc comment. */
 export function renderMembers(members: readonly Member[]): string {
   const undescribed = members.filter(({ schema }) => schema.description === undefined).map(({ path }) => path);
   if (undescribed.length > 0) throw new Error(`These settings need a doc comment: ${undescribed.join(", ")}`);
-  return table(
-    ["Setting", "Type", "Default", "Description"],
-    members.map((member) => [
-      code(member.path),
-      formatType(member.schema),
-      formatDefault(member),
-      member.schema.description ?? "",
-    ]),
-  );
+  return table(["Setting", "Type", "Default", "Description"], members.map(toRow));
+}
+
+const getTopLevel = ({ path }: Member): string => path.replace(/[.[].*/, "");
+
+/** Renders one section after another. A setting that an earlier section has, with the same members, is only named. */
+export function createSectionRenderer(): (title: string, members: readonly Member[]) => string {
+  const printedUnder = new Map<string, string>();
+
+  return (title, members) => {
+    const settings = Array.from(Map.groupBy(members, getTopLevel), ([name, all]) => {
+      const key = all.map(toRow).join();
+      const section = printedUnder.get(key) ?? title;
+      printedUnder.set(key, section);
+      return { name, all, section };
+    });
+
+    const bySection = Map.groupBy(settings, ({ section }) => section);
+    const own = (bySection.get(title) ?? []).flatMap(({ all }) => all);
+    bySection.delete(title);
+    const shared = Array.from(
+      bySection,
+      ([other, same]) => `As under [${other}](#${slugify(other)}): ${same.map(({ name }) => code(name)).join(", ")}.`,
+    );
+    return joinBlocks(renderMembers(own), ...shared);
+  };
 }
 
 /** Signed profiles and verification keys are written by tools, so their members are left out. */
@@ -36,7 +60,8 @@ const listSettings = (schema: JsonSchema): readonly Member[] =>
 export function renderSettings(): string {
   const network = listSettings(toJsonSchema(networkSchema, ["sdk", "Network"]));
   const shared = Object.keys(getSharedSettings(Object.fromEntries(network.map(({ path }) => [path, true]))));
-  const isShared = ({ path }: Member): boolean => shared.includes(path.replace(/[.[].*/, ""));
+  const isShared = (member: Member): boolean => shared.includes(getTopLevel(member));
+  const renderSection = createSectionRenderer();
   return joinBlocks(
     `${banner("the settings' schemas and the doc comments of their types")}\n# Settings reference`,
     `All settings files are JSON. An unknown member is an error, except in a network file. Token amounts are decimal
@@ -47,31 +72,34 @@ folder, \`~/.quorate\` by default.`,
     `The configuration that \`runAgent\` of \`@quorate/agent\` takes. The CLI builds it from your network,
 \`provider/provider.json\` and the options of \`quorate provider start\`. See
 [the provider's guide](../operate/provider.md).`,
-    renderMembers(listSettings(toJsonSchema(agentConfigSchema, ["agent", "AgentConfig"]))),
+    renderSection("Provider agent", listSettings(toJsonSchema(agentConfigSchema, ["agent", "AgentConfig"]))),
     "## Provider policy",
     `\`provider/policy.json\` says which jobs a provider takes, and at what price. See
 [the policy's guide](../operate/agent-policy.md).`,
-    renderMembers(listSettings(toJsonSchema(policySchema, ["agent", "Policy"]))),
+    renderSection("Provider policy", listSettings(toJsonSchema(policySchema, ["agent", "Policy"]))),
     "## Relay",
     `Pass these in a file to \`quorate relay start --config\`, or to \`startRelay\` of \`@quorate/relay\`. See
 [the relay's guide](../operate/servers.md#run-a-relay).`,
-    renderMembers(listSettings(toJsonSchema(relayConfigSchema, ["relay", "RelayConfig"]))),
+    renderSection("Relay", listSettings(toJsonSchema(relayConfigSchema, ["relay", "RelayConfig"]))),
     "## Data provider",
     `The configuration that \`runDomain\` of \`@quorate/domain\` takes. The CLI builds it from your network and
 \`domain/domain.json\`, where you can add these settings. See
 [the data provider's guide](../operate/data-provider.md).`,
-    renderMembers(listSettings(toJsonSchema(domainConfigSchema, ["domain", "DomainConfig"]))),
+    renderSection("Data provider", listSettings(toJsonSchema(domainConfigSchema, ["domain", "DomainConfig"]))),
     "## Network file",
     `What others need to join a market. \`quorate network export\` prints it. Besides the members below it has
 \`"version": 1\`, and may list public RPC endpoints in \`rpc\`. See [deployment](../operate/deploy.md).`,
-    renderMembers(network.filter(isShared)),
+    renderSection("Network file", network.filter(isShared)),
     "### Your own network settings",
     "Each network in the CLI's `config.json` has these members too. Apart from `rpc`, a network file can't set them.",
-    renderMembers(network.filter((member) => !isShared(member))),
+    renderSection(
+      "Your own network settings",
+      network.filter((member) => !isShared(member)),
+    ),
     "## Web app",
     `The \`config.json\` that is served next to the web app is \`{ "version": 1, "networks": [...] }\`. A new visitor
 sees the first network. \`quorate network export --web\` prints the file. It may also have
 [\`walletConnect\` and \`frameAncestors\`](../operate/web-app.md#wallets). Each network has these members:`,
-    renderMembers(listSettings(toJsonSchema(webNetworkSchema, ["web", "NetworkConfig"]))),
+    renderSection("Web app", listSettings(toJsonSchema(webNetworkSchema, ["web", "NetworkConfig"]))),
   );
 }
