@@ -7,4 +7,9 @@ export const PROVIDER_MODULES: GuardModules = {
     sources: ["internal/performing/{own-messages,own-offer,perform,transacting,vote-guard,voting}.ts"],
     tests: ["internal/performing/{own-messages,perform,transacting,vote-guard,voting}.test.ts"],
   },
+  keeper: {
+    package: "agent",
+    sources: ["internal/orders/{judge-order,keeper-sender,keeper-store,loss-limit,order-keeper}.ts"],
+    tests: ["internal/orders/*.test.ts"],
+  },
 };

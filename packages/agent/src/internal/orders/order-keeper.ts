@@ -1,15 +1,6 @@
 import type { Batch, RawLog } from "@quorate/chain";
 import { afterCommit } from "@quorate/chain/sqlite";
-import {
-  type Address,
-  FatalError,
-  type Hex,
-  isQuorateError,
-  Pulse,
-  RetryableError,
-  termsOf,
-  untilAborted,
-} from "@quorate/core";
+import { type Address, FatalError, type Hex, isQuorateError, Pulse, termsOf, untilAborted } from "@quorate/core";
 import { getToken } from "@quorate/sdk/actions";
 import type { RunProposal } from "@quorate/sdk/jobs";
 import { readInstalledFile } from "@quorate/sdk/node";
@@ -21,7 +12,6 @@ import {
   type KeepOrderOptions,
   keepOrder,
   type OrderEvent,
-  type OrderState,
   toPlacedOrder,
 } from "@quorate/sdk/orders";
 import { formatUnits, isAddressEqual } from "viem";
@@ -33,6 +23,7 @@ import type { KeeperStatus } from "../runtime/agent-status.ts";
 import { getKeeperLimits, getMaxLoss, judgeEnding, judgeOrder, judgeOrderPackage } from "./judge-order.ts";
 import { listPendingCalls, sendThroughOutbox } from "./keeper-sender.ts";
 import { KeeperStore, type KeptOrder } from "./keeper-store.ts";
+import { requireWithinLossLimit, type StakedOrder, sumStakes, sumWithheldStakes } from "./loss-limit.ts";
 import { isListed } from "./order-requests.ts";
 import type { SparePlaces } from "./spare-places.ts";
 
@@ -43,11 +34,7 @@ export type SeenOrderEvent = { readonly event: OrderEvent; readonly log: RawLog;
 const REVIEW_INTERVAL_S = 30;
 
 /** The work on one order. */
-type Task = {
-  readonly jobOrders: Address;
-  readonly token: Address;
-  /** The order's state on chain, if its latest job is this keeper's. */
-  ownJob?: OrderState | undefined;
+type Task = StakedOrder & {
   readonly stop: AbortController;
   /** Fires with each new block. */
   readonly pulse: Pulse;
@@ -62,6 +49,7 @@ export class OrderKeeper {
   readonly #ports: AgentPorts & OrderPorts;
   readonly #places: SparePlaces;
   readonly #getState: () => AgentState;
+  readonly #keepOrder: typeof keepOrder;
   readonly #store: KeeperStore;
   readonly #tasks = new Map<Hex, Task>();
   readonly #running = new Set<Promise<void>>();
@@ -70,10 +58,16 @@ export class OrderKeeper {
   #signal: AbortSignal | undefined;
   #reviewedAt = 0;
 
-  constructor(ports: AgentPorts & OrderPorts, places: SparePlaces, getState: () => AgentState) {
+  constructor(
+    ports: AgentPorts & OrderPorts,
+    places: SparePlaces,
+    getState: () => AgentState,
+    keep: typeof keepOrder = keepOrder,
+  ) {
     this.#ports = ports;
     this.#places = places;
     this.#getState = getState;
+    this.#keepOrder = keep;
     this.#store = new KeeperStore(ports.db);
   }
 
@@ -87,7 +81,7 @@ export class OrderKeeper {
       orders: tasks.length,
       sent: { ...this.#sent },
       failures: { ...this.#failures },
-      atRisk: byToken((token) => this.#store.sumRisk(token, this.#now()) + sumStakes(tasks.filter(isSettled), token)),
+      atRisk: byToken((token) => this.#store.sumRisk(token, this.#now()) + sumWithheldStakes(tasks, token)),
       staked: byToken((token) => String(sumStakes(tasks, token))),
     };
   }
@@ -232,7 +226,7 @@ export class OrderKeeper {
     const { orderId } = kept;
     // A transaction from before a restart may still take effect.
     for (const { key } of listPendingCalls(this.#ports, orderId)) await outbox.wait(key, signal);
-    const keep = () => keepOrder(this.#createKeeper(kept, task), kept, this.#getOptions(kept, task, signal));
+    const keep = () => this.#keepOrder(this.#createKeeper(kept, task), kept, this.#getOptions(kept, task, signal));
     await keep();
     // Look again once the end is too deep for a reorg.
     const endedBy = this.#getHead().number + 1;
@@ -316,18 +310,9 @@ export class OrderKeeper {
   }
 
   #requireRoomToLose({ jobOrders, token }: Task, amount: bigint, jobId?: Hex): void {
-    const limit = getKeeperLimits(this.#ports.policy, token)?.maxDailyLoss ?? 0n;
-    // A stake that one contract withholds doesn't stop the other's orders.
-    const withheld = [...this.#tasks.values()].filter(
-      (task) => isSettled(task) && isAddressEqual(task.jobOrders, jobOrders),
-    );
-    const total = this.#store.sumRisk(token, this.#now(), jobId) + sumStakes(withheld, token) + amount;
-    if (total <= limit) return;
-    throw new RetryableError(
-      "KEEPER_LOSS_LIMIT",
-      `With this job, the keeper could lose ${total} base units of ${token} in a day, and the limit is ${limit}. ` +
-        "Nothing was staked. To risk more, raise maxDailyLoss in the policy.",
-    );
+    const risk = this.#store.sumRisk(token, this.#now(), jobId);
+    const withheld = sumWithheldStakes([...this.#tasks.values()], token, jobOrders);
+    requireWithinLossLimit(this.#ports.policy, token, risk + withheld + amount);
   }
 
   #noteEvent(orderId: Hex, task: Task, event: KeeperEvent): void {
@@ -392,16 +377,6 @@ export class OrderKeeper {
   #now(): number {
     return this.#getHead().timestamp;
   }
-}
-
-/** A stake that outlasts its job is in the hands of whoever knows the result. Only version 1 of the contract has those. */
-function isSettled({ ownJob }: Task): boolean {
-  return ownJob?.status !== "running";
-}
-
-function sumStakes(tasks: readonly Task[], token: Address): bigint {
-  const inToken = tasks.filter((task) => isAddressEqual(task.token, token));
-  return inToken.reduce((sum, { ownJob }) => sum + (ownJob?.stake ?? 0n), 0n);
 }
 
 /** Waits for a new block after which a condition holds. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { describe, it, type TestContext } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import type { RawLog } from "@quorate/chain";
 import { type Address, type Hex, jobIdOf, type Request, untilAborted } from "@quorate/core";
 import type { Order, OrderEvent, OrderTerms } from "@quorate/sdk/orders";
 import { buildPackage, buildRequest, testAddress, testHash } from "@quorate/testkit";
@@ -10,8 +11,7 @@ import { type AgentState, emptyState, type JobState } from "../journal/state.ts"
 import { liveOffers } from "../offers/request-facts.ts";
 import type { OrderPorts } from "../runtime/agent-ports.ts";
 import { judgeEnding, judgeOrder, judgeOrderPackage } from "./judge-order.ts";
-import { type SenderPorts, sendThroughOutbox } from "./keeper-sender.ts";
-import { KeeperStore } from "./keeper-store.ts";
+import { KeeperStore, listKeptOrders } from "./keeper-store.ts";
 import { OrderRequests } from "./order-requests.ts";
 import { createSparePlaces } from "./spare-places.ts";
 
@@ -62,7 +62,17 @@ describe("the keeper's policy", () => {
   it("asks more for a costly callback or a long result, up to a maximum", () => {
     assert.match(judge({ callbackGas: 1_500_000 }), /minimum is 150$/);
     assert.match(judge({}, {}, 62_500), /minimum is 300$/);
+    assert.equal(judge({ callbackGas: 2_000_000, keeperFee: 200n }), "keeps");
     assert.match(judge({ callbackGas: 2_000_001, keeperFee: 10_000n }), /maximum is 2000000$/);
+  });
+
+  it("adds the cost of gas at the coin rate, unless it sets a minimum fee of its own", () => {
+    const tokens = { [token]: { prices: { base: "100" }, bond: { most: "1000" }, coinRate: "1000000" } };
+    const judgeAtGwei = (changes = {}) =>
+      judgeOrder(buildPolicy({ tokens, ...changes }), provider, buildOrder(), 0, 10n ** 9n);
+
+    assert.equal(judgeAtGwei(), "its fee is 100, and the minimum is 1100");
+    assert.equal(judgeAtGwei({ keeper: { tokens: { [token]: { minFee: "100" } } } }), undefined);
   });
 
   it("applies the requester lists to the consumer", () => {
@@ -106,6 +116,13 @@ describe("the keeper's risk", () => {
       [4_000, 88_399, 88_400].map((now) => new KeeperStore(db).sumRisk(token, now)),
       [30n, 30n, 0n],
     );
+  });
+
+  it("counts each token apart", () => {
+    using db = new DatabaseSync(":memory:");
+    const store = new KeeperStore(db);
+    open(store, testHash(2), 0);
+    assert.deepEqual([store.sumRisk(token, 100), store.sumRisk(friend, 100)], [50n, 0n]);
   });
 
   it("forgets a request that expired or lost the race", () => {
@@ -161,8 +178,12 @@ describe("announcements that lead to no job", () => {
 
   it("resume within an hour of an outage, and don't wait while they lead to jobs", (t) => {
     const { store, announce } = setUp(t);
-    while (announce(consumer, 0));
+    for (let count = 0; count < 24; count++) assert.ok(announce(consumer, 0));
     assert.equal(announce(consumer, 3_599), false);
+    assert.throws(
+      () => store.addAnnouncement(testHash(1), consumer, true, 0),
+      new RegExp(`24 announcements for ${consumer}`),
+    );
     for (let now = 3_600; now < 3_800; now++) {
       assert.ok(announce(consumer, now));
       store.removeAnnouncement(testHash(now));
@@ -239,30 +260,6 @@ describe("votes come first", () => {
     await Promise.all([refused, ...all]);
     assert.deepEqual(ran, ["many", "one", "many", "many"]);
   });
-
-  it("a keeper's transaction leaves the gas and the room that votes need", async (t) => {
-    const admit = t.mock.fn();
-    const send = (balance: bigint, pending: number): Promise<unknown> => {
-      const ports = {
-        ...{ provider, domain, policy: buildPolicy({ gas: { perJob: 600_000 } }), getState: () => emptyState },
-        client: { public: { estimateGas: async () => 100_000n } },
-        reader: { gasBalance: async () => balance, gasPrice: async () => 1n },
-        outbox: {
-          pending: () => Array(pending).fill({ key: "order:other", context: { gas: 0 } }),
-          enqueue: () => {},
-          wait: async () => ({ status: "mined", item: { minedHash: "0x01" } }),
-        },
-      } as unknown as SenderPorts;
-      const call = { step: "deliver", to: jobOrders, data: "0x", value: 0n } as const;
-      const stop = new AbortController();
-      void setImmediate().then(() => stop.abort());
-      return sendThroughOutbox(ports, testHash(1), call, stop.signal, admit);
-    };
-    assert.deepEqual(await send(900_000n, 3), { hash: "0x01" });
-    await assert.rejects(send(899_999n, 0), { code: "INSUFFICIENT_GAS_FUNDS" });
-    await assert.rejects(send(900_000n, 4), { name: "AbortError" });
-    assert.equal(admit.mock.callCount(), 1, "a call that isn't sent doesn't count");
-  });
 });
 
 it("a keeper ends a declined order only if half of its fee pays for the callback", () => {
@@ -272,4 +269,26 @@ it("a keeper ends a declined order only if half of its fee pays for the callback
 
   assert.deepEqual([judge(999n), judge(1_000n), judge(1_200n)], ["refused", "loss", "paid"]);
   assert.equal(judge(1_200n, { requesters: { mode: "any", deny: [consumer] } }), "refused");
+});
+
+it("without a coin rate, the minimum fee prices a declined order's ending, within the policy's limits", () => {
+  const judge = (terms: Partial<OrderTerms>) => judgeEnding(buildPolicy(), buildOrder(terms));
+
+  assert.deepEqual(
+    [99n, 100n, 120n].map((keeperFee) => judge({ keeperFee })),
+    ["refused", "loss", "paid"],
+  );
+  assert.deepEqual(
+    [2_000_000, 2_000_001].map((callbackGas) => judge({ callbackGas, keeperFee: 999n })),
+    ["paid", "refused"],
+  );
+  assert.equal(judge({ token: friend, keeperFee: 999n }), "refused");
+});
+
+it("lists no orders from a database that no keeper has used, or from a row that isn't an order", () => {
+  using db = new DatabaseSync(":memory:");
+  assert.deepEqual(listKeptOrders(db), []);
+
+  new KeeperStore(db).add(testHash(1), 0, { topics: [], data: "0x", blockNumber: 1 } as unknown as RawLog);
+  assert.deepEqual(listKeptOrders(db), []);
 });
