@@ -2,7 +2,7 @@
 import { checkMain } from "./lib/check.ts";
 import { repositoryFiles } from "./lib/files.ts";
 import { COSTS_FILE, type Costs, readCosts, sumCpuSeconds } from "./test/costs.ts";
-import { addPrerequisites, findCiSteps, findTier } from "./test/select.ts";
+import { addPrerequisites, findCiSteps, findTier, listStepFiles } from "./test/select.ts";
 import { formatShard, listShards } from "./test/shards.ts";
 import { type Step, TIERS } from "./test/step.ts";
 import { listSteps } from "./test/steps.ts";
@@ -12,20 +12,6 @@ const QUICK_BUDGET = 720;
 const CI_BUDGET = 6_000;
 
 const TEST_FILE = /\.(test|spec)\.[cm]?[jt]sx?$|\.t\.sol$/;
-
-function listStepFiles({ work }: Step, files: readonly string[]): readonly string[] {
-  switch (work.kind) {
-    case "commands":
-      return [];
-    case "node-test":
-      return work.files;
-    case "playwright":
-      // Playwright divides the same files' tests among its shards.
-      return work.shard.startsWith("1/") ? work.files : [];
-    case "solidity":
-      return files.filter((file) => file.startsWith("test/contracts/") && file.endsWith(".sol"));
-  }
-}
 
 /** Every test file runs in exactly one step, and no step names a file that's gone. */
 export function checkTestFiles(steps: readonly Step[], files: readonly string[]): readonly string[] {

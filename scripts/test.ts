@@ -2,8 +2,10 @@
 // `N passed, N failed`. The exit code is 0 only if nothing failed.
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { readOptions } from "./lib/check.ts";
+import { repositoryFiles } from "./lib/files.ts";
+import { root } from "./lib/workspace.ts";
 import { condaPackages, ensureCondaPackage } from "./test/conda.ts";
 import {
   COSTS_FILE,
@@ -19,7 +21,14 @@ import { waitForIdleCore } from "./test/idle.ts";
 import { killAll } from "./test/run-program.ts";
 import { runStep, type StepResult } from "./test/run-step.ts";
 import { schedule } from "./test/schedule.ts";
-import { addPrerequisites, describeOtherShards, findCiSteps, findSteps, findTier } from "./test/select.ts";
+import {
+  addPrerequisites,
+  describeOtherShards,
+  findCiSteps,
+  findFileSteps,
+  findSteps,
+  findTier,
+} from "./test/select.ts";
 import {
   formatShard,
   getCommitShard,
@@ -34,6 +43,7 @@ import { listSteps } from "./test/steps.ts";
 import { formatDuration, formatFailures, formatSlowest, formatStep, sumResults } from "./test/summary.ts";
 
 const USAGE = `usage: npm test -- [options]            the quick tier
+       npm test -- <path...>            these test files of any tier, or those in these folders
        npm run check -- [options]       the static checks
        npm run test:full -- [options]   everything that npm test leaves out
 
@@ -81,11 +91,20 @@ function chooseShard(): Shard {
   return parseShard(options.shard ?? "1/1");
 }
 
+function chooseFiles(paths: readonly string[]): readonly Step[] {
+  if (options.only.length > 0)
+    throw new Error(`To run one step, write --only "${[...options.only.slice(-1), ...paths].join(" ")}".`);
+  if (options.ci || options.record || options.shard !== undefined)
+    throw new Error("--ci, --record and --shard work on whole steps, so they can't take files.");
+
+  // npm runs its scripts in the root, wherever it was called.
+  const cwd = process.env.INIT_CWD ?? process.cwd();
+  const fromRoot = paths.map((path) => relative(root, resolve(cwd, path)));
+  return findFileSteps(all, fromRoot, repositoryFiles());
+}
+
 function chooseSteps(shard: Shard): readonly Step[] {
-  if (options.positionals.length > 0)
-    throw new Error(
-      `To run one step, write --only "${[...options.only.slice(-1), ...options.positionals].join(" ")}".`,
-    );
+  if (options.positionals.length > 0) return chooseFiles(options.positionals);
   if (options.ci && options.only.length > 0) throw new Error("--ci chooses its own steps, so it can't take --only.");
   if (options.ci) return findCiSteps(all, shard, costs);
 
@@ -148,7 +167,8 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
   const concurrency = { min: cores, max: cores + 3, waitForRoom: waitForIdleCore };
   const plan =
     steps.length === 1 ? "1 step" : `${steps.length} steps, ${concurrency.min} to ${concurrency.max} at a time`;
-  print(`${plan}. Recorded with empty caches: ${formatDuration(1_000 * sumCpuSeconds(steps, costs))} CPU`);
+  const recorded = formatDuration(1_000 * sumCpuSeconds(steps, costs));
+  print(options.positionals.length > 0 ? plan : `${plan}. Recorded with empty caches: ${recorded} CPU`);
 
   return await schedule(sortByCriticalPath(steps, costs), concurrency, async (step) => {
     const result = await runStep(step, { scratch, seed: options.shuffle });
@@ -202,7 +222,7 @@ async function main(): Promise<number> {
   }
 
   if (!ensureSystemPackages(chosen)) {
-    if (options.only.length === 0) return 1;
+    if (options.only.length + options.positionals.length === 0) return 1;
     console.error("Continuing, because most steps need none of them.");
   }
 

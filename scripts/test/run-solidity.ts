@@ -1,5 +1,5 @@
 // Runs the Solidity tests and writes their results in the form of scripts/test/reporter.ts.
-//   node scripts/test/run-solidity.ts <report file>
+//   node scripts/test/run-solidity.ts <report file> [test file...]
 import { writeFileSync } from "node:fs";
 import hre from "hardhat";
 import type { ReportLine } from "./reporter.ts";
@@ -16,11 +16,11 @@ type TaskValue = {
 };
 type TaskResult = { readonly success: boolean; readonly value?: TaskValue; readonly error?: TaskValue };
 
-const [reportFile] = process.argv.slice(2);
-if (reportFile === undefined) throw new Error("usage: run-solidity.ts <report file>");
+const [reportFile, ...testFiles] = process.argv.slice(2);
+if (reportFile === undefined) throw new Error("usage: run-solidity.ts <report file> [test file...]");
 
 // Given an index of 1 or more, a Hardhat task returns its counts and leaves the summary to its caller.
-const result = (await hre.tasks.getTask(["test", "solidity"]).run({ testSummaryIndex: 1 })) as TaskResult;
+const result = (await hre.tasks.getTask(["test", "solidity"]).run({ testFiles, testSummaryIndex: 1 })) as TaskResult;
 const value = result.value ?? result.error;
 if (value === undefined) throw new Error("hardhat test solidity returned no result");
 

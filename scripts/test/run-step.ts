@@ -80,7 +80,7 @@ async function runTests(
 function buildCommand(work: Tests, report: string, seed: string | undefined, timeoutMs: number): readonly string[] {
   switch (work.kind) {
     case "solidity":
-      return ["node", "scripts/test/run-solidity.ts", report];
+      return ["node", "scripts/test/run-solidity.ts", report, ...(work.files ?? [])];
     case "playwright":
       return [
         "node_modules/.bin/playwright",

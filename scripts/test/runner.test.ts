@@ -12,7 +12,7 @@ import { evaluateReport, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import { runStep, type StepResult } from "./run-step.ts";
 import { type Concurrency, schedule } from "./schedule.ts";
-import { addPrerequisites, findSteps } from "./select.ts";
+import { addPrerequisites, findFileSteps, findSteps } from "./select.ts";
 import type { Command, Step, Work } from "./step.ts";
 
 let folder = "";
@@ -288,6 +288,35 @@ describe("scheduling", () => {
     assert.deepEqual(names(["unit"]), ["unit core", "unit abi"]);
     assert.equal(findSteps(all, ["unit", "unit abi"]).length, 2);
     assert.throws(() => names(["contrats"]), /no step "contrats"\. Choose from: compile/);
+  });
+
+  it("cuts steps down to the files or folders that were named, and keeps their prerequisites", () => {
+    const withWork = (name: string, work: Step["work"]): Step => ({ ...step(name, ["compile"]), work });
+    const all = [
+      step("compile"),
+      withWork("unit", { kind: "node-test", files: ["a/x.test.ts", "a/y.test.ts", "ab/z.test.ts"], isolation: "none" }),
+      withWork("solidity", { kind: "solidity" }),
+      withWork("browser/1", { kind: "playwright", files: ["p.spec.ts", "q.spec.ts"], shard: "1/2" }),
+      withWork("browser/2", { kind: "playwright", files: ["p.spec.ts", "q.spec.ts"], shard: "2/2" }),
+    ];
+    const select = (...paths: string[]) =>
+      addPrerequisites(all, findFileSteps(all, paths, ["test/contracts/A.t.sol", "test/contracts/B.t.sol"]));
+
+    assert.deepEqual(select("a/y.test.ts"), [
+      all[0],
+      withWork("unit", { kind: "node-test", files: ["a/y.test.ts"], isolation: "none" }),
+    ]);
+    assert.deepEqual(
+      select("a", "test/contracts/B.t.sol", "q.spec.ts")
+        .slice(1)
+        .map(({ work }) => work),
+      [
+        { kind: "node-test", files: ["a/x.test.ts", "a/y.test.ts"], isolation: "none" },
+        { kind: "solidity", files: ["test/contracts/B.t.sol"] },
+        { kind: "playwright", files: ["q.spec.ts"], shard: "1/1" },
+      ],
+    );
+    assert.throws(() => select("a/x.test.ts", "a/x.ts"), /"a\/x.ts" isn't a test file/);
   });
 
   it("never runs conflicting steps together, whichever comes first", async () => {

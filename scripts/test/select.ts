@@ -19,6 +19,45 @@ export function findSteps(all: readonly Step[], names: readonly string[]): reado
   return [...new Set(steps)];
 }
 
+/** The test files that a step runs, out of the repository's. */
+export function listStepFiles({ work }: Step, files: readonly string[]): readonly string[] {
+  switch (work.kind) {
+    case "commands":
+      return [];
+    case "node-test":
+      return work.files;
+    case "playwright":
+      // Playwright divides the same files' tests among its shards.
+      return work.shard.startsWith("1/") ? work.files : [];
+    case "solidity":
+      return files.filter((file) => file.startsWith("test/contracts/") && file.endsWith(".sol"));
+  }
+}
+
+/**
+ * The steps that run these test files, or those in these folders, each cut down to them.
+ * @param paths Relative to the root.
+ */
+export function findFileSteps(
+  all: readonly Step[],
+  paths: readonly string[],
+  files: readonly string[],
+): readonly Step[] {
+  const isIn = (file: string, path: string): boolean => file === path || file.startsWith(`${path}/`);
+  const tests = all.flatMap((step) => listStepFiles(step, files));
+  const unknown = paths.find((path) => !tests.some((file) => isIn(file, path)));
+  if (unknown !== undefined)
+    throw new Error(`"${unknown}" isn't a test file, or a folder with one. To run a step, write --only "<step>".`);
+
+  return all.flatMap((step) => {
+    const wanted = listStepFiles(step, files).filter((file) => paths.some((path) => isIn(file, path)));
+    if (wanted.length === 0 || step.work.kind === "commands") return [];
+
+    const whole = step.work.kind === "playwright" ? { shard: "1/1" } : {};
+    return [{ ...step, work: { ...step.work, ...whole, files: wanted } }];
+  });
+}
+
 /** The steps of a tier. `full` is everything that `quick` leaves out. */
 export function findTier(all: readonly Step[], name: string): readonly Step[] {
   if (name === "full") return all.filter(({ tier }) => tier !== "quick");
@@ -43,6 +82,6 @@ export function describeOtherShards(all: readonly Step[], shard: Shard, costs: C
 /** The chosen steps and all that they need, in the table's order. */
 export function addPrerequisites(all: readonly Step[], chosen: readonly Step[]): readonly Step[] {
   const expand = (step: Step): readonly Step[] => [step, ...findSteps(all, step.after ?? []).flatMap(expand)];
-  const needed = new Set(chosen.flatMap(expand));
-  return all.filter((step) => needed.has(step));
+  const needed = new Map(chosen.flatMap(expand).map((step) => [step.name, step]));
+  return all.flatMap(({ name }) => needed.get(name) ?? []);
 }

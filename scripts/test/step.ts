@@ -23,7 +23,8 @@ export type Work =
   | { readonly kind: "commands"; readonly commands: readonly Command[] }
   /** With isolation `none` the files share a process, and so their top-level hooks. */
   | { readonly kind: "node-test"; readonly files: readonly string[]; readonly isolation: "process" | "none" }
-  | { readonly kind: "solidity" }
+  /** Without `files`, all of them. */
+  | { readonly kind: "solidity"; readonly files?: readonly string[] }
   | { readonly kind: "playwright"; readonly files: readonly string[]; readonly shard: string };
 
 /** What the runner starts as a unit, and reports on one line. */
