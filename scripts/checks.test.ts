@@ -15,6 +15,7 @@ import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
 import { checkLicenses, isAllowed } from "./check-licenses.ts";
 import { compareTree } from "./check-trees.ts";
+import { checkTsconfigs } from "./check-tsconfigs.ts";
 import { keepFiles } from "./lib/check.ts";
 import { rewriteReferences } from "./lib/emit.ts";
 import { checkFrontEnd } from "./lib/front-ends.ts";
@@ -38,6 +39,20 @@ function put(file: string, content: string | object): string {
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
   return path;
 }
+
+describe("tsconfig.json", () => {
+  it("must include every TypeScript file that it's nearest to", () => {
+    put("tsconfig.json", { include: ["**/*.ts"] });
+    put("a/tsconfig.json", { include: ["src"] });
+    const files = ["top.ts", "b/deep/x.ts", "b/page.tsx", "a/src/x.ts", "a/scripts/x.ts", "a/data.json"];
+    for (const file of files) put(file, "");
+
+    assert.deepEqual(checkTsconfigs(files, repository), [
+      'b/page.tsx is missing from "include" in tsconfig.json',
+      'a/scripts/x.ts is missing from "include" in a/tsconfig.json',
+    ]);
+  });
+});
 
 describe("imports", () => {
   /** Writes packages, each of which lists the others, and checks them. */

@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, "../..");
 
 /** Only these, because a checkout may also hold its operator's keys and configuration. */
 const SOURCES = [
-  "{LICENSE,README.md,package.json,package-lock.json,hardhat.config.ts,tsconfig*.json}",
+  "{LICENSE,README.md,package.json,package-lock.json,hardhat.config.ts,tsconfig*.json,packages/tsconfig.json}",
   "{circuits,scripts,packages/*}/{LICENSE*,README.md,package.json,tsconfig.json,*.ts}",
   "packages/{abi,chain,core,programs,proofs,receipt-check,runtimes,sandbox,sdk,tables,web,wire}/{src,scripts}/**/*.ts",
   "packages/programs/programs/**/{*.js,SHA256SUMS}",

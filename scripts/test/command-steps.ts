@@ -59,9 +59,8 @@ export const CHECK_STEPS: readonly Step[] = [
     tier: "check",
     after: ["compile"],
     work: commands(
-      typeCheck("TypeScript accepts the packages", "."),
-      typeCheck("TypeScript accepts scripts, tests, benchmarks and examples", "test"),
-      typeCheck("TypeScript accepts the setup", "scripts"),
+      typeCheck("TypeScript accepts the packages", "packages"),
+      typeCheck("TypeScript accepts scripts, tests, benchmarks and examples", "."),
     ),
   },
   {
@@ -70,6 +69,7 @@ export const CHECK_STEPS: readonly Step[] = [
     work: commands(
       script("the lockfile is complete", "scripts/lockfile.ts"),
       script("imports point one way", "scripts/check-imports.ts", ["packages/"]),
+      script("every TypeScript file is in its nearest tsconfig.json", "scripts/check-tsconfigs.ts"),
       tool("every file and export is used", "knip --no-progress --no-config-hints"),
       script("packages run on every Node of their engines", "scripts/check-engines.ts", ["packages/"]),
       script("nothing fetches Quorate from a registry", "scripts/check-installs.ts"),

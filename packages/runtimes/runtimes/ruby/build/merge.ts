@@ -12,7 +12,7 @@ const page = new binaryen.Module();
 const whole = binaryen.readBinary(readFileSync(ruby));
 for (let index = 0; index < whole.getNumFunctions(); index += 1) {
   const { module, base, params, results } = binaryen.getFunctionInfo(whole.getFunctionByIndex(index));
-  if (module !== "rb-js-abi-host") continue;
+  if (module !== "rb-js-abi-host" || base === null) continue;
   page.addFunction(base, params, results, [], page.unreachable());
   page.addFunctionExport(base, base);
 }
