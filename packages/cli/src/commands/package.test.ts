@@ -44,7 +44,7 @@ function write(name: string, files: Readonly<Record<string, string | object>>): 
 }
 
 // test/integration/cli/go-template.test.ts builds and runs the one example that comes without its program.
-for (const name of readdirSync(examples).filter((each) => each !== "depots")) {
+for (const name of readdirSync(examples).filter((each) => !["depots", "tsconfig.json"].includes(each))) {
   test(`the example ${name} gives its expected result on the providers' engine`, async () => {
     const path = join(examples, name);
     const result = await runPackage(await loadPackage(path, {}, folder));

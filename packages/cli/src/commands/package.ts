@@ -19,7 +19,8 @@ export function packageCommand(command: Command): void {
     .option("--like <example>", "example to start from, or a language such as python or rust", "weather")
     .action(
       action(async ({ output }, folder: string | undefined, { like }: { readonly like: string }) => {
-        const known = readdirSync(examples).sort();
+        const folders = readdirSync(examples, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+        const known = folders.map(({ name }) => name).sort();
         const list = known.map((name) => ({ name, ...(findProject(join(examples, name)) as Project) }));
         if (folder === undefined) {
           const width = Math.max(...known.map(({ length }) => length));
