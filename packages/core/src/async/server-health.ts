@@ -20,12 +20,29 @@ type AskOptions = {
   readonly silentMs?: number | undefined;
 };
 
-/** Whether a server answers. All its callers share one record, so that a hung server costs them one timeout together. */
+/**
+ * How a server last responded, if not promptly.
+ *
+ * - `slow`: its last answer was late.
+ * - `late`: it has kept a request waiting, and hasn't answered since.
+ * - `silent`: it has timed out, and hasn't answered since.
+ */
+type Lag = "slow" | "late" | "silent";
+
+/**
+ * Whether an RPC endpoint or a relay answers. All its callers share one record, so that a hung server costs them one
+ * timeout together. `ask` keeps the record, and callers with time limits of their own use the `record` methods.
+ */
 export class ServerHealth {
   /** When to ask another server as well. */
   static readonly LATE_MS: number = LATE_MS;
   /** When to stop waiting for it, if another server is up. */
   static readonly SILENT_MS: number = SILENT_MS;
+
+  /** How long its last download took to begin. */
+  latencyMs: number | undefined;
+  /** How long its last download took, if that was long. */
+  transferMs = 0;
 
   #answers = 0;
   #failures = 0;
@@ -48,6 +65,13 @@ export class ServerHealth {
   /** It has timed out, and hasn't answered since. */
   get isSilent(): boolean {
     return this.#trouble.isSilent === true;
+  }
+
+  /** Unlike `isLate` and `isSlow`, this doesn't expire. */
+  get lag(): Lag | undefined {
+    if (this.isSilent) return "silent";
+    if (this.#trouble.lateAt !== undefined) return "late";
+    return this.#slowAt === undefined ? undefined : "slow";
   }
 
   /** Requests that have failed since its last result, for whatever reason. */
@@ -92,33 +116,44 @@ export class ServerHealth {
     const { isAnswer, isResult, signal, silentMs = SILENT_MS } = options;
     const [answers, sentAt] = [this.#answers, performance.now()];
     // A request that may take long says nothing about the server's speed.
-    const recordAnswer = (): void => this.#recordAnswer(silentMs <= SILENT_MS && !isWithin(LATE_MS, sentAt));
+    const isSlow = (): boolean => silentMs <= SILENT_MS && !isWithin(LATE_MS, sentAt);
     const recordWait = (isTimeout: boolean): void => {
       // A server that answers other requests is only busy with this one.
-      if (this.#answers > answers) return;
-
-      this.#trouble.lateAt = performance.now();
-      if (this.isSilent) this.#trouble.stillSilentAt = performance.now();
-      if (isTimeout) this.#trouble.isSilent = true;
-      for (const giveUp of this.#onSilence) giveUp();
+      if (this.#answers === answers) this.recordWait({ isTimeout });
     };
     const timers = [setTimeout(recordWait, LATE_MS, false), setTimeout(recordWait, silentMs, true)];
 
     try {
       const answer = await send();
-      recordAnswer();
-      this.#failures = 0;
+      this.recordResult({ isSlow: isSlow() });
       return answer;
     } catch (error) {
-      if (isAnswer(error)) recordAnswer();
+      if (isAnswer(error)) this.#recordAnswer(isSlow());
       else this.#trouble.hasFailed = true;
 
       if (isResult?.(error)) this.#failures = 0;
-      else if (!signal?.aborted) this.#failures += 1;
+      else if (!signal?.aborted) this.recordFailure();
       throw error;
     } finally {
       for (const timer of timers) clearTimeout(timer);
     }
+  }
+
+  recordResult({ isSlow }: { readonly isSlow: boolean }): void {
+    this.#recordAnswer(isSlow);
+    this.#failures = 0;
+  }
+
+  recordFailure(): void {
+    this.#failures += 1;
+  }
+
+  /** It has kept a request waiting. */
+  recordWait({ isTimeout }: { readonly isTimeout: boolean }): void {
+    this.#trouble.lateAt = performance.now();
+    if (this.isSilent) this.#trouble.stillSilentAt = performance.now();
+    if (isTimeout) this.#trouble.isSilent = true;
+    for (const giveUp of this.#onSilence) giveUp();
   }
 
   #recordAnswer(isSlow: boolean): void {

@@ -17,7 +17,7 @@ import { encodeTerms, type TermsStatement } from "../provider-terms.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { createBlockCalls } from "./blocks.ts";
 import { watchClocks } from "./clocks.ts";
-import { createFanOut, RelayHealth } from "./fan-out.ts";
+import { createFanOut } from "./fan-out.ts";
 import {
   isMissingRoute,
   keepConfirmed,
@@ -42,9 +42,6 @@ import type {
 
 /** Maximum relays per client. */
 const MAX_RELAYS = 16;
-
-/** So that a hung relay costs a process one timeout, however many clients it creates. */
-const sharedHealth = new RelayHealth();
 
 /** Anyone can post to a topic, so one relay's messages say nothing about the others'. */
 const neverSufficient = (): boolean => false;
@@ -77,9 +74,8 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   const clocks = watchClocks(given, clock);
   const fetch_ = clocks.fetch;
   const verified = new VerifiedMessages();
-  const isCustom = (options.fetch ?? options.timeoutMs ?? options.graceMs) !== undefined;
-  const health = isCustom ? undefined : sharedHealth;
-  const fanOut = createFanOut({ health, getUrls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
+  const sharesHealth = (options.fetch ?? options.timeoutMs ?? options.graceMs) === undefined;
+  const fanOut = createFanOut({ sharesHealth, getUrls, logger, timeoutMs, attempts, graceMs, signal: options.signal });
   const { withSignal, probeAll, askAll, writeAll } = fanOut;
 
   function send(method: "POST" | "PUT", url: string, json: string, signal: AbortSignal): Promise<unknown> {

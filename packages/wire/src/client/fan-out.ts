@@ -1,5 +1,14 @@
 // Spreads a call over several relays, and remembers which of them are healthy.
-import { FatalError, type Logger, Pulse, pause, type QuorateError, RetryableError } from "@quorate/core";
+import {
+  FatalError,
+  getServerHealth,
+  type Logger,
+  Pulse,
+  pause,
+  type QuorateError,
+  RetryableError,
+  ServerHealth,
+} from "@quorate/core";
 import { type Download, hedgeRequests } from "./hedge.ts";
 import { MIN_RATES } from "./progress.ts";
 import { asQuorateError, withRetries } from "./transport.ts";
@@ -7,26 +16,6 @@ import type { PublishReport } from "./types.ts";
 
 /** One relay's outcome of a call. */
 type Outcome<T> = { readonly url: string; readonly value?: T; readonly error?: QuorateError };
-
-/**
- * How a relay last responded, if not promptly.
- *
- * - `slow`: it answered a read, but took longer than the grace period.
- * - `overdue`: a read returned without it, and it hasn't answered since.
- * - `silent`: it timed out, and hasn't answered since.
- */
-type Lag = "slow" | "overdue" | "silent";
-
-/** What is known about relays, by URL. */
-export class RelayHealth {
-  /** Consecutive failures. */
-  readonly failures: Map<string, number> = new Map();
-  readonly lags: Map<string, Lag> = new Map();
-  /** How long its last block took to begin. */
-  readonly latenciesMs: Map<string, number> = new Map();
-  /** How long its last block took, if that was long. */
-  readonly transfersMs: Map<string, number> = new Map();
-}
 
 /** How long a block may make no progress before the next relay is asked, on top of two round trips. */
 const HEDGE_MS = 1_000;
@@ -43,7 +32,8 @@ type FanOutOptions = {
   readonly timeoutMs: number;
   readonly attempts: number;
   readonly graceMs: number;
-  readonly health?: RelayHealth | undefined;
+  /** Whether to use the process's records, so that a hung relay costs it one timeout, however many clients it has. */
+  readonly sharesHealth?: boolean | undefined;
   /** Ends every call. */
   readonly signal: AbortSignal | undefined;
 };
@@ -78,20 +68,22 @@ export type FanOut = {
 /** Creates the fan-out of one client. */
 export function createFanOut(options: FanOutOptions): FanOut {
   const { getUrls, logger, timeoutMs, attempts, graceMs } = options;
-  const { failures, lags, latenciesMs, transfersMs } = options.health ?? new RelayHealth();
+  const getHealth = options.sharesHealth ? getServerHealth : createHealthRecords();
   let downloads = 0;
 
-  const isUnresponsive = (url: string): boolean => lags.get(url) === "overdue" || lags.get(url) === "silent";
+  const isUnresponsive = (url: string): boolean => getHealth(url).lag === "late" || getHealth(url).isSilent;
   const getGraceMs = (url: string): number => (isUnresponsive(url) ? SHORT_GRACE * graceMs : graceMs);
 
   function recordHealth<T>(url: string, startedAt: number, outcome: Outcome<T>): Outcome<T> {
     const isAnswer = outcome.error === undefined || outcome.error.details?.status === 404;
-    failures.set(url, isAnswer ? 0 : (failures.get(url) ?? 0) + 1);
+    const health = getHealth(url);
+    // Only reads are timed, since a write or a block may take long.
+    if (isAnswer) health.recordResult({ isSlow: health.lag === "slow" });
+    else health.recordFailure();
 
     // Timers may fire a little early.
     const hasTimedOut = !isAnswer && performance.now() - startedAt > 0.9 * timeoutMs;
-    if (hasTimedOut) lags.set(url, "silent");
-    if (isAnswer && isUnresponsive(url)) lags.delete(url);
+    if (hasTimedOut) health.recordWait({ isTimeout: true });
     return outcome;
   }
 
@@ -160,14 +152,14 @@ export function createFanOut(options: FanOutOptions): FanOut {
     const startedAt = performance.now();
     const read = async (url: string): Promise<T> => {
       const value = await call(url);
-      if (performance.now() - startedAt > graceMs) lags.set(url, "slow");
-      else lags.delete(url);
+      getHealth(url).recordResult({ isSlow: performance.now() - startedAt > graceMs });
       return value;
     };
 
     const outcomes = await gather(signal, read, (url, answer) => {
       // A slow relay would miss every grace period, and a caller that polls would never see what only it has.
-      const isNeeded = isSufficient(answer) ? lags.get(url) === "slow" : lags.get(url) !== "silent";
+      const { lag } = getHealth(url);
+      const isNeeded = isSufficient(answer) ? lag === "slow" : lag !== "silent";
       return isNeeded ? Infinity : getGraceMs(url);
     });
 
@@ -175,7 +167,10 @@ export function createFanOut(options: FanOutOptions): FanOut {
     const hasAnswerAtDeadline = values.some(isSufficient) && signal.reason?.name === "TimeoutError";
     if (!hasAnswerAtDeadline) signal.throwIfAborted();
 
-    for (const { url, error } of outcomes) if (error?.code === "RELAY_SLOW" && !lags.has(url)) lags.set(url, "overdue");
+    for (const { url, error } of outcomes) {
+      const health = getHealth(url);
+      if (error?.code === "RELAY_SLOW" && health.lag === undefined) health.recordWait({ isTimeout: false });
+    }
     return { values, errors: outcomes.flatMap(({ error }) => error ?? []) };
   }
 
@@ -190,9 +185,10 @@ export function createFanOut(options: FanOutOptions): FanOut {
   }
 
   async function askAny<T>(cid: string, signal: AbortSignal | undefined, download: Download<T>): Promise<T> {
-    const compare = (by: ReadonlyMap<string, number>, a: string, b: string) => (by.get(a) ?? 0) - (by.get(b) ?? 0);
-    const order = getUrls().toSorted((a, b) => compare(failures, a, b) || compare(transfersMs, a, b));
-    const latencies = order.flatMap((url) => latenciesMs.get(url) ?? []);
+    const compare = (a: ServerHealth, b: ServerHealth): number =>
+      a.failures - b.failures || a.transferMs - b.transferMs;
+    const order = getUrls().toSorted((a, b) => compare(getHealth(a), getHealth(b)));
+    const latencies = order.flatMap((url) => getHealth(url).latencyMs ?? []);
     const delayMs = HEDGE_MS + (latencies.length === 0 ? 0 : Math.min(2 * Math.min(...latencies), timeoutMs / 2));
     const getMinRate = (): number => MIN_RATES.link / downloads;
 
@@ -212,7 +208,7 @@ export function createFanOut(options: FanOutOptions): FanOut {
       const startedAt = performance.now();
       let hasBegun = false;
       const count = (bytes: number): void => {
-        if (!hasBegun) latenciesMs.set(url, performance.now() - startedAt);
+        if (!hasBegun) getHealth(url).latencyMs = performance.now() - startedAt;
         hasBegun = true;
         onBytes(bytes);
       };
@@ -222,7 +218,7 @@ export function createFanOut(options: FanOutOptions): FanOut {
       if (error !== undefined) throw error;
 
       const tookMs = performance.now() - startedAt;
-      transfersMs.set(url, tookMs > HEDGE_MS ? tookMs : 0);
+      getHealth(url).transferMs = tookMs > HEDGE_MS ? tookMs : 0;
       return value as T;
     };
   }
@@ -274,6 +270,15 @@ export function createFanOut(options: FanOutOptions): FanOut {
   }
 
   return { withSignal, probeAll, askAll, askAny, writeAll };
+}
+
+function createHealthRecords(): (url: string) => ServerHealth {
+  const records = new Map<string, ServerHealth>();
+  return (url) => {
+    const health = records.get(url) ?? new ServerHealth();
+    records.set(url, health);
+    return health;
+  };
 }
 
 function slow(url: string): QuorateError {
