@@ -1,6 +1,7 @@
 export * from "./bodies.ts";
 export * from "./cancellation.ts";
 export * from "./client/client.ts";
+export { startProgressTimer } from "./client/progress.ts";
 export { judgeRelayRoom } from "./client/relay-room.ts";
 export * from "./client/types.ts";
 export * from "./domain/client.ts";

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { download } from "@quorate/sdk/internal/node";
+import { startProgressTimer } from "@quorate/wire";
 import { blake2b, PUBLIC_PHASE1 } from "../ceremony/phase1.ts";
 import { listContributors, parseTranscript, sha256, TRANSCRIPT } from "../ceremony/transcript.ts";
 import type { Context } from "../framework/context.ts";
@@ -19,8 +20,9 @@ const CIRCUITS = ["sealed-answer", "scorecard"] as const;
 const FILES = [...CIRCUITS.flatMap((name) => [`${name}.zkey`, `${name}.json`, `${name}.verifier.json`]), TRANSCRIPT];
 const PHASE1 = "phase1.ptau";
 const MAX_BYTES = { key: 80 * 2 ** 20, json: 2 ** 20 };
-/** A server has to send this much in each period, or 256 kbit/s. */
-const PROGRESS = { bytes: 640_000, periodMs: 20_000 };
+/** A server has to average 256 kbit/s over each period. */
+const MIN_BYTES_PER_MS = 32;
+const PROGRESS_PERIOD_MS = 20_000;
 
 /** The folder with the files of the network's ceremony, if this home has them. */
 export function findKeyFolder(context: KeyContext): string | undefined {
@@ -155,19 +157,13 @@ async function fetchPinned(
 
 async function downloadSteadily(url: string, maxBytes: number, signal: AbortSignal): Promise<Uint8Array | undefined> {
   const stalled = new AbortController();
-  let received = 0;
-  const count = (bytes: number): void => {
-    received += bytes;
-  };
-  const timer = setInterval(() => {
-    if (received < PROGRESS.bytes) stalled.abort(new RetryableError("FILE_UNREACHABLE", `${url} is too slow.`));
-    received = 0;
-  }, PROGRESS.periodMs);
+  const onStall = (): void => stalled.abort(new RetryableError("FILE_UNREACHABLE", `${url} is too slow.`));
+  const progress = startProgressTimer(PROGRESS_PERIOD_MS, () => MIN_BYTES_PER_MS, onStall);
 
   try {
-    return await download(url, maxBytes, AbortSignal.any([signal, stalled.signal]), "error", count);
+    return await download(url, maxBytes, AbortSignal.any([signal, stalled.signal]), "error", progress.count);
   } finally {
-    clearInterval(timer);
+    progress.stop();
   }
 }
 
