@@ -19,7 +19,7 @@ import {
   requireNewestKey,
   requireOpen,
 } from "./folder.ts";
-import { type CeremonyContext, getInitialKey, type VerifiedKey, verifyKey, writeKey } from "./keys.ts";
+import { type CeremonyContext, getInitialKey, type VerifiedKey, verifyKey } from "./keys.ts";
 import { recordPass } from "./passed-checks.ts";
 import { addPhase1, identifyPhase1, type Phase1Options } from "./phase1.ts";
 import { type BuildVerifier, buildPublication, hasCompiledVerifiers, requirePublished } from "./publication.ts";
@@ -54,9 +54,9 @@ export async function contribute(context: CeremonyContext, folder: string, optio
   for (const circuit of CIRCUITS) {
     const from =
       earlier.find((key) => key.circuit === circuit)?.path ?? (await getInitialKey(context, folder, circuit));
-    const path = getKeyPath(folder, circuit, getKeyNumber(folder, circuit) + 1);
+    const to = getKeyPath(folder, circuit, getKeyNumber(folder, circuit) + 1);
     output.step(`adding your secret to the key of ${circuit}`);
-    added[circuit] = await writeKey(path, (to) => runSetupStep("contribute", { from, to, name, entropy }, signal));
+    added[circuit] = await runSetupStep("contribute", { from, to, name, entropy }, signal);
   }
 
   output.result({ added }, [
@@ -78,9 +78,7 @@ export async function close(
   for (const circuit of CIRCUITS) {
     const parameters = { from: requireNewestKey(folder, circuit), beacon, exponent: BEACON_EXPONENT };
     context.output.step(`adding the beacon to the key of ${circuit}`);
-    await writeKey(getFinalKey(folder, circuit), (to) =>
-      runSetupStep("addBeacon", { ...parameters, to }, context.signal),
-    );
+    await runSetupStep("addBeacon", { ...parameters, to: getFinalKey(folder, circuit) }, context.signal);
   }
 
   const keys = await verifyKeys(context, folder, (circuit) => getFinalKey(folder, circuit));

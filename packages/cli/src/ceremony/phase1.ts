@@ -49,12 +49,16 @@ export async function addPhase1(
   else if (!present.equals(bytes)) throw ceremonyError(`${folder} already has another phase 1. Use a new folder.`);
 }
 
-/** The BLAKE2b hash of a ceremony's phase 1 file, and whether it's the public one. */
-export function identifyPhase1(folder: string): { readonly blake2b: string; readonly isPublic: boolean } {
+/** The path of a ceremony's phase 1 file, which must exist. */
+export function requirePhase1(folder: string): string {
   const path = getPhase1Path(folder);
   if (!existsSync(path)) throw ceremonyError(`${path} is missing. Is ${folder} the ceremony's whole folder?`);
+  return path;
+}
 
-  const bytes = readFileSync(path);
+/** The BLAKE2b hash of a ceremony's phase 1 file, and whether it's the public one. */
+export function identifyPhase1(folder: string): { readonly blake2b: string; readonly isPublic: boolean } {
+  const bytes = readFileSync(requirePhase1(folder));
   return { blake2b: blake2b(bytes), isPublic: sha256(bytes) === PUBLIC_PHASE1.sha256 };
 }
 

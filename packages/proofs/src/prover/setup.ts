@@ -1,6 +1,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
+import { mkdir, readFile, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliDecompressSync } from "node:zlib";
 import { FatalError } from "@quorate/core";
@@ -39,7 +40,7 @@ export async function readConstraints(circuit: Circuit): Promise<Uint8Array> {
 }
 
 /**
- * Runs one step of a trusted setup in its own process. `quorate ceremony` is built on it.
+ * Runs one step of a trusted setup in its own process, and writes its key atomically. `quorate ceremony` is built on it.
  *
  * @throws FatalError `USAGE_CEREMONY`; an `AbortError`.
  */
@@ -48,6 +49,22 @@ export async function runSetupStep<Step extends keyof SetupSteps>(
   parameters: Parameters<SetupSteps[Step]>[0],
   signal?: AbortSignal,
 ): Promise<Awaited<ReturnType<SetupSteps[Step]>>> {
+  type Result = Awaited<ReturnType<SetupSteps[Step]>>;
+  const { to } = parameters as { readonly to?: string };
+  if (to === undefined) return (await runInChild({ step, parameters }, signal)) as Result;
+
+  const draft = `${to}.${crypto.randomUUID()}.part`;
+  await mkdir(dirname(to), { recursive: true });
+  try {
+    const result = await runInChild({ step, parameters: { ...parameters, to: draft } }, signal);
+    await rename(draft, to);
+    return result as Result;
+  } finally {
+    await rm(draft, { force: true });
+  }
+}
+
+async function runInChild(request: SetupRequest, signal: AbortSignal | undefined): Promise<unknown> {
   const child = fork(fileURLToPath(new URL("./setup-child.ts", import.meta.url)), [], {
     env: {},
     execArgv: [],
@@ -60,11 +77,11 @@ export async function runSetupStep<Step extends keyof SetupSteps>(
   child.once("message", (message: SetupReply) => {
     reply = message;
   });
-  child.send({ step, parameters } satisfies SetupRequest, () => {});
+  child.send(request, () => {});
   await once(child, "close");
 
-  if (reply.failure === undefined) return reply.result as Awaited<ReturnType<SetupSteps[Step]>>;
-  const { key, from, phase1 } = parameters as Partial<Record<"key" | "from" | "phase1", string>>;
+  if (reply.failure === undefined) return reply.result;
+  const { key, from, phase1 } = request.parameters as Partial<Record<"key" | "from" | "phase1", string>>;
   throw new FatalError(
     "USAGE_CEREMONY",
     `${key ?? from ?? phase1} can't be used with this version's circuits: ${reply.failure.replace(/\.$/, "")}.`,

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError, type Logger } from "@quorate/core";
 import { CIRCUITS, type Circuit, parseVerificationKey, verificationKeyOf } from "@quorate/receipt-check/questions";
 import { type CircuitArtifacts, circuitArtifacts } from "./artifacts.ts";
-import type { CircuitFiles } from "./messages.ts";
+import { createKeyVerifier } from "./key-verifier.ts";
 import { readConstraints, runSetupStep } from "./setup.ts";
 
 /** Where a prover's keys come from. */
@@ -47,7 +47,10 @@ const TIMEOUT_HOURS = 6;
  *
  * @throws FatalError `ARTIFACTS_UNVERIFIED`, `PHASE1_MISSING`, and what `circuitArtifacts` throws.
  */
-export async function loadVerifiedArtifacts(options: KeyOptions): Promise<CircuitArtifacts> {
+export async function loadVerifiedArtifacts(
+  options: KeyOptions,
+  runStep: typeof runSetupStep = runSetupStep,
+): Promise<CircuitArtifacts> {
   const { artifactsDir, cacheDir, logger } = options;
   const shipped = await circuitArtifacts();
   if (artifactsDir === undefined) return shipped;
@@ -60,7 +63,7 @@ export async function loadVerifiedArtifacts(options: KeyOptions): Promise<Circui
   if (foreign.length > 0 && !isRemembered) {
     const phase1 = options.phase1 ?? findPhase1(artifactsDir);
     logger?.info("verifying_proving_keys", { folder: artifactsDir });
-    await verifyKeys(given, foreign, phase1, options.signal);
+    await verifyKeys(given, foreign, { ...options, phase1 }, runStep);
     if (record !== undefined) await remember(record);
   }
 
@@ -102,34 +105,29 @@ function findPhase1(folder: string): string {
 async function verifyKeys(
   artifacts: CircuitArtifacts,
   circuits: readonly Circuit[],
-  phase1: string,
-  canceled: AbortSignal | undefined,
+  { phase1, signal: canceled }: KeyOptions & { readonly phase1: string },
+  runStep: typeof runSetupStep,
 ): Promise<void> {
   const timeout = AbortSignal.timeout(TIMEOUT_HOURS * 3_600_000);
   const signal = AbortSignal.any(canceled === undefined ? [timeout] : [timeout, canceled]);
+  const scratch = await mkdtemp(join(tmpdir(), "quorate-verify-"));
+  const verifier = createKeyVerifier({ phase1, cacheDir: scratch, signal, runStep });
 
   try {
     const bytes = await readFile(phase1);
     const isKnown = Object.entries(KNOWN_PHASE1).some(([algorithm, hashes]) => hashes.includes(hash(algorithm, bytes)));
-    if (!isKnown) await runSetupStep("verifyPhase1", { phase1 }, signal);
+    if (!isKnown) await runStep("verifyPhase1", { phase1 }, signal);
 
-    for (const circuit of circuits) await verifyKey(circuit, artifacts[circuit], phase1, signal);
+    for (const circuit of circuits) {
+      const { zkey, verificationKey: published } = artifacts[circuit];
+      const { verificationKey } = await verifier.verify(circuit, zkey);
+      if (!isDeepStrictEqual(listPoints(verificationKey), listPoints(published)))
+        throw unverified(`The verification key beside ${zkey} isn't its own.`);
+    }
   } catch (error) {
     canceled?.throwIfAborted();
     if (timeout.aborted) throw unverified(`Verifying them took over ${TIMEOUT_HOURS} hours.`);
     throw isQuorateError(error, "USAGE_CEREMONY") ? unverified(error.message) : error;
-  }
-}
-
-async function verifyKey(circuit: Circuit, files: CircuitFiles, phase1: string, signal: AbortSignal): Promise<void> {
-  const scratch = await mkdtemp(join(tmpdir(), "quorate-verify-"));
-  try {
-    const initial = join(scratch, "initial.zkey");
-    await runSetupStep("initialize", { constraints: await readConstraints(circuit), phase1, to: initial }, signal);
-    const { verificationKey } = await runSetupStep("verify", { initial, phase1, key: files.zkey }, signal);
-
-    if (!isDeepStrictEqual(listPoints(verificationKey), listPoints(files.verificationKey)))
-      throw unverified(`The verification key beside ${files.zkey} isn't its own.`);
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
