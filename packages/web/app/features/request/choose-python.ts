@@ -11,7 +11,8 @@ import {
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import type { NameChoice, SpacedNames } from "@quorate/sdk/internal";
-import type { Parts, PythonChoice } from "./draft.ts";
+import type { Parts } from "./draft.ts";
+import type { PythonChoice } from "./preview.ts";
 
 const withoutContents = (runtime: Runtime): LoadedRuntime => ({ ...runtime, contents: new Map() });
 

@@ -6,6 +6,7 @@ import { programWords } from "../../parts/program-words.ts";
 import type { Headings } from "../../parts/result.ts";
 import { stories } from "../../parts/story.ts";
 import type { LaterSettings } from "./fixed-list.ts";
+import { joinPreview, type Preview, type SplitPreview } from "./preview.ts";
 
 /** A file that goes into the package. */
 export type DraftFile = {
@@ -99,16 +100,7 @@ export type RequestDraft = {
   readonly terms: DraftTerms;
   /** Keys that the wallet can derive again, instead of random ones. */
   readonly derivedKeys: boolean;
-  /** The content that passed the preview, or is sent without one. A batch also gets its estimate. */
-  readonly tried?:
-    | { readonly key: string; readonly how: "ran" | "skipped"; readonly plan?: Plan | undefined }
-    | undefined;
-  /** The files that keep their spaces, as the preview of this content found. */
-  readonly fileNames?:
-    | { readonly key: string; readonly kept: readonly string[]; readonly isGuess: boolean }
-    | undefined;
-  /** What the preview of this content found, if it's a script that chooses no version of Python. */
-  readonly python?: (PythonChoice & { readonly key: string }) | undefined;
+  readonly preview?: Preview | undefined;
   /** Whether a second panel follows a job without a result. Default: as in the SDK. */
   readonly secondPanel?: boolean | undefined;
   /** Whether the user sees the offers before paying. */
@@ -126,22 +118,11 @@ export type DraftLink = {
   readonly showsData?: boolean | undefined;
 };
 
-/** The runtime that a preview fell back to, and what it says about the versions. */
-export type PythonChoice = { readonly runtime?: string | undefined; readonly warning?: string | undefined };
-
 /** What is packed. */
 export type Parts = { readonly manifest: Manifest; readonly files: ReadonlyMap<string, Uint8Array> };
 
 /** Lines of a table, or files. */
 export type Each = "lines" | "files";
-
-/** An estimate for a batch, from a sample of its tasks. */
-export type Plan = {
-  /** Tasks per job. */
-  readonly perJob: number;
-  /** How long one job takes on a computer like this one. */
-  readonly seconds: number;
-};
 
 /** Files of the form. */
 export type DraftFiles = {
@@ -224,9 +205,12 @@ export function readDraft(stored: unknown): RequestDraft {
   if (typeof stored !== "object" || stored === null || (stored as { version?: unknown }).version !== 1) {
     return emptyDraft;
   }
-  const draft = stored as Partial<RequestDraft>;
+
+  const { tried, fileNames, python, ...draft } = stored as Partial<RequestDraft> & SplitPreview;
+  const preview = joinPreview({ tried, fileNames, python });
   return {
     ...emptyDraft,
+    ...(preview && { preview }),
     ...draft,
     limits: { ...emptyDraft.limits, ...draft.limits },
     terms: { ...draft.terms },

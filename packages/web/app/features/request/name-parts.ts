@@ -1,6 +1,7 @@
 import type { MapTask } from "@quorate/sdk";
 import { guessSpacedNames, renameFiles, type SpacedNames } from "@quorate/sdk/internal";
 import type { DraftFiles, Parts, RequestDraft } from "./draft.ts";
+import type { FileNames } from "./preview.ts";
 
 /** The data files that a program may open with spaces in their names. A ready program takes any name. */
 export function listSpacedNames(
@@ -22,7 +23,7 @@ export function listSpacedNames(
 export function nameParts(
   parts: Parts,
   names: SpacedNames,
-  found: RequestDraft["fileNames"],
+  found: FileNames | undefined,
   tasks?: readonly MapTask[],
 ): Parts {
   if (found === undefined) return renameFiles(parts, guessSpacedNames(parts, names, tasks));

@@ -12,6 +12,7 @@ import { FileNameNotes } from "./file-name-notes.tsx";
 import type { Obstacle } from "./form-steps.ts";
 import { useLinkPlan } from "./link/use-link-plan.ts";
 import { listSpacedNames, nameParts } from "./name-parts.ts";
+import { findPreview, type PreviewEvent, updatePreview } from "./preview.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
 import { ResultPane } from "./result-pane.tsx";
@@ -45,16 +46,13 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
 
   const names = useMemo(() => listSpacedNames({ source, stdin }, prepared.files), [source, stdin, prepared.files]);
   const key = useContentKey(content, tasks, names);
-  const found = draft.fileNames?.key === key ? draft.fileNames : undefined;
+  const { fileNames: found, python, tried, plan } = findPreview(draft.preview, key) ?? {};
   const parts = useMemo(
     () => content && nameParts(content, names, found, tasks?.tasks),
     [content, names, found, tasks],
   );
 
-  const python = draft.python?.key === key ? draft.python : undefined;
-  const trial = key !== undefined && draft.tried?.key === key ? draft.tried : undefined;
-  const tried = trial?.how;
-  const perJob = trial?.plan?.perJob ?? DEFAULT_TASKS_PER_JOB;
+  const perJob = plan?.perJob ?? DEFAULT_TASKS_PER_JOB;
 
   const isInDoubt =
     (draft.source === "ready" && (prepared.sheet?.doubts.length ?? 0) > 0) ||
@@ -71,21 +69,10 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   };
   const waitsFor = describeMissing();
 
-  // A preview passed with its own file names and Python, so `tried` ends when another one replaces those.
-  const live = useLiveRun(
-    waitsFor === undefined && key !== undefined ? content : undefined,
-    tasks,
-    names,
-    ({ kept, isGuess }) => {
-      if (key !== undefined) change({ fileNames: { key, kept: [...kept.keys()], isGuess }, tried: trial });
-    },
-    (choice) => {
-      if (key !== undefined) change({ python: { key, ...choice }, tried: tried === "skipped" ? trial : undefined });
-    },
-    (plan) => {
-      if (key !== undefined) change({ tried: { key, how: "ran", plan } });
-    },
-  );
+  const record = (event: PreviewEvent): void => {
+    if (key !== undefined) change({ preview: updatePreview(stored.latest().draft.preview, key, event) });
+  };
+  const live = useLiveRun(waitsFor === undefined && key !== undefined ? content : undefined, tasks, names, record);
   const terms = useTerms(stored, parts);
   const paying = useSubmission();
   const ran = content && live.getResult(content);
@@ -112,11 +99,11 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     python,
     ready,
     linked,
-    batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: trial?.plan?.seconds },
+    batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: plan?.seconds },
     obstacle: getObstacle(),
     live: { ...live, getResult: (wanted) => (wanted === parts ? content && live.getResult(content) : undefined) },
     tried,
-    setSkipped: (isSkipped) => change({ tried: isSkipped && key !== undefined ? { key, how: "skipped" } : undefined }),
+    setSkipped: (isSkipped) => record({ type: "skipped", isSkipped }),
     paying,
   };
   const areNamesGuessed = found?.isGuess ?? tried !== undefined;

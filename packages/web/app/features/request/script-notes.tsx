@@ -11,7 +11,8 @@ import { type ReactNode, useMemo } from "react";
 import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
 import { withPython } from "./choose-python.ts";
-import type { Parts, PythonChoice } from "./draft.ts";
+import type { Parts } from "./draft.ts";
+import type { PythonChoice } from "./preview.ts";
 import styles from "./request.module.css";
 
 /** A script's versions, and how it may behave differently than on its author's computer. */

@@ -4,7 +4,6 @@ import type { MapTask } from "@quorate/sdk";
 import {
   buildTrialPackage,
   fitTasks,
-  type NameChoice,
   readTrialResults,
   renameFiles,
   type SpacedNames,
@@ -13,7 +12,8 @@ import {
 import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { runInWorker, type TriedRun } from "../../workers/run.ts";
-import type { Parts, Plan, PythonChoice } from "./draft.ts";
+import type { Parts } from "./draft.ts";
+import type { PreviewEvent } from "./preview.ts";
 
 /** A run in this browser. */
 export type LiveRun =
@@ -33,17 +33,13 @@ const PAUSE_MS = 400;
  * Runs a program in this browser after each change. Languages other than JavaScript wait for a press the first time,
  * because their interpreters are large downloads.
  *
- * @param onNamed - Gets the spelling under which the program opens `names`.
- * @param onCompared - Gets the version of Python that the job should use.
- * @param onRan - It ran to its end; some tasks foretell all of them.
+ * @param onEvent - Gets what the run finds out. Some tasks that pass foretell all of them.
  */
 export function useLiveRun(
   parts: Parts | undefined,
   tasks: Tasks | undefined,
   names: SpacedNames,
-  onNamed: (choice: NameChoice) => void,
-  onCompared: (choice: PythonChoice) => void,
-  onRan: (plan?: Plan) => void,
+  onEvent: (event: PreviewEvent) => void,
 ): {
   readonly state: LiveRun;
   readonly isAutomatic: boolean;
@@ -58,8 +54,8 @@ export function useLiveRun(
     readonly state: LiveRun;
   }>();
   const stopper = useRef<AbortController>(undefined);
-  const report = useRef({ onNamed, onCompared, onRan });
-  report.current = { onNamed, onCompared, onRan };
+  const report = useRef(onEvent);
+  report.current = onEvent;
   const wasAsked = parts !== undefined && shown?.parts.manifest.program === parts.manifest.program;
   const isAutomatic = tasks === undefined && (parts?.manifest.engine.name === "quickjs" || wasAsked);
   const isShown = shown !== undefined && shown.parts === parts && shown.tasks === tasks;
@@ -85,7 +81,7 @@ export function useLiveRun(
       if (names.size > 0) {
         const { choice, runOnce } = await previewNames(parts, names, run, tasks?.tasks);
         signal.throwIfAborted();
-        report.current.onNamed(choice);
+        report.current({ type: "named", fileNames: { kept: [...choice.kept.keys()], isGuess: choice.isGuess } });
         named = renameFiles(parts, choice.kept);
         run = runOnce;
       }
@@ -96,7 +92,7 @@ export function useLiveRun(
         some !== undefined,
       );
       signal.throwIfAborted();
-      if (choice !== undefined) report.current.onCompared(choice);
+      if (choice !== undefined) report.current({ type: "compared", python: choice });
 
       const isOutOfTime = result.kind === "report" && result.code === ReportCode.WallTime;
       const ended: TriedRun = isOutOfTime ? { kind: "out-of-time" } : result;
@@ -109,9 +105,9 @@ export function useLiveRun(
         tried?.some(({ result }) => result.kind === "failed")
       )
         return;
-      report.current.onRan(
-        tasks && fitTasks({ ...parts, tasks: tasks.tasks }, { tried: numbers?.length ?? 1, usage: ended.usage }),
-      );
+
+      const sample = { tried: numbers?.length ?? 1, usage: ended.usage };
+      report.current({ type: "passed", plan: tasks && fitTasks({ ...parts, tasks: tasks.tasks }, sample) });
     } catch (error) {
       show(signal.aborted ? { kind: "done", run: { kind: "stopped" } } : { kind: "failed", error });
     }

@@ -1,8 +1,9 @@
 import type { Tasks } from "@quorate/sdk/tasks";
 import type { Task } from "../../../lib/use-task.ts";
-import type { Parts, PythonChoice } from "../draft.ts";
+import type { Parts } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";
 import type { LinkPlan } from "../link/use-link-plan.ts";
+import type { PythonChoice } from "../preview.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import type { useLiveRun } from "../use-live-run.ts";
 import type { Ready } from "../use-ready.ts";

@@ -7,6 +7,7 @@ import { run } from "../../../workers/run.ts";
 import { buildParts, getContentKey } from "../build-parts.ts";
 import { Logs } from "../logs.tsx";
 import { listSpacedNames, nameParts } from "../name-parts.ts";
+import { findPreview } from "../preview.ts";
 import { prepareFiles } from "../table/prepare.ts";
 import { describeCause } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
@@ -30,10 +31,11 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
 
       const names = listSpacedNames(draft, files);
       const key = await getContentKey(built, [], names);
-      const parts = nameParts(built, names, draft.fileNames?.key === key ? draft.fileNames : undefined);
+      const preview = findPreview(draft.preview, key);
+      const parts = nameParts(built, names, preview?.fileNames);
 
       const { withPython } = await import("../choose-python.ts");
-      const ended = await run(withPython(parts, draft.python?.key === key ? draft.python : undefined), signal);
+      const ended = await run(withPython(parts, preview?.python), signal);
       return ended.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });

@@ -8,7 +8,7 @@ export function restoreBatchForm({ form, manifest, files }: TaskWork): Draft {
   const all = [...files].map(([name, bytes]): DraftFile => ({ name, bytes }));
   const program = all.find(({ name }) => name === programFileOf({ manifest, files }));
   return {
-    draft: { ...readDraft(form), tried: undefined, again: undefined },
+    draft: { ...readDraft(form), preview: undefined, again: undefined },
     files: { program, data: all.filter((file) => file !== program) },
   };
 }
