@@ -62,7 +62,11 @@ export function runStryker(name: string, module: GuardModule, onlySurvivors: boo
   const config = {
     mutate: findFiles(module.sources).filter((file) => !file.endsWith(".test.ts")),
     mutator: { excludedMutations: OTHER_MUTATORS },
-    ignorePatterns: ["/**", `!/packages/${module.package}/{package.json,src/**}`, "!/test/vectors/*.json"],
+    ignorePatterns: [
+      "/**",
+      `!/packages/${module.package}/{package.json,src/**,app/**,artifacts/**}`,
+      "!/test/vectors/*.json",
+    ],
     plugins: [import.meta.resolve("./runner.ts")],
     testRunner: "in-process",
     testRunnerNodeArgs: ["--single-threaded-gc"],

@@ -11,6 +11,11 @@ export const QUERY_MODULES: GuardModules = {
     // That one bundles the package.
     tests: ["**/!(receipt-check).test.ts"],
   },
+  keys: {
+    package: "proofs",
+    sources: ["prover/{artifacts,key-verifier,verify-keys}.ts"],
+    tests: ["prover/{artifacts,verify-keys}.test.ts"],
+  },
   consent: {
     package: "domain",
     sources: ["internal/consent/{cookies,decide,fresh-login,links,login,mailbox,page,review,sign-in,steps}.ts"],

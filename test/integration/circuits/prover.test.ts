@@ -8,7 +8,6 @@ import { after, before, describe, test } from "node:test";
 import { type CircuitInputs, FIELD_MODULUS, type ProofWords, type Signals, verifyProof } from "@quorate/proofs";
 import { circuitArtifacts, createProver, type Prover, proveSample } from "@quorate/proofs/node";
 import { assertCode, until } from "@quorate/testkit";
-import scorecardKey from "../../../circuits/keys/scorecard.json" with { type: "json" };
 import { createProverWith } from "../../../packages/proofs/src/prover/prover.ts";
 import { endWorkers } from "../../../scripts/circuits/compile.ts";
 import { scorecard, sealedAnswer } from "../../circuits/support/reference.ts";
@@ -178,32 +177,14 @@ test("an idle prover does not keep a program alive, and close leaves no process"
   await assertCode(prover.prove("sealed-answer", bits(3).inputs), "PROVER_CLOSED");
 });
 
-test("missing keys, or another verifier's, are rejected with a named error", async () => {
+test("a folder's witness calculator never runs", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-artifacts-"));
   try {
-    await assertCode(createProver({ artifactsDir: folder }), "ARTIFACTS_MISSING");
     for (const circuit of ["sealed-answer", "scorecard"]) {
-      writeFileSync(join(folder, `${circuit}.wasm`), readFileSync(join(artifacts, `${circuit}.wasm`)));
-      writeFileSync(join(folder, `${circuit}.zkey`), readFileSync(join(artifacts, "scorecard.zkey")));
+      writeFileSync(join(folder, `${circuit}.wasm`), "somebody else's code");
+      writeFileSync(join(folder, `${circuit}.zkey`), readFileSync(join(artifacts, `${circuit}.zkey`)));
     }
-    await assertCode(createProver({ artifactsDir: folder }), "ARTIFACTS_STALE");
-    // A ceremony writes the verification key beside the proving key.
-    const { verificationKey, ...made } = scorecardKey;
-    const write = (key: object): void => {
-      for (const circuit of ["sealed-answer", "scorecard"])
-        writeFileSync(join(folder, `${circuit}.json`), JSON.stringify(key));
-    };
-    write({ ...verificationKey, provingKeySha256: "00" });
-    await assertCode(createProver({ artifactsDir: folder }), "ARTIFACTS_STALE");
-    write({ provingKeySha256: made.provingKeySha256 });
-    await assertCode(createProver({ artifactsDir: folder }), "VERIFICATION_KEY_INVALID");
-    write({ ...verificationKey, provingKeySha256: made.provingKeySha256 });
-    await assertCode(createProver({ artifactsDir: folder }), "PHASE1_MISSING");
 
-    // The shipped keys need no verification, and a folder's witness calculator never runs.
-    rmSync(join(folder, "sealed-answer.json"));
-    writeFileSync(join(folder, "sealed-answer.zkey"), readFileSync(join(artifacts, "sealed-answer.zkey")));
-    writeFileSync(join(folder, "scorecard.wasm"), "somebody else's code");
     const prover = await createProver({ artifactsDir: folder });
     const { signals } = await prover.prove("scorecard", scorecard().inputs);
     assert.equal(signals.length, 4);
