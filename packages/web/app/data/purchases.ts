@@ -4,6 +4,7 @@ import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
 import { createStore, type Store, useStore } from "../lib/store.ts";
 import { exclusively } from "./db.ts";
+import { type Handover, takeOver } from "./handover.ts";
 import { readSetting, useSetting, writeSetting } from "./settings.ts";
 
 /** What a press on Pay allows: at most this much, and only these providers if the page showed them. */
@@ -19,12 +20,7 @@ export type Purchase = {
 
 type Submission = { readonly isBusy: boolean; readonly error?: unknown };
 
-/** What a tab was doing when it was left. */
-type Handover = { readonly ids?: readonly string[]; readonly wasSending?: boolean; readonly leftAt?: number };
-
 const RELOAD_KEY = "quorate.paying";
-/** A browser may restore a tab much later, and report that as a reload. */
-const MAX_RELOAD_MS = 60_000;
 
 const handover = takeOverFromReload();
 const confirmed = createStore(handover.ids ?? []);
@@ -51,7 +47,7 @@ function takeOverFromReload(): Handover {
     sessionStorage.removeItem(RELOAD_KEY);
 
     const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-    return navigation?.type === "reload" && Date.now() - (left.leftAt ?? 0) < MAX_RELOAD_MS ? left : {};
+    return takeOver(left, navigation?.type, Date.now());
   } catch {
     // Without storage, the user presses Pay again.
     return {};

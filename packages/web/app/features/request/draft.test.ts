@@ -121,5 +121,5 @@ it("names a dropped file as the preview found, and guesses without one", () => {
   const guessed = nameParts(parts, names, undefined);
   assert.ok(guessed.files.has("May sales.csv"));
   assert.deepEqual([guessed.manifest.engine.version, added.notices], ["1.5.0", []]);
-  assert.ok(nameParts(parts, names, { key: "", kept: [], isGuess: false }).files.has("May_sales.csv"));
+  assert.ok(nameParts(parts, names, { kept: [], isGuess: false }).files.has("May_sales.csv"));
 });

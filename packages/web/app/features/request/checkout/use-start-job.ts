@@ -8,6 +8,7 @@ import { getJobName, MAX_NAME_LENGTH, type Parts } from "../draft.ts";
 import { deleteDraft, saveJobForm } from "../draft-store.ts";
 import { hasMatchingSeed } from "../fixed-list.ts";
 import { forgetUnsent } from "../job/forget-unsent.ts";
+import { allowQuote } from "../payment/allowance.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Order } from "./order.ts";
 import { showPurchase } from "./use-submission.ts";
@@ -19,7 +20,8 @@ export function useStartJob({ stored, python, ready, linked, live, tried }: Orde
   const { draft } = stored;
   const { networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
-  return async (parts, { options, secondPanel, maxCost, maxTotal }, isReviewing) => {
+  return async (parts, quote, isReviewing) => {
+    const { options, secondPanel, maxTotal } = quote;
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
       throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The random number comes after that.");
     }
@@ -48,7 +50,7 @@ export function useStartJob({ stored, python, ready, linked, live, tried }: Orde
       await stored.flush();
       await deleteDraft();
 
-      const allowance = isReviewing ? undefined : { escrow: maxCost };
+      const allowance = allowQuote(quote, isReviewing);
       setConfirmed(jobId, !isReviewing);
       await savePurchase(networkKey, { kind: "job", id: jobId, allowance });
       showPurchase(routes.job(jobId));

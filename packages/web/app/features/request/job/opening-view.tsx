@@ -7,9 +7,10 @@ import { PaymentWait } from "../../../parts/chain-waits.tsx";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
 import { Connect } from "../../../shell/connect.tsx";
 import { Button, ErrorNote, Facts, Hash, Note, Wait } from "../../../ui/index.ts";
+import type { Consent } from "../payment/continue-run.ts";
 import { Cancel } from "./cancel.tsx";
 import { ProgressCard } from "./progress-card.tsx";
-import type { Consent, PageRun } from "./use-run.ts";
+import type { PageRun } from "./use-run.ts";
 
 const purposes = { approve: "Approval", deposit: "Deposit", open: "Payment" } as const;
 

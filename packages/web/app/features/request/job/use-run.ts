@@ -1,19 +1,12 @@
 import { isQuorateError } from "@quorate/core";
-import type { Run, RunAttempt, RunEvent, RunOptions, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
+import type { Run, RunAttempt, RunEvent, SecondPanelPlan } from "@quorate/sdk/jobs";
 import type { ChainWait, JobView } from "@quorate/sdk/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";
 import { useJobClient, useJobTrust, useSession } from "../../../connection/index.ts";
 import { requestPersistence } from "../../../data/persistence.ts";
-import {
-  type Allowance,
-  isConfirmed,
-  savePurchase,
-  setConfirmed,
-  useIsConfirmed,
-  usePurchases,
-} from "../../../data/purchases.ts";
+import { isConfirmed, savePurchase, setConfirmed, useIsConfirmed, usePurchases } from "../../../data/purchases.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { useAttention } from "../../../lib/attention.ts";
 import { type Task, useTask } from "../../../lib/use-task.ts";
@@ -21,17 +14,11 @@ import { spending } from "../../../market/index.ts";
 import { useOwnRuns } from "../../../parts/own-runs.ts";
 import { isExample, type RequestDraft } from "../draft.ts";
 import { loadJobForm } from "../draft-store.ts";
+import { allowsPayment, type Consent, continueRun } from "../payment/continue-run.ts";
+import { chooseJobStep } from "../payment/unattended.ts";
 import { forgetUnsent } from "./forget-unsent.ts";
 import { type KnownJob, useKnownJob } from "./use-job.ts";
 import { type ShownOutput, useUnlockedResult } from "./use-unlocked-result.ts";
-
-/** What a press allows. Without one, the run is only followed, and a wallet that prompts is asked for nothing. */
-export type Consent = Pick<RunOptions, "pendingPayment" | "redelivery"> & {
-  /** Pay for the first job. */
-  readonly pay?: Allowance;
-  /** Request a second panel, and pay for it within the run's total. */
-  readonly secondPanel?: boolean;
-};
 
 /** What this tab's call of `resumeRun` has said so far. */
 type Progress = {
@@ -127,48 +114,38 @@ export function useRun(jobId: Hex): PageRun {
 
     let secondId = run?.attempts[1]?.jobId;
     let requestedAt: number | undefined;
-    const options: RunOptions = {
-      signal,
-      pendingPayment: consent.pendingPayment ?? { onlyLook: true },
-      redelivery: consent.redelivery ?? account?.isBurner === true,
-      waitForSpares: false,
-      onWait: (wait) => show({ wait }),
-      confirm: (proposal) => isCovered(proposal, consent),
-      confirmSecondPanel(plan) {
-        if (plan.obstacle === "budget") return true;
-
-        // A run without its form came from a backup, and the browser that started it may have paid for a second panel.
-        const isAutomatic = account?.isBurner === true && draft !== undefined && isConfirmed(firstId);
-        if (plan.options !== undefined && canSend && (consent.secondPanel === true || isAutomatic)) return true;
-        show({ plan });
-        return false;
-      },
-      onEvent(event) {
-        if (event.type === "secondPanel") requestedAt = Date.now();
-        if (event.type === "requested") {
-          requestedAt = undefined;
-          // The SDK replaces only a request that can't have been paid for. It mustn't be left to be paid by hand.
-          if (secondId !== undefined) void jobStore.delete(secondId).catch(() => {});
-          secondId = event.jobId;
-        }
-        show({
-          event,
-          wait: undefined,
-          ...(event.type === "status" && { view: event.view }),
-          ...(event.type === "opened" && { paidJobId: event.jobId }),
-        });
-      },
+    const onEvent = (event: RunEvent): void => {
+      if (event.type === "secondPanel") requestedAt = Date.now();
+      if (event.type === "requested") {
+        requestedAt = undefined;
+        // The SDK replaces only a request that can't have been paid for. It mustn't be left to be paid by hand.
+        if (secondId !== undefined) void jobStore.delete(secondId).catch(() => {});
+        secondId = event.jobId;
+      }
+      show({
+        event,
+        wait: undefined,
+        ...(event.type === "status" && { view: event.view }),
+        ...(event.type === "opened" && { paidJobId: event.jobId }),
+      });
     };
 
     void spending(firstId, async () => {
       signal.throwIfAborted();
       show({ isQueued: false });
 
-      // A founder's removal changes the trust policy, which ends this call.
-      if (consent.pay !== undefined || consent.secondPanel === true) await refreshNetwork();
-
-      const { resumeRun } = await import("../workflow.ts");
-      return await resumeRun(client, firstId, options).catch(async (error: unknown) => {
+      return await continueRun(consent, {
+        isBurner: account?.isBurner === true,
+        canSend,
+        hasForm: draft !== undefined,
+        isConfirmed: () => isConfirmed(firstId),
+        signal,
+        refreshNetwork,
+        resumeRun: async (options) => (await import("../workflow.ts")).resumeRun(client, firstId, options),
+        onWait: (wait) => show({ wait }),
+        onPlan: (plan) => show({ plan }),
+        onEvent,
+      }).catch(async (error: unknown) => {
         if (requestedAt !== undefined) await forgetUnsent(record?.label, requestedAt);
         throw error;
       });
@@ -192,7 +169,7 @@ export function useRun(jobId: Hex): PageRun {
 
   const resumeOnPress = (consent: Consent = {}): void => {
     resume(consent);
-    if (consent.pay === undefined && consent.secondPanel !== true) return;
+    if (!allowsPayment(consent)) return;
 
     requestPersistence();
     setConfirmed(firstId, true);
@@ -210,25 +187,21 @@ export function useRun(jobId: Hex): PageRun {
     await cancelJob(client, firstId);
   };
 
-  // What was sent is only looked for, so this needs no press.
-  const isSent = record?.transactions.some(({ purpose }) => purpose === "open") && record.askedWalletAt === undefined;
-  const isFollowed = stage === "open" || stage === "settled" || (stage === "opening" && isSent === true && canSend);
+  const step = chooseJobStep({ stage, record, canSend, isConfirmed: isConfirmedHere, allowance });
   const isLoaded = isRead && trust.isLoaded && !form.isPending && record !== undefined;
   const settings = [trust.policy, jobs, relays, isHelping];
-  const mayPay = stage === "published" && canSend && isConfirmedHere && allowance !== undefined;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a call can't go on with other settings
   useEffect(() => stop, settings);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a failed call starts again only when something has changed
   useEffect(() => {
     if (!isLoaded || call.current !== undefined || progress.output !== undefined) return;
-    if (isFollowed) resume();
-    else if (mayPay) resume({ pay: allowance });
-    // A reload has interrupted the wallet, so the user has to say how to go on.
-    else if (stage === "opening" && canSend) setConfirmed(firstId, false);
+    if (step === "follow") resume();
+    if (step === "pay") resume({ pay: allowance });
+    if (step === "ask") setConfirmed(firstId, false);
   }, [
     isLoaded,
-    isFollowed,
-    mayPay,
+    step === "follow",
+    step === "pay",
     first.stage,
     last.stage === "open" || last.stage === "settled",
     canSend,
@@ -262,12 +235,4 @@ export function useRun(jobId: Hex): PageRun {
 /** How the current job ended, once the SDK has compared it with the local run. */
 export function getEnd({ run, current }: PageRun): RunAttempt["end"] {
   return run?.attempts.find(({ jobId }) => jobId === current.jobId)?.end;
-}
-
-/** Whether the user's confirmation covers this panel, so that no provider is paid without having been shown. */
-function isCovered({ escrow, selection }: RunProposal, { pay }: Consent): boolean {
-  if (pay === undefined || escrow > pay.escrow) return false;
-  return selection.chosen.every(
-    ({ offer }) => pay.providers?.some((shown) => isAddressEqual(shown, offer.provider)) ?? true,
-  );
 }

@@ -1,9 +1,9 @@
-import { FatalError } from "@quorate/core";
 import type { OpenedLink, ResultPlan } from "@quorate/sdk/internal/links";
 import { useQuery } from "@tanstack/react-query";
 import { useSession } from "../../../connection/index.ts";
 import type { Parts, RequestDraft } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";
+import { requireAsShown } from "../payment/link-payment.ts";
 
 /** A form's link, and what paying would add to it. */
 export type LinkPlan = {
@@ -68,14 +68,10 @@ export function useLinkPlan(link: RequestDraft["link"], { parts, key, output }: 
 
   const confirm = async (): Promise<ResultPlan> => {
     const { data } = await opening.refetch({ throwOnError: true });
-    const current = data && parts && (await makePlan(data, parts));
-
-    const isAsShown = current?.published === undefined && current?.warnings.join() === plan?.warnings.join();
-    if (data === undefined || current === undefined || !isAsShown)
-      throw new FatalError("FORM_INCOMPLETE", "The link has just received a result. You haven't paid. Check it first.");
+    const current = requireAsShown(data && parts && (await makePlan(data, parts)), plan);
 
     const { requireServed } = await loadLinks();
-    await requireServed(relays, data);
+    await requireServed(relays, data as OpenedLink);
     return current;
   };
 

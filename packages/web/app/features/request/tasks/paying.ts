@@ -2,9 +2,7 @@ import { readGasPrice } from "@quorate/chain";
 import { useQuery } from "@tanstack/react-query";
 import type { Address } from "viem";
 import { useSession } from "../../../connection/index.ts";
-
-/** Twice the gas that a requester needs for one job. */
-export const GAS_PER_JOB = 4_000_000n;
+import { GAS_PER_JOB } from "../payment/batch-payment.ts";
 
 /**
  * Returns whether a batch of so many jobs pays from an account of its own. A wallet would prompt twice per job, and

@@ -1,7 +1,7 @@
 import { readGasPrice } from "@quorate/chain";
 import type { MarketClient } from "@quorate/sdk";
 import { getFunds } from "@quorate/sdk/actions";
-import { estimateCost, type JobClient } from "@quorate/sdk/jobs";
+import type { JobClient } from "@quorate/sdk/jobs";
 import {
   changeRun,
   countJobs,
@@ -12,7 +12,7 @@ import {
   saveProgress,
   type TaskRun,
 } from "../../../data/task-runs.ts";
-import { GAS_PER_JOB } from "./paying.ts";
+import { getFunding, toBatchRequest } from "../payment/batch-payment.ts";
 
 /** The current step of a batch. */
 export type RunStep = "paying" | "working" | "finality" | "checking" | "returning";
@@ -75,42 +75,20 @@ async function runJobs(
   ports: RunPorts,
 ): Promise<void> {
   const { network, client, signal, onStep, retry } = ports;
-  const { id, perJob, wishes: options, secondPanel = false, jobs, costs, leftOut = [], progress } = run;
-  const hasBegun = run.secondPanel === undefined || Object.keys(jobs).length > 0;
-  const earlier = {
-    jobs,
-    costs,
-    lost: progress?.lost ?? 0n,
-    leftOut: Object.fromEntries(leftOut.map((task) => [task, ""])),
-  };
+  const { id } = run;
 
   const { runBatch } = await import("../workflow.ts");
-  const { problems } = await runBatch(
-    client,
-    {
-      id,
-      fingerprint: id,
-      package: work,
-      tasks: work.tasks,
-      label: run.label,
-      perJob,
-      options,
-      secondPanel,
-      retry,
-      earlier: hasBegun ? earlier : undefined,
+  const { problems } = await runBatch(client, toBatchRequest(run, work, retry), {
+    signal,
+    diagnose: { format: ports.formatAmount },
+    cache: getResultCache(id),
+    onProgress: (now) => saveProgress(network, id, now),
+    onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
+    onEvent({ type }) {
+      onStep(type === "localRun" ? "checking" : "working");
+      if (type === "secondPanel") ports.onSecondPanel();
     },
-    {
-      signal,
-      diagnose: { format: ports.formatAmount },
-      cache: getResultCache(id),
-      onProgress: (now) => saveProgress(network, id, now),
-      onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
-      onEvent({ type }) {
-        onStep(type === "localRun" ? "checking" : "working");
-        if (type === "secondPanel") ports.onSecondPanel();
-      },
-    },
-  );
+  });
 
   for (const { error } of problems) ports.onProblem(error);
 }
@@ -129,16 +107,8 @@ export async function emptyPayingAccount(
   await changeRun(network, run.id, () => ({ purseState: isEmpty ? "empty" : undefined }));
 }
 
-/** The most that a run's unpaid jobs can cost. */
-export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
-  const { all, paid } = countJobs(run);
-  return estimateCost([], { options: run.wishes, secondPanel: run.secondPanel ?? false, jobs: all - paid });
-}
-
-/** Funds the paying account. If the wallet can't cover second panels too, it funds only the first ones. */
 async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
   const { token } = run.wishes;
-  const { jobs, maxCost, maxTotal } = estimateRest(run);
   const gasPrice = await readGasPrice(wallet.public);
   const funds = await getFunds(wallet, { token, account: run.owner });
 
@@ -146,8 +116,7 @@ async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, ma
   await fundAccount(wallet, {
     account: payer.wallet?.account?.address ?? run.owner,
     token,
-    amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
-    gas: GAS_PER_JOB * gasPrice * BigInt(jobs),
+    ...getFunding(run, funds.wallet, gasPrice),
     // After a reload, an earlier prompt may still be open. Only a press repeats it, and a surplus comes back at the end.
     nothingIsPending: mayAsk,
     signal,

@@ -30,10 +30,11 @@ import {
   Wait,
 } from "../../../ui/index.ts";
 import { RunAgain } from "../job/run-again.tsx";
+import { estimateRest } from "../payment/batch-payment.ts";
 import { BatchAgreement } from "./batch-agreement.tsx";
 import { BatchDriver } from "./batch-driver.tsx";
 import { ResultsCard } from "./results-card.tsx";
-import { estimateRest, type RunStep } from "./run-tasks.ts";
+import type { RunStep } from "./run-tasks.ts";
 import { useBatchCost } from "./use-batch-cost.ts";
 import { useResults } from "./use-results.ts";
 import type { Running } from "./use-running.ts";

@@ -7,6 +7,7 @@ import { useAttention } from "../../../lib/attention.ts";
 import { explain } from "../../../lib/explain.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
+import { mayResumeBatch } from "../payment/unattended.ts";
 import { emptyPayingAccount, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
 
 /** A batch's progress and controls. */
@@ -86,11 +87,13 @@ export function useRunning(run: TaskRun): Running {
     (mayAsk: boolean, retry: boolean) => work((all) => runTasks(id, { ...all, mayAsk, retry }), first),
     [work, id, first],
   );
-  const { all, paid } = countJobs(run);
-  const isOver = isComplete(run) && (payer === undefined || purseState === "empty");
-  const mayPay = useIsConfirmed(id);
-  const canJudge = policy.accept !== "history" || isCurrent;
-  const mayStart = canStart && canJudge && !isOver && (mayPay || paid === all);
+  const mayStart = mayResumeBatch({
+    canStart,
+    isAwaitingHistory: policy.accept === "history" && !isCurrent,
+    isOver: isComplete(run) && (payer === undefined || purseState === "empty"),
+    isConfirmed: useIsConfirmed(id),
+    jobs: countJobs(run),
+  });
   const hasStarted = useRef(false);
   useEffect(() => {
     if (!mayStart || hasStarted.current) return;
