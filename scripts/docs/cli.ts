@@ -24,7 +24,7 @@ function renderOption(command: Command, option: Option): Row {
 }
 
 /** Fewer options than this are repeated, because they aren't worth following a link. */
-const MIN_SHARED = 4;
+const MIN_SHARED = 3;
 
 /** An option that this many commands have is described at the top of the page. */
 const MIN_COMMON = 4;

@@ -119,7 +119,9 @@ function renderError(node: Declaration): Row {
     .replace("( ", "(")
     .replace(" )", ")");
   const { prose, parameters } = parseNatSpec(node);
-  const cause = prose.filter((text) => !EXPLAINED.has(node.name) || text.includes("`"));
+  // The registries aren't in the error reference, but may have an error with the same name as a market's.
+  const isExplained = node.file.includes("/interfaces/") && EXPLAINED.has(node.name);
+  const cause = prose.filter((text) => !isExplained || text.includes("`"));
   return [code(signature), [...cause, ...parameters.map(([name, text]) => `${name}: ${text}.`)].join(" ")];
 }
 
@@ -127,6 +129,9 @@ const listMembers = ({ nodes = [], file, source }: Declaration): readonly Declar
   nodes
     .filter((node) => node.name && !/^(private|internal)$/.test(node.visibility ?? ""))
     .map((node) => ({ ...node, file, source }));
+
+const isBareConstant = ({ nodeType, documentation }: SolidityNode): boolean =>
+  nodeType === "VariableDeclaration" && documentation === undefined;
 
 const isError = ({ nodeType }: SolidityNode): boolean => nodeType === "ErrorDefinition";
 
@@ -169,7 +174,7 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
   const contracts = definitions.map((contract) => renderContract(contract, common));
   const shared = declarations
     .filter(({ nodeType }) => /^(StructDefinition|EnumDefinition|VariableDeclaration)$/.test(nodeType))
-    .map((node) => ({ ...node, text: renderDeclaration(node, 3) }));
+    .map((node) => ({ ...node, text: isBareConstant(node) ? getSignature(node) : renderDeclaration(node, 3) }));
   // A set visits what is added while it's iterated, so types that only other types mention are found too.
   const mentioned = new Set([
     ...contracts,
@@ -177,6 +182,9 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
   ]);
   for (const mentioning of mentioned)
     for (const { name, text } of shared) if (new RegExp(`\\b${name}\\b`).test(mentioning)) mentioned.add(text);
+  const shown = shared.filter(({ text }) => mentioned.has(text));
+  const constants = shown.filter(isBareConstant).map(({ text }) => text);
+
   return joinBlocks(
     `${banner("the NatSpec in contracts/")}\n# Contract reference`,
     `The functions, events, errors and types of the smart contracts. \`JobMarket\` implements \`IJobMarket\`, and
@@ -187,7 +195,8 @@ export function renderContracts(files: Readonly<Record<string, string>>): string
     table(["Parameter", "Description"], common),
     ...contracts,
     "## Types and constants",
-    ...shared.map(({ text }) => text).filter((text) => mentioned.has(text)),
+    `\`\`\`solidity\n${constants.join("\n")}\n\`\`\``,
+    ...shown.filter((node) => !isBareConstant(node)).map(({ text }) => text),
   );
 }
 

@@ -129,7 +129,9 @@ error SetTooLate(uint40 deadline);
 error Closed();
 }`;
 
-    const page = renderContracts({ "contracts/Desk.sol": source });
+    assert.ok(renderContracts({ "contracts/Desk.sol": source }).includes("Known to the SDK."));
+
+    const page = renderContracts({ "contracts/interfaces/Desk.sol": source });
     assert.equal(page.match(/^\| `token` \| the token \|$/gm)?.length, 1);
     assert.ok(page.includes("| `SetTooLate(uint40 deadline)` | `deadline`: in Unix seconds. |"));
     assert.ok(page.includes("| `Closed()` | Known only here. |"));
