@@ -9,8 +9,13 @@ licenses() { # INTRODUCTION FILES…
   for file in "$@"; do printf '\n== %s ==\n\n%s\n' "$file" "$(cat "$file")"; done
 }
 
-licenses "Python, and what is linked into it. SQLite and the time zone database are in the public domain." \
-  cpython/Doc/license.rst zlib/LICENSE bzip2/LICENSE xz/COPYING.0BSD wasi-libc/LICENSE wasi-libc/LICENSE-MIT \
+# Python's own list omits these two, whose notices only open their source files.
+sed '/\*\//q' cpython/Modules/_hacl/Hacl_Hash_SHA2.c > 'HACL*'
+sed '/\*\//q' cpython/Modules/_hacl/include/krml/lowstar_endianness.h > KaRaMeL
+
+licenses "Python, and what is linked into it. SQLite, BLAKE2 and the time zone database are in the public domain.
+The Unicode Character Database is copyright Unicode, Inc., under https://www.unicode.org/license.txt" \
+  cpython/Doc/license.rst 'HACL*' KaRaMeL zlib/LICENSE bzip2/LICENSE xz/COPYING.0BSD wasi-libc/LICENSE wasi-libc/LICENSE-MIT \
   wasi-libc/libc-bottom-half/cloudlibc/LICENSE wasi-libc/libc-top-half/musl/COPYRIGHT > "$here/../LICENSE"
 licenses "What this interpreter adds to Python, whose licenses are in ../python-3.13/LICENSE." \
   numpy/LICENSE.txt $(find numpy/numpy packages/*.dist-info -type f \( -name '*LICENSE*' -o -name COPYING \) | sort) \
