@@ -15,7 +15,7 @@ const SOURCES = [
   "packages/{abi,chain,core,programs,proofs,receipt-check,runtimes,sandbox,sdk,tables,web,wire}/{src,scripts}/**/*.ts",
   "packages/programs/programs/**/{*.js,SHA256SUMS}",
   "packages/sandbox/scripts/*.cpp",
-  "packages/runtimes/{scripts/*.sh,runtimes/*/runtime.json}",
+  "packages/runtimes/{scripts/*.sh,runtimes/*/{LICENSE,runtime.json}}",
   "packages/runtimes/runtimes/*/build/**/*",
   "packages/web/{index.html,{app,languages,public}/**/*.*}",
   "circuits/{circuits.json,batch.sol,src/**/*.circom}",

@@ -4,6 +4,7 @@ import react from "@vitejs/plugin-react";
 import { type BuildEnvironmentOptions, defineConfig, normalizePath, type Plugin, type UserConfig } from "vite";
 import { documentation } from "./documentation.ts";
 import { inEveryLanguage, languageOf, languages } from "./languages/plugin.ts";
+import { interpreterNotices, LICENSES_PAGE } from "./notices.ts";
 import { sourceArchive } from "./source-archive.ts";
 import { contentPolicy } from "./src/serve/policy.ts";
 
@@ -70,7 +71,7 @@ const datasets: string = `${normalizePath(dirname(dirname(createRequire(import.m
 const config: UserConfig = defineConfig({
   root: import.meta.dirname,
   base: "./",
-  plugins: [react(), policyInPage, documentation, languages, sourceArchive],
+  plugins: [react(), policyInPage, documentation, languages, sourceArchive, interpreterNotices],
   resolve: {
     alias: [
       { find: /^vega-datasets\/data\//, replacement: datasets },
@@ -87,7 +88,7 @@ const config: UserConfig = defineConfig({
     // Safe reads manifest.json.
     manifest: "chunks.json",
     // License notices of the bundled code.
-    license: { fileName: "licences.md" },
+    license: { fileName: LICENSES_PAGE },
     // scripts/web.ts limits the sizes instead.
     chunkSizeWarningLimit: Number.POSITIVE_INFINITY,
     assetsInlineLimit: 0,

@@ -1,0 +1,36 @@
+// Vite lists the npm packages that it bundles. It can't see what the interpreters and the JavaScript engine contain.
+import { appendFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+// Installing from git runs this on Node 20, which has no glob of its own.
+import { globSync } from "tinyglobby";
+import type { Plugin } from "vite";
+
+/** The app's *Licenses* page. */
+export const LICENSES_PAGE = "licences.md";
+
+const packages = join(import.meta.dirname, "..");
+
+function readFiles(folder: string, pattern: string): readonly (readonly [string, string])[] {
+  const cwd = join(packages, folder);
+  const files = globSync(pattern, { cwd }).sort();
+  return files.map((file) => [file, readFileSync(join(cwd, file), "utf8")]);
+}
+
+function listNotices(): readonly string[] {
+  const interpreters = readFiles("runtimes/runtimes", "*/LICENSE").map(([file, text]) => `## ${file}\n\n${text}`);
+
+  // Each generated file opens with the notices of the libraries in it.
+  const libraries = readFiles("sandbox/src/generated", "*.ts").flatMap(([file, code]) => {
+    const [, text] = /^\/\*!\n(.*?)^\*\//ms.exec(code) ?? [];
+    return text === undefined ? [] : [`## The sandbox's ${file}\n\n${text}`];
+  });
+  return [...interpreters, ...libraries];
+}
+
+/** Adds the notices of the interpreters, and of the libraries that programs can use, to the *Licenses* page. */
+export const interpreterNotices: Plugin = {
+  name: "interpreter-notices",
+  writeBundle({ dir = "" }) {
+    appendFileSync(join(dir, LICENSES_PAGE), `\n# Interpreters\n\n${listNotices().join("\n")}`);
+  },
+};
