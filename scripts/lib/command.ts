@@ -16,8 +16,8 @@ import { readManifest, root } from "./workspace.ts";
 /** Dependencies of the local market that load their own files or are platform-specific, plus optional imports. */
 const EXTERNAL = /^(hardhat|@nomicfoundation|oidc-provider|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
 
-/** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
-const EXCLUDED = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
+/** The interpreters, which come with the web app, their build scripts, and the records of the web app's build. */
+const EXCLUDED = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from|site[\\/]chunks\.json)$/;
 
 /** What running a template in place leaves behind, keys included. */
 const LEFTOVERS = /[\\/](node_modules|\.quorate|\.env)$/;

@@ -36,10 +36,11 @@ const NOT_COPIED = /^(@quorate\/.*|viem|snarkjs|circom_runtime|ffjavascript)$/;
 /** Files of a dependency that neither Node, a bundler nor a type checker reads. Licenses and notices stay. */
 const UNUSED_FILE = /\.map$|\.test\.js$|(?<!\.d)\.[cm]?ts$|^(?!.*(licen[cs]e|copying|notice)).*\.md$/i;
 /**
- * Nested packages are copied by themselves. Nothing imports zod's copy of its version 3 or fflate's script for a CDN,
- * and zod's entry points all take their types from its `.d.cts` files.
+ * Nested packages are copied by themselves. Nothing imports zod's copy of its version 3, fflate's script for a CDN
+ * or acorn's CommonJS build, and zod's entry points all take their types from its `.d.cts` files.
  */
-const UNUSED_PATH = /[\\/](node_modules|zod[\\/]v3|fflate[\\/]umd|node_modules[\\/]zod[\\/].*\.d\.ts)$/;
+const UNUSED_PATH =
+  /[\\/](node_modules|zod[\\/]v3|fflate[\\/]umd|acorn[\\/]dist[\\/]acorn\.js|node_modules[\\/]zod[\\/].*\.d\.ts)$/;
 /** The libraries' declarations don't lead to these. */
 const UNUSED_TYPES = /node_modules[\\/](@hpke[\\/].*script|@jridgewell|@noble|fflate|sucrase)[\\/].*\.d\.[cm]?ts$/;
 /** Second copies of declarations, which an ES module's import doesn't resolve to. */
