@@ -1,38 +1,21 @@
 import type { Readable } from "node:stream";
 import { type Hex, MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
 import { type BlockState, relayError } from "@quorate/wire";
-import { isIntact } from "./block-files.ts";
 import {
-  assertDiskRoom,
-  createFullError,
-  getBlockCapacity,
-  getCapacityName,
-  getCeiling,
-  getSettingName,
-  type Priority,
-  type Quotas,
-} from "./capacity.ts";
+  admitBlock,
+  admitLink,
+  getSourceKey,
+  keepsPlace,
+  type Place,
+  TOTALS,
+  type Uploader,
+} from "./admission/blocks.ts";
+import type { Quotas } from "./admission/capacity.ts";
+import { isIntact } from "./block-files.ts";
 import type { Storage } from "./storage.ts";
 import { retryConflicts } from "./store/database.ts";
-import {
-  findShareSlack,
-  getLaneLock,
-  Ledger,
-  type Slack,
-  selectUsage,
-  shareSlack,
-  type Usage,
-} from "./store/quotas.ts";
+import { getLaneLock, Ledger, selectUsage, type Usage } from "./store/quotas.ts";
 import type { LinkPool } from "./store/tables.ts";
-
-/** Who uploads a block. */
-export type Uploader = {
-  /** Pseudonym of the address that it came from. */
-  readonly source: string;
-  readonly isTrusted: boolean;
-  /** Whether the uploader says that it's part of a result. */
-  readonly isResult: boolean;
-};
 
 /** How a link's block is kept. What's left out is as for a job's block. */
 export type Placement = {
@@ -67,71 +50,7 @@ const FILE_OVERHEAD_BYTES = 4_096;
 /** The expiry of a record whose bytes aren't durable yet. If the upload fails, it's collected like any expired one. */
 const UNFINISHED = 0;
 
-/** The counters of all blocks. Trusted uploaders have their own. */
-export const SCOPES = { trusted: "trusted-blocks", others: "blocks" } as const;
-const TOTALS = Object.values(SCOPES);
 const LINK_POOLS: readonly LinkPool[] = ["links", "paid-links"];
-
-export const getSourceKey = (source: string, scope: string = SCOPES.others): string => `${scope}/source/${source}`;
-
-/**
- * Checks the quotas, and adds a block's bytes to the ledger.
- *
- * @throws RetryableError `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
- */
-function admit({ source, isTrusted, isResult }: Uploader, bytes: number, ledger: Ledger, quotas: Quotas): void {
-  const ofResult: Priority = isTrusted ? "paid-work" : "other";
-  const priority = isResult ? ofResult : "new-work";
-  assertDiskRoom(quotas, priority);
-
-  const scope = isTrusted ? SCOPES.trusted : SCOPES.others;
-  const most = (isTrusted ? quotas.trustedLimits : quotas.limits).blockBytes;
-  const ceiling = getCeiling(getBlockCapacity(quotas), priority);
-
-  const ofScope = shareSlack(ledger, [scope], "bytes", (isResult ? most : getCeiling(most, priority)) - bytes);
-  const ofAll = shareSlack(ledger, TOTALS, "bytes", ceiling - bytes);
-  if (ofScope === undefined) throw createFullError(getSettingName(quotas, "blockBytes", isTrusted));
-  if (ofAll === undefined) throw createFullError(getCapacityName(quotas, "blockBytes"));
-
-  const conditions = [...ofScope, ...ofAll];
-  if (isTrusted) {
-    ledger.add([scope], bytes, conditions);
-    return;
-  }
-
-  admitShare({ scope, most, source }, bytes, ledger, quotas, conditions);
-}
-
-/** Like {@link admit}, for a link's block. Links and jobs share only the disk. */
-function admitLink(pool: LinkPool, { source }: Uploader, bytes: number, ledger: Ledger, quotas: Quotas): void {
-  assertDiskRoom(quotas, "new-work");
-
-  const most = quotas.limits.linkBytes;
-  const conditions = shareSlack(ledger, [pool], "bytes", most - bytes);
-  if (conditions === undefined) throw createFullError("limits.linkBytes");
-  admitShare({ scope: pool, most, source }, bytes, ledger, quotas, conditions);
-}
-
-/** Adds a block's bytes to the ledger, if its source has that much left of its share. */
-function admitShare(
-  { scope, most, source }: { readonly scope: string; readonly most: number; readonly source: string },
-  bytes: number,
-  ledger: Ledger,
-  quotas: Quotas,
-  conditions: readonly Slack[],
-): void {
-  const keys = [scope, getSourceKey(source, scope)] as const;
-  const quota = { most, mostOfSource: (most * quotas.limits.sourceShare) / 100 };
-  const amount = findShareSlack(quota, ledger.get(keys[0]).bytes, ledger.get(keys[1]).bytes, bytes);
-  if (amount === undefined) {
-    throw relayError(
-      "SOURCE_QUOTA_EXCEEDED",
-      "Your address has used up its share of the relay's blocks (limits.sourceShare). " +
-        "Wait for blocks to expire, or use other relays.",
-    );
-  }
-  ledger.add(keys, bytes, [...conditions, ...keys.map((key): Slack => ({ key, unit: "bytes", amount }))]);
-}
 
 /** Opens a relay's block store. Uploads and the collector lock a CID across all processes while they work on it. */
 export function openBlocks({ db, bytes: kept, exclusively }: Storage, quotas: Quotas): BlockStore {
@@ -144,19 +63,16 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, quotas: Qu
     cid: string,
     size: number,
     uploader: Uploader,
-    wanted: { readonly pool: LinkPool | null; readonly expiry: number },
+    wanted: Place,
   ): Promise<{ readonly expiry: number }> {
     const { source, isTrusted } = uploader;
     const { pool } = wanted;
     const counters = pool === null ? [...TOTALS, getSourceKey(source)] : [pool, getSourceKey(source, pool)];
     const [[known], usage] = await db.read(select(cid), selectUsage(db, counters));
-    // A link stays in its pool for the time that it was granted there.
-    if (known?.pool && known.expiry >= wanted.expiry) return known;
-    // Whoever else extends a trusted block takes it over. They could otherwise keep the trusted room full for free.
-    if (known?.pool === pool && (isTrusted || !known.is_trusted)) return known;
+    if (known !== undefined && keepsPlace(known, wanted, uploader)) return known;
 
     const ledger = new Ledger(usage);
-    if (pool === null) admit(uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
+    if (pool === null) admitBlock(uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
     else admitLink(pool, uploader, size + FILE_OVERHEAD_BYTES, ledger, quotas);
 
     const largest = { items: 1, bytes: MAX_BLOCK_BYTES + FILE_OVERHEAD_BYTES };

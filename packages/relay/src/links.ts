@@ -3,7 +3,8 @@ import { cidOfRawHash, type Hex, isQuorateError, isRawCid, type Logger, pause } 
 import { createRateLimiter } from "@quorate/service";
 import { parseLinkBlock, relayError } from "@quorate/wire";
 import { sha256 } from "viem";
-import type { BlockStore, Placement, Uploader } from "./blocks.ts";
+import type { Uploader } from "./admission/blocks.ts";
+import type { BlockStore, Placement } from "./blocks.ts";
 import type { Storage } from "./storage.ts";
 
 type LinkOptions = {

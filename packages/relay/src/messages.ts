@@ -10,8 +10,8 @@ import {
   type PostedMessage,
 } from "@quorate/wire";
 import { sql } from "kysely";
-import { admit, type Candidate, isOfTopicOrSender, listUsageKeys, SCOPES } from "./admission.ts";
-import type { Quotas } from "./capacity.ts";
+import type { Quotas } from "./admission/capacity.ts";
+import { admit, type Candidate, isOfTopicOrSender, listUsageKeys, SCOPES } from "./admission/messages.ts";
 import { type Database, retryConflicts, selectLastSeq } from "./store/database.ts";
 import { getLaneLock, Ledger, selectUsage, type Usage } from "./store/quotas.ts";
 import type { Trust } from "./trust.ts";

@@ -16,9 +16,9 @@ import {
 } from "@quorate/wire";
 import { type Compilable, sql } from "kysely";
 import { getAddress } from "viem";
+import { admitProfile } from "./admission/profiles.ts";
 import type { RelayLimits } from "./config.ts";
 import { type Database, retryConflicts } from "./store/database.ts";
-import { findShareSlack } from "./store/quotas.ts";
 
 /** Serialized items in the order of their providers, and the cursor for the next page. */
 export type ProviderPage = { readonly items: readonly string[]; readonly next: Address | undefined };
@@ -79,20 +79,13 @@ export function openProfiles(db: Database, limits: RelayLimits): ProfileStore {
       fn.countAll<number>().filterWhere("source", "=", source).as("own"),
     ]);
     const [[{ total, taken, own } = { total: 0, taken: 0, own: 0 }]] = await db.read(counts);
-    const { profiles: maxTotal, strangerShare, sourceShare } = limits;
-    const max = trusted ? maxTotal : Math.max(1, Math.floor((maxTotal * strangerShare) / 100));
-    if (taken >= max || total >= maxTotal) {
-      throw relayError("RELAY_FULL", "The relay has no room for more profiles. Use other relays.");
-    }
-    const quota = { most: max, mostOfSource: (max * sourceShare) / 100 };
-    const slack = trusted ? max - taken - 1 : findShareSlack(quota, taken, own);
-    if (slack === undefined)
-      throw relayError("SOURCE_QUOTA_EXCEEDED", "Your address has reached its limit of profiles.");
+    const slack = admitProfile({ total, taken, own }, trusted, limits);
+
     return query
       .selectFrom(counts.as("counts"))
       .select("total")
       .where((eb) =>
-        eb.or([eb("total", ">=", maxTotal), eb("taken", ">", taken + slack), eb("own", ">", own + slack)]),
+        eb.or([eb("total", ">=", limits.profiles), eb("taken", ">", taken + slack), eb("own", ">", own + slack)]),
       );
   }
 

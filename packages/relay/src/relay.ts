@@ -12,8 +12,8 @@ import {
   untilAborted,
 } from "@quorate/core";
 import { createRateLimiter, createSourceResolver, listenHttp } from "@quorate/service";
+import type { Priority } from "./admission/capacity.ts";
 import { openBlocks } from "./blocks.ts";
-import type { Priority } from "./capacity.ts";
 import { type Collected, openCollector, readDiskRoom } from "./collector.ts";
 import { parseRelayConfig, type RelayConfigInput } from "./config.ts";
 import { createApp } from "./http/app.ts";

@@ -1,8 +1,7 @@
 // How close each quota is to refusing new work, for a relay's operator and its clients.
 import { getSourceShare } from "@quorate/service";
 import { REQUESTS_TOPIC } from "@quorate/wire";
-import { SCOPES as MESSAGES } from "./admission.ts";
-import { SCOPES as BLOCKS, getSourceKey } from "./blocks.ts";
+import { SCOPES as BLOCKS, getSourceKey } from "./admission/blocks.ts";
 import {
   EXPECTED_SENDER_HEADROOM,
   getBlockCapacity,
@@ -11,7 +10,8 @@ import {
   getMessageCapacity,
   getSettingName,
   type Quotas,
-} from "./capacity.ts";
+} from "./admission/capacity.ts";
+import { SCOPES as MESSAGES } from "./admission/messages.ts";
 import type { Database } from "./store/database.ts";
 import { Ledger, selectUsage, type Unit } from "./store/quotas.ts";
 

@@ -3,7 +3,7 @@ import { relayError, routes } from "@quorate/wire";
 import express, { type Express, type Request, type RequestHandler, type Response } from "express";
 import helmet from "helmet";
 import { isAddress, zeroAddress } from "viem";
-import { createFullError } from "../capacity.ts";
+import { createFullError } from "../admission/capacity.ts";
 import type { QuotaUsage } from "../usage.ts";
 import { mountBlocks } from "./blocks.ts";
 import type { RelayContext } from "./context.ts";

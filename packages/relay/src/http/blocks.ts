@@ -4,7 +4,7 @@ import { isCid, MAX_BLOCK_BYTES, unixSeconds } from "@quorate/core";
 import { createConcurrencyLimiter, readBody } from "@quorate/service";
 import { relayError, routes, verifyUpload } from "@quorate/wire";
 import type { Request, RequestHandler, Response, Router } from "express";
-import type { Uploader } from "../blocks.ts";
+import type { Uploader } from "../admission/blocks.ts";
 import { type RelayContext, spendRead } from "./context.ts";
 import { methodNotAllowed } from "./errors.ts";
 

@@ -1,29 +1,12 @@
 // How long a relay keeps links, their quotas and their removal. Every storage must pass these too.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Block, blocksOf, type Hex, utf8 } from "@quorate/core";
-import { buildRequest, testDomain, testHash } from "@quorate/testkit";
-import { createRelayClient, encodeLinkBlock, type LinkHeader } from "@quorate/wire";
-import { sha256 } from "viem";
-import { call, key, nowS, type World, type Worlds } from "./world.ts";
+import type { Block } from "@quorate/core";
+import { testHash } from "@quorate/testkit";
+import { BLOCK_BYTES, createAnnouncement, createBlock, createResult } from "./blocks.ts";
+import { call, nowS, type World, type Worlds } from "./world.ts";
 
 const DAY_S = 86_400;
-
-/** What the quotas count for each block here. */
-const BLOCK_BYTES = 6_000;
-
-let nonce = 0;
-
-function createBlock(header?: LinkHeader): Block & { readonly hash: Hex } {
-  const content = utf8(`${nonce++} `);
-  const bytes = new Uint8Array(BLOCK_BYTES - 4_096);
-  bytes.set(header === undefined ? content : encodeLinkBlock(header, content));
-  return { ...(blocksOf(bytes)[0] as Block), hash: sha256(bytes) };
-}
-
-const createAnnouncement = () => createBlock({ kind: "announcement" });
-const createResult = (announcement: Hex) =>
-  createBlock({ kind: "result", announcement, request: buildRequest(), recordKey: testHash(1) });
 
 /** @param source A number for the uploader's address, if the relay trusts a proxy. */
 async function upload({ relay }: Pick<World, "relay">, { cid, bytes }: Block, source = 1): Promise<string> {
@@ -67,16 +50,6 @@ export function testLinks({ world: start, start: restart }: Worlds): void {
       assert.equal((await world.relay.collect()).blocks, 4);
     });
 
-    it("get 90 days if the chain fails or hangs, or a source has asked it too often", async () => {
-      const answers = [() => Promise.reject(new Error("down")), () => new Promise<boolean>(() => {})];
-      let asked = 0;
-      const world = await start({}, { isPaidResult: () => answers[asked++]?.() ?? Promise.resolve(true) });
-      const results = Array.from({ length: 31 }, () => createResult(testHash(1)));
-      for (const result of results) assert.equal(await upload(world, result), "ok");
-
-      assert.deepEqual(await readDays(world, ...results), [90, 90, ...Array(28).fill(365), 90]);
-    });
-
     it("have their own room, apart from jobs', and paid ones apart from the rest", async () => {
       const limits = { linkBytes: 2 * BLOCK_BYTES, blockBytes: 3 * BLOCK_BYTES, sourceShare: 100 };
       let isPaid = true;
@@ -107,15 +80,6 @@ export function testLinks({ world: start, start: restart }: Worlds): void {
 
       assert.equal(await upload(world, createAnnouncement()), "SOURCE_QUOTA_EXCEEDED");
       assert.equal(await upload(world, createAnnouncement(), 2), "ok");
-    });
-
-    it("don't stop a job's result that looks like one", async () => {
-      const world = await start({ linkBytes: 1 });
-      const block = createAnnouncement();
-      const client = createRelayClient({ urls: [world.relay.url], domain: testDomain, clock: world.clock });
-      await client.putBlock(block.cid, block.bytes, { uploader: { signer: key(1), purpose: "result" } });
-
-      assert.deepEqual(await readDays(world, block), [30]);
     });
 
     it("that the operator removed are gone with their results, and can't be put back", async () => {

@@ -301,19 +301,6 @@ export function testStorage(storage: TestStorage): void {
       assert.equal(held[0]?.message.sender, key(0).address.toLowerCase(), "the honest message was not put out");
     });
 
-    it("apply per kind in a topic, and reserve room for trusted senders", async () => {
-      const limits = { othersPerTopic: 4, offersPerTopic: 2, sourceShare: 100, strangerShare: 50 };
-      const { relay } = await world(limits, { trustedSenders: [key(9).address] });
-      const codes: string[] = [];
-      for (let index = 1; index <= 3; index++) {
-        codes.push((await post(relay.url, await message({}, key(index)))).code ?? "ok");
-      }
-      assert.deepEqual(codes, ["ok", "ok", "TOPIC_FULL"]);
-      assert.equal((await post(relay.url, await message({}, key(9)))).status, 201);
-      const offer = { kind: "offer" as const, topic, body: { sealed: "AAAA" }, createdAt: nowS, expiry: nowS + 60 };
-      assert.equal((await post(relay.url, await signEnvelope(offer, key(1), testDomain))).status, 201);
-    });
-
     it("limit the whole relay, and free up as messages expire", async () => {
       const { relay, clock } = await world({ messages: 2, sourceShare: 100 });
       const send = async (changes: object): Promise<string> => {

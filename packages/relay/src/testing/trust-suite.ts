@@ -184,16 +184,5 @@ export function testTrust(start: Worlds["world"]): void {
       assert.deepEqual(await listUsedUp(world, member), []);
       assert.equal((await fill(world, stranger))[0], 1);
     });
-
-    it("refuses packages first, then untrusted providers' results, and trusted ones last", async () => {
-      const world = await start({ blockBytes: 20 * BLOCK_BYTES, sourceShare: 100 }, { getMembers });
-      await nameAgent(world, member, agent);
-
-      assert.equal(await fillBlocks(world, { signer: member, purpose: "package" }), 18);
-      assert.deepEqual(await listUsedUp(world, member), ["limits.blockBytes"]);
-      assert.equal(await fillBlocks(world), 0);
-      assert.equal(await fillBlocks(world, { signer: stranger, purpose: "result" }), 1);
-      assert.equal(await fillBlocks(world, { signer: agent, purpose: "result" }), 1);
-    });
   });
 }

@@ -1,7 +1,7 @@
 // How much a relay holds in all, and whom it refuses first as it fills up.
 import { relayError } from "@quorate/wire";
-import type { RelayConfig } from "./config.ts";
-import type { Usage } from "./store/quotas.ts";
+import type { RelayConfig } from "../config.ts";
+import type { Usage } from "../store/quotas.ts";
 
 /** The limits that decide whether something is stored. */
 export type Quotas = Pick<RelayConfig, "limits" | "trustedLimits"> & {

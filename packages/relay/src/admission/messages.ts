@@ -1,4 +1,5 @@
 import { CANCELLATIONS_TOPIC, type Envelope, relayError } from "@quorate/wire";
+import { findShareSlack, type Ledger, type Slack, shareSlack, type Unit } from "../store/quotas.ts";
 import {
   assertDiskRoom,
   createFullError,
@@ -10,7 +11,6 @@ import {
   type Priority,
   type Quotas,
 } from "./capacity.ts";
-import { findShareSlack, type Ledger, type Slack, shareSlack, type Unit } from "./store/quotas.ts";
 
 /** The fields of an incoming message that quotas depend on. */
 export type Candidate = {
