@@ -38,6 +38,12 @@ test("compares a PEP 723 header with Python's version", () => {
   assert.match(check("new"), /can't be read/);
 });
 
+test("warns that a header is ignored if it's unclosed or has an empty line", () => {
+  const opening = '# /// script\r\n# requires-python = ">=3.13"\r\n';
+  for (const rest of ["print(1)", "\r\n# ///\r\nprint(1)"]) assert.match(warnings(opening + rest), /header is ignored/);
+  assert.equal(warnings(`${opening}# ///\r\nprint(1)`), "");
+});
+
 test("compares a header's dependencies with the built-in packages and the wheels", () => {
   const wheels = { "wheels/et_xmlfile-2.0.0-py3-none-any.whl": "" };
   const check = (list: string): string => warnings(toHeader(`dependencies = [\n${list}, # "x"\n]`), wheels);

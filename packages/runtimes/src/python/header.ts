@@ -1,7 +1,7 @@
 // Inline script metadata, PEP 723. Tools write the author's own versions there, so one that no interpreter has is no error.
 import { needsNewer, satisfies } from "./specifiers.ts";
 import { CURRENT_PYTHON, DEFAULT_PYTHON, PYTHONS, type Python } from "./versions.ts";
-import { describeMissingPackage, describeUnmetVersion, describeUnreadableHeader } from "./wording.ts";
+import { describeMissingPackage, describeUnmetVersion, describeUnreadableHeader, UNCLOSED_HEADER } from "./wording.ts";
 
 type Script = {
   readonly source: string;
@@ -13,6 +13,7 @@ type Script = {
 
 type Problem = { readonly warning: string; readonly isUnmetVersion?: true; readonly isTooOld?: boolean };
 
+const OPENING = /^# \/\/\/ script *$/m;
 const BLOCK = /^# \/\/\/ script *\n((?:#(?: .*)?\n)*?)# \/\/\/ *$/m;
 const STRING = /"(?:[^"\\\n]|\\.)*"|'[^'\n]*'/g;
 const REQUIREMENT = /^\s*([\w.-]+)\s*(?:\[[^\]]*\])?\s*\(?([^;()]*)\)?\s*(?:;(.*))?$/;
@@ -47,7 +48,10 @@ export function choosePython(script: Pick<Script, "source" | "hasPandas">): Pyth
 }
 
 function checkHeader(script: Script): readonly Problem[] {
-  const block = BLOCK.exec(script.source.replaceAll("\r\n", "\n"))?.[1] ?? "";
+  const source = script.source.replaceAll("\r\n", "\n");
+  const block = BLOCK.exec(source)?.[1];
+  if (block === undefined) return OPENING.test(source) ? [{ warning: UNCLOSED_HEADER }] : [];
+
   const toml = block.replace(/^#/gm, "").replace(new RegExp(`(${STRING.source})|#.*`, "g"), "$1");
   const [topLevel = ""] = toml.split(/^ *\[/m);
 

@@ -19,6 +19,9 @@ export function describeMissingPackage(name: string): string {
   return `The script's header asks for ${name}, which providers don't have. If it's pure Python, send its wheel with the data. Packages with C extensions can't run.`;
 }
 
+export const UNCLOSED_HEADER =
+  "The script's header is ignored, so it doesn't choose a version. Begin each of its lines with #, and end it with # ///.";
+
 export function describeUnreadableHeader(part: string): string {
   return `The script's header wasn't fully checked, because ${part} can't be read. Write it as PEP 723 describes.`;
 }
