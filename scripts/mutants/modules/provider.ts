@@ -12,4 +12,16 @@ export const PROVIDER_MODULES: GuardModules = {
     sources: ["internal/orders/{judge-order,keeper-sender,keeper-store,loss-limit,order-keeper}.ts"],
     tests: ["internal/orders/*.test.ts"],
   },
+  bonds: {
+    package: "agent",
+    sources: [
+      "internal/offers/{gas-losses,judge-request,offer-maker,request-facts}.ts",
+      "internal/planning/{accepting,judge-panel}.ts",
+      "internal/{newcomers/exposure,runtime/treasury,capacity/shares}.ts",
+    ],
+    tests: [
+      "internal/offers/{forced-endings,gas-losses,judge,offer-maker,request-facts}.test.ts",
+      "internal/{planning/accepting,newcomers/newcomers,runtime/treasury,capacity/capacity,capacity/shares}.test.ts",
+    ],
+  },
 };

@@ -4,6 +4,7 @@ import { FatalError, RetryableError } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
 import type { Envelope, PublishReport, RelayClient } from "@quorate/wire";
 import { type Policy, policySchema } from "../internal/config/policy.ts";
+import type { RequestFacts } from "../internal/offers/judge-request.ts";
 import type { ChainReader } from "../internal/runtime/chain-reader.ts";
 
 /** A policy that accepts the testkit's request. */
@@ -17,6 +18,24 @@ export function buildPolicy(changes: Record<string, unknown> = {}): Policy {
     ...changes,
   });
 }
+
+/** The facts about a request when no limit is near. */
+export const RICH_FACTS: RequestFacts = {
+  now: 1_000_000,
+  provider: testAddress(0xb0b),
+  free: 10n ** 12n,
+  promised: 0n,
+  liveOffers: 0,
+  toRequester: { count: 0, promised: 0n },
+  wasOpened: false,
+  requesterFunds: 10n ** 12n,
+  onProbation: false,
+  gasBalance: 10n ** 18n,
+  gasPrice: 10n ** 9n,
+  openJobs: 0,
+  callbackGas: 0,
+  engineSupported: true,
+};
 
 /** An in-memory database. */
 export function memoryDb(): DatabaseSync {

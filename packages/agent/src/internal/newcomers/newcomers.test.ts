@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Address, silentLogger } from "@quorate/core";
+import { type Address, JobStatus, silentLogger, Verdict } from "@quorate/core";
 import { fakeClock, testAddress, testHash } from "@quorate/testkit";
 import { buildPolicy } from "../../testing/ports.ts";
 import { TestAgent } from "../../testing/test-agent.ts";
@@ -82,7 +82,59 @@ describe("an offer that counts newcomers as known", () => {
 
     const job = subject.state.jobs.get(jobId) ?? assert.fail();
     const staysAt = (openedAt: number): boolean => judgeOfferedPanel(policy, job, { terms, openedAt }, 0).stays;
-    assert.deepEqual([staysAt(now + 99), staysAt(now + 101)], [true, false]);
+    assert.deepEqual([staysAt(now + 100), staysAt(now + 101)], [true, false]);
+  });
+
+  it("binds the agent although its policy is stricter, whatever an earlier offer said", () => {
+    const { terms, places } = new World();
+    const widened = {
+      expiry: 9,
+      panelRule: getPanelRule(
+        policy,
+        places.map(({ provider }) => provider),
+      ),
+    };
+    const strict = { expiry: 9, panelRule: getPanelRule(policy) };
+    const stays = (job: Parameters<typeof judgeOfferedPanel>[1]): boolean =>
+      judgeOfferedPanel(policy, job, { terms, openedAt: 0 }, 0).stays;
+
+    assert.equal(stays({ offer: widened, previousOffer: strict }), true);
+    assert.equal(
+      stays({ offer: { expiry: 9 }, previousOffer: { expiry: 9 } }),
+      false,
+      "without a rule, the policy decides",
+    );
+  });
+
+  it("exposes no bond beside its own job, after its expiry, or if the job doesn't rely on newcomers", () => {
+    const exposed = (
+      play: (subject: TestAgent) => void,
+      { isWidened = true, current = policy, provider = new World().settings.provider, except = testHash(1) } = {},
+    ): boolean => {
+      const subject = new TestAgent(new World());
+      offer(subject, isWidened, 100);
+      play(subject);
+      return isExposed(subject.state, current, provider, except);
+    };
+    const wait = (seconds: number) => (subject: TestAgent) => subject.mine([], subject.world.now + seconds);
+    const open = (subject: TestAgent) => subject.mine([subject.world.opened()]);
+    const settle = (verdict: Verdict) => (subject: TestAgent) => {
+      open(subject);
+      subject.mine([{ eventName: "JobSettled", args: { status: JobStatus.Accepted, results: [{ verdict }] } }]);
+    };
+    const knowsOne = buildPolicy({
+      panel: { known: [{ organization: "A", providers: [new World().places[1]?.provider] }] },
+    });
+
+    assert.deepEqual([exposed(wait(100)), exposed(wait(101))], [true, false]);
+    assert.deepEqual([exposed(settle(Verdict.Fault)), exposed(settle(Verdict.Aligned))], [true, false]);
+    for (const changes of [
+      { except: new World().jobId },
+      { isWidened: false },
+      { current: knowsOne },
+      { provider: testAddress(9) },
+    ])
+      assert.equal(exposed(open, changes), false, Object.keys(changes)[0]);
   });
 
   it("rules out a second one while it's live, or its job is open", () => {

@@ -57,3 +57,39 @@ test("one stranger can't shut out the others, and all of them can't shut out a k
   assert.equal(judgeGasLosses(policy, new Map(sybils), requester, true, [requester]), undefined, "a member is known");
   assert.deepEqual(listRefused([[friend, 5_000_001]]), [false, false, true]);
 });
+
+test("credits the pay of the provider's own place, and forgets a job that was never opened", () => {
+  const db = memoryDb();
+  assert.deepEqual(readGasLosses(db, 0), new Map(), "a database without the table has no losses");
+
+  const [paid, unpaid, untracked, unopened] = [1n, 2n, 3n, 4n].map((nonce) => new World({ nonce, own: 1 })) as [
+    World,
+    World,
+    World,
+    World,
+  ];
+  const ledger = new GasLedger(db, paid.settings.provider, agent);
+  for (const { jobId } of [paid, unpaid, unopened])
+    ledger.noteOffer({ jobId, requester, perMegagas: 1_000n, settlementFee: 0n });
+
+  for (const world of [paid, unpaid, untracked]) {
+    const results = world === unpaid ? [] : [{ paid: 1n }, { paid: 2n }];
+    const settled = { eventName: "JobSettled", args: { carrier: agent, results } } as const;
+    for (const entry of world.mine([world.opened(), settled])) ledger.note(entry);
+  }
+  ledger.note({
+    kind: "transaction-handed-over",
+    jobId: unopened.jobId,
+    at: unopened.now,
+    duty: "decline",
+    attempt: 1,
+    key: "",
+  });
+  ledger.note({ kind: "job-closed", jobId: unopened.jobId, at: unopened.now, why: "offer-expired" });
+
+  const rows = db.prepare("SELECT job_id, earned FROM job_gas ORDER BY earned").all();
+  assert.deepEqual(rows.map(Object.values), [
+    [unpaid.jobId, 0],
+    [paid.jobId, 2_000],
+  ]);
+});

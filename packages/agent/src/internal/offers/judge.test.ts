@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import {
   type Address,
@@ -14,8 +13,7 @@ import {
   requirementsOf,
 } from "@quorate/core";
 import { buildManifest, buildPlaces, buildRequest, buildTerms, testAddress } from "@quorate/testkit";
-import { buildPolicy } from "../../testing/ports.ts";
-import { examplePolicy } from "../config/example-policy.ts";
+import { buildPolicy, RICH_FACTS } from "../../testing/ports.ts";
 import { policySchema } from "../config/policy.ts";
 import { judgePanel } from "../planning/judge-panel.ts";
 import { getPublicTerms } from "../runtime/presence.ts";
@@ -23,22 +21,7 @@ import { dutyOrder, getTurnTime } from "../runtime/rotation.ts";
 import { escrowBound, judgeRequest, type RequestFacts } from "./judge-request.ts";
 
 const requirements: Requirements = requirementsOf(buildManifest());
-const facts: RequestFacts = {
-  now: 1_000_000,
-  provider: testAddress(0xb0b),
-  free: 10n ** 12n,
-  promised: 0n,
-  liveOffers: 0,
-  toRequester: { count: 0, promised: 0n },
-  wasOpened: false,
-  requesterFunds: 10n ** 12n,
-  onProbation: false,
-  gasBalance: 10n ** 18n,
-  gasPrice: 10n ** 9n,
-  openJobs: 0,
-  callbackGas: 0,
-  engineSupported: true,
-};
+const facts = RICH_FACTS;
 
 const request = (changes: Partial<Request> = {}): Request =>
   buildRequest({ commitWindow: 600, revealWindow: 600, expiry: 2_000_000, ...changes });
@@ -142,6 +125,41 @@ describe("a request", () => {
   for (const [index, [code, changes]] of refused.entries()) {
     it(`is rejected with ${code} (${index})`, () => assert.deepEqual(codes(changes), [code]));
   }
+
+  it("is accepted right at each limit", () => {
+    const validUntil = facts.now + 300 + longestLock(request());
+    const authorization = { maxBond: request().bond, minCommitWindow: 600, validUntil };
+    const atLimits = {
+      authorization,
+      free: request().bond,
+      requesterFunds: escrowBound(request()),
+      gasBalance: 10n ** 15n,
+    };
+    const policy = { panel: { known: [{ organization: "a", providers: [testAddress(9)] }] } };
+    assert.deepEqual(codes({ facts: atLimits, policy }), ["TAKES"]);
+
+    const endingAt = (time: number) => codes({ facts: { authorization: { ...authorization, validUntil: time } } });
+    assert.deepEqual([endingAt(validUntil - 1), endingAt(facts.now)], [["AGENT_EXPIRES"], ["AGENT_NOT_AUTHORIZED"]]);
+  });
+
+  it("has the lower gas loss limit only if its no-result fee falls short and its requester chose that", () => {
+    const policy = {
+      tokens: { [request().token]: { prices: { base: "1000" }, bond: { most: "10000000" }, coinRate: "1000000" } },
+    };
+    const { requester } = request();
+    const gasLosses = new Map([[requester.toLowerCase() as Address, 100_000]]);
+    const judge = (changes: Partial<RequestFacts>) =>
+      codes({ policy, request: { calloutBps: 0 }, facts: { gasLosses, ...changes } });
+
+    assert.deepEqual(
+      [judge({}), judge({ consumer: requester }), judge({ gasPrice: 0n })],
+      [["GAS_LOSS_LIMIT"], ["TAKES"], ["TAKES"]],
+    );
+  });
+
+  it("gets no offer for a role that it doesn't have", () => {
+    assert.deepEqual(codes({ policy: { offer: { roles: ["spare"] } } }), ["NO_ROLE"]);
+  });
 
   it("is accepted as a shadow on probation, or as a seat if it allows probation", () => {
     const judge = (changes: Partial<Request>) =>
@@ -273,33 +291,5 @@ describe("carrying", () => {
     const turns = [0, 1, 2].map((own) => getTurnTime({ ...base, own })).sort();
     assert.deepEqual(turns, [100, 107, 114]);
     assert.equal(getTurnTime({ ...base, own: 5 }), undefined);
-  });
-});
-
-describe("the generated example policy", () => {
-  it("is a policy with every section and its defaults", () => {
-    const text = examplePolicy({ token: testAddress(1), decimals: 6, requesters: [testAddress(2)] });
-    const policy = policySchema.parse(JSON.parse(text));
-    assert.equal(policy.tokens[testAddress(1)]?.prices.base, 100_000n);
-    assert.deepEqual(policy.requesters.allow, [testAddress(2)]);
-    assert.deepEqual(policy.windows, policySchema.parse(minimal).windows);
-    assert.equal(
-      policySchema.parse(JSON.parse(examplePolicy({ token: testAddress(1), decimals: 0 }))).requesters.mode,
-      "any",
-    );
-  });
-});
-
-describe("the guide's example", () => {
-  it("offers for a stranger's three-seat job, on every engine", () => {
-    const guide = readFileSync(new URL("../../../../../docs/operate/agent-policy.md", import.meta.url), "utf8");
-    const policy = policySchema.parse(JSON.parse(/```json\n(.*?)```/s.exec(guide)?.[1] ?? ""));
-    const token = Object.keys(policy.tokens)[0] as Address;
-    const job = request({ token, seats: 3, quorum: 2, spares: 1, priceCeiling: 1_250_000n, bond: 1_250_000n });
-
-    const judgement = judgeRequest(policy, job, requirements, facts);
-    assert(judgement.takes);
-    assert.equal(judgement.price, 1_000_000n);
-    assert.equal(policy.engines, undefined);
   });
 });

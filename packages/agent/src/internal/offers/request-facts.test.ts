@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jobIdOf, type Request, requirementsOf } from "@quorate/core";
+import { JobStatus, jobIdOf, type Request, requirementsOf } from "@quorate/core";
 import { buildManifest, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { FakeRelays, fakeReader } from "../../testing/ports.ts";
-import { World } from "../../testing/world.ts";
+import { type EventDraft, World } from "../../testing/world.ts";
+import { replay } from "../journal/reduce.ts";
 import { emptyJob, emptyState, type JobState } from "../journal/state.ts";
 import type { RequestFacts } from "./judge-request.ts";
 import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
@@ -96,5 +97,60 @@ test("renews an expiring offer, unless the request has expired or the wait is ov
     [false, true, true],
   );
   assert.equal(isOfferExpiring(offerTo(buildRequest({ expiry: 2_000 })), 1_999), false, "it can't last longer");
+  for (const missing of ["offer", "request"])
+    assert.equal(isOfferExpiring({ ...job, [missing]: undefined }, 1_999), false);
   assert.equal(isOfferExpiring({ ...job, chain: openedElsewhere() }, 1_999), false);
+});
+
+test("promises bonds by token, and ignores others' recent offers and jobs without an offer", async () => {
+  const jobs = [
+    offerTo(buildRequest({ nonce: 2n, bond: 30n, callbackGas: 1 })),
+    offerTo(buildRequest({ nonce: 3n, bond: 40n, callbackGas: 2, token: testAddress(9) })),
+    emptyJob(testHash(1)),
+  ];
+  const state = { jobs: new Map(jobs.map((job) => [job.jobId, job])) };
+
+  assert.partialDeepStrictEqual(await collect({ state }), { liveOffers: 2, promised: 30n, callbackGas: 3 });
+
+  const consumer = testAddress(8);
+  const known = [buildRequest().requester.toLowerCase() as typeof consumer];
+  assert.partialDeepStrictEqual(await collect({ state, consumer }), { consumer, liveOffers: 0 });
+  const { toRequester } = await collect({ state, consumer, known, isNewest: true, now: 900 });
+  assert.deepEqual(toRequester, { count: 0, promised: 0n });
+});
+
+test("reserves gas for the open jobs in which the provider still has work", async () => {
+  const play = (callbackGas: number, events: readonly EventDraft[] = []) => {
+    const world = new World({ callbackGas });
+    return world.mine([world.opened(), ...events]);
+  };
+  const state = replay([
+    ...play(1),
+    ...play(2, [{ eventName: "SeatDeclined", args: { place: 1 } }]),
+    ...play(4, [{ eventName: "SeatDeclined", args: { place: 0 } }]),
+    ...play(8, [{ eventName: "JobSettled", args: { status: JobStatus.Inconclusive, results: [] } }]),
+  ]);
+
+  assert.partialDeepStrictEqual(await collect({ state, provider: new World().settings.provider }), {
+    openJobs: 2,
+    callbackGas: 3,
+  });
+  assert.partialDeepStrictEqual(await collect({ state }), { openJobs: 0, callbackGas: 0 });
+});
+
+test("reads each balance of the account that it belongs to", async () => {
+  const [provider, account] = [testAddress(1), testAddress(2)];
+  const reader = fakeReader({
+    free: async (_, owner) => BigInt(owner),
+    tokenBalance: async (_, owner) => 2n * BigInt(owner),
+    gasBalance: async (owner) => BigInt(owner),
+    onProbation: async (owner) => owner === provider,
+  });
+
+  assert.partialDeepStrictEqual(await collect({ provider, account, reader }), {
+    free: 1n,
+    gasBalance: 2n,
+    requesterFunds: 3n * BigInt(buildRequest().requester),
+    onProbation: true,
+  });
 });
