@@ -78,12 +78,10 @@ async function askInTurn(endpoints: readonly Endpoint[], call: RpcCall, options:
   let queue = endpoints.toSorted(compareEndpoints);
 
   while (queue.length + open.size > 0) {
-    const next = queue.shift();
+    const next = open.size === 0 || mayHedge(queue[0], call) ? queue.shift() : undefined;
     if (next !== undefined) open.set(next, askUnlessBehind(next, call, signal));
 
-    // A slow answer is better than an old one, and a transaction that the node signs must not be sent twice.
-    const mayHedge = queue[0] !== undefined && !isBehind(queue[0]) && !isBroadcast(call);
-    const outcome = await race([...open.values()], mayHedge ? ServerHealth.LATE_MS : undefined);
+    const outcome = await race([...open.values()], mayHedge(queue[0], call) ? ServerHealth.LATE_MS : undefined);
     signal.throwIfAborted();
 
     if (outcome !== undefined) {
@@ -98,6 +96,14 @@ async function askInTurn(endpoints: readonly Endpoint[], call: RpcCall, options:
     if (queue.length > 0) logger.debug("rpc.failover", { endpoint: next?.name, method: call.method });
   }
   return { failures };
+}
+
+/**
+ * Whether to ask an endpoint while another still has the call. A slow answer is better than an old one, and a
+ * transaction that the node signs must not be sent twice.
+ */
+function mayHedge(endpoint: Endpoint | undefined, call: RpcCall): boolean {
+  return endpoint !== undefined && !isBehind(endpoint) && !isBroadcast(call);
 }
 
 /** Equally useful endpoints stay in the order of preference. */
