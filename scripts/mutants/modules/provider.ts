@@ -24,4 +24,15 @@ export const PROVIDER_MODULES: GuardModules = {
       "internal/{planning/accepting,newcomers/newcomers,runtime/treasury,capacity/capacity,capacity/shares}.test.ts",
     ],
   },
+  gaps: { package: "chain", sources: ["follower/gap.ts"], tests: ["follower/{gap,gap-crossing}.test.ts"] },
+  resync: {
+    package: "agent",
+    sources: ["internal/runtime/{recover-commitments,resync}.ts", "internal/journal/{compact-journal,past-jobs}.ts"],
+    tests: ["internal/{runtime/recover-commitments,runtime/resync,journal/compact-journal}.test.ts"],
+  },
+  failover: {
+    package: "chain",
+    sources: ["rpc/{failover,failures,results}.ts", "quorum-{read,transport}.ts"],
+    tests: ["rpc/{failover,failures,results,transport}.test.ts", "quorum-transport.test.ts"],
+  },
 };

@@ -5,13 +5,15 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
 import { silentLogger } from "@quorate/core";
-import { testHash } from "@quorate/testkit";
+import { COPY_TABLE } from "@quorate/service";
+import { recordingLogger, testHash } from "@quorate/testkit";
 import { settledJob } from "../../testing/agent.ts";
+import { memoryDb } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";
 import { countKnownJobs, listKnownJobs, readEarnings, readExplanation } from "../runtime/offline.ts";
-import { compactJournal } from "./compact-journal.ts";
+import { compactJournal, keepJournalCompact } from "./compact-journal.ts";
 import { encodeEntry, type JournalEntry } from "./journal-entry.ts";
-import { packJobs } from "./past-jobs.ts";
+import { countJob, packJobs } from "./past-jobs.ts";
 import { createAgentStore } from "./store.ts";
 
 const JOBS = 220;
@@ -123,4 +125,62 @@ test("counts a payment whose events were pruned as unknown, not as zero", (t) =>
 
   packJobs(db, [testHash(1), testHash(501)]);
   assert.deepEqual(read(), before);
+});
+
+test("keeps a packed job's vote and every other entry, without the key wraps", () => {
+  const db = memoryDb();
+  const store = createAgentStore(db);
+  store.append([...settled, closing]);
+  const expected = store.getEntries(world.jobId);
+  Object(expected[1]).fact.event.args.keyWraps = [];
+
+  packJobs(db, [world.jobId, world.jobId]);
+  assert.deepEqual(store.getEntries(world.jobId), expected);
+
+  db.exec("UPDATE past_job SET format = 2");
+  assert.throws(() => store.getEntries(world.jobId), { code: "STATE_NEWER" });
+});
+
+test("a job that comes back keeps its earlier milestones", () => {
+  const none = { was_hired: 0, has_voted: 0, is_settled: 0, is_unknown: 0 };
+  const all = { was_hired: 1, has_voted: 1, is_settled: 1, is_unknown: 1 };
+
+  assert.deepEqual(countJob({ jobs: 0, done: 0, unknown: 0 }, none, all), all);
+});
+
+test("blocks the agent to shrink the file only if it's idle, half of a large file is free, and it's no replica", async (t) => {
+  const shrinks = async ({ free = 64, pages = 128, isIdle = true, isCopy = false, signal = t.signal }) => {
+    const db = memoryDb();
+    createAgentStore(db);
+    if (isCopy) db.exec(`CREATE TABLE ${COPY_TABLE} (id)`);
+    const prepare = db.prepare.bind(db);
+    const pragmas = `SELECT ${free} freelist_count, ${pages} page_count, ${2 ** 20} page_size`;
+    t.mock.method(db, "prepare", (sql: string) => prepare(/^PRAGMA (free|page)/.test(sql) ? pragmas : sql));
+    const exec = t.mock.method(db, "exec");
+
+    await compactJournal({ db, logger: silentLogger, isIdle: () => isIdle }, signal);
+    return exec.mock.calls.map(({ arguments: [sql] }) => sql).join();
+  };
+
+  assert.match(await shrinks({}), /temp_store = MEMORY; VACUUM/);
+  for (const changes of [
+    { free: 63, pages: 64 },
+    { pages: 129 },
+    { isIdle: false },
+    { isCopy: true },
+    { signal: AbortSignal.abort() },
+  ])
+    assert.equal(await shrinks(changes), "");
+});
+
+test("compacts as soon as it starts, and logs it only if jobs were moved", async (t) => {
+  const listEvents = async (db: DatabaseSync): Promise<readonly string[]> => {
+    const [logger, stop] = [recordingLogger(), new AbortController()];
+    await keepJournalCompact({ db, logger, isIdle: () => Boolean(stop.abort()) }, stop.signal);
+    return logger.entries.map(({ event }) => event);
+  };
+  const empty = memoryDb();
+  createAgentStore(empty);
+
+  assert.deepEqual([await listEvents(setUp(t).db), await listEvents(empty)], [["journal_compacted"], []]);
 });

@@ -10,6 +10,7 @@ import { seated, TestAgent } from "../../testing/test-agent.ts";
 import { World } from "../../testing/world.ts";
 import { isPaymentUnknown } from "../journal/state.ts";
 import { explainJob } from "../monitoring/explain.ts";
+import type { OrderKeeper } from "../orders/order-keeper.ts";
 import type { Unstamped } from "../performing/perform-ports.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import { JobStats } from "./agent-status.ts";
@@ -28,7 +29,11 @@ const NOTHING = {
 const ACCEPTED = { phase: "accepted", outcome: Outcome.Ok, resultHashPrefix: `0x${"a".repeat(54)}` } as const;
 
 /** Has the agent find its job in this state, at the next block. */
-async function resync(subject: TestAgent, state: Partial<CheckedJob>, { locked = 0n, messages = [] as object[] } = {}) {
+async function resync(
+  subject: TestAgent,
+  state: Partial<CheckedJob>,
+  { locked = 0n, messages = [] as object[], ports: changes = {}, keeper = undefined as OrderKeeper | undefined } = {},
+) {
   const { world } = subject;
   const block = world.head.number + 1;
   const checked = { block, phase: "none", outcome: 0, resultHashPrefix: "0x", agreeing: 0, ...state } as CheckedJob;
@@ -36,9 +41,9 @@ async function resync(subject: TestAgent, state: Partial<CheckedJob>, { locked =
   relays.messages.push(...(messages as Envelope[]));
 
   const reader = fakeReader({ job: async () => checked, locked: async () => locked });
-  const ports = { ...world.settings, policy: buildPolicy(), reader, relays: relays.client() };
+  const ports = { ...world.settings, policy: buildPolicy(), reader, relays: relays.client(), ...changes };
   const host = {
-    keeper: undefined,
+    keeper,
     getState: () => subject.state,
     record: (entry: Unstamped) => subject.record({ ...entry, at: world.now }),
     mayHaveBondsLocked: () => true,
@@ -208,5 +213,107 @@ describe("an agent that is back after a gap", () => {
     };
 
     assert.deepEqual([await lookBack(0n), await lookBack(1n)], [450, 7 * 43_200]);
+  });
+});
+
+describe("what a gap's check reads", () => {
+  const TERMS = { hash: testHash(1), commitmentChain: testHash(2) };
+  const settle = { eventName: "JobSettled", args: { status: JobStatus.Inconclusive, results: [] } } as const;
+  const countChecks = ({ journal }: TestAgent): number => journal.filter(({ kind }) => kind === "job-checked").length;
+
+  it("every job whose settlement isn't final, and it journals only what has changed", async (t) => {
+    const subject = seated();
+    await resync(subject, openAt(getOpenedAt(subject)));
+    assert.equal(countChecks(subject), 0);
+
+    const job = t.mock.fn(async () => ({ phase: "inconclusive", block: 99 }) as CheckedJob);
+    const ports = { reader: fakeReader({ job }) };
+    subject.mine([settle]);
+    await resync(subject, {}, { ports });
+    subject.bury();
+    await resync(subject, {}, { ports });
+
+    assert.deepEqual(
+      job.mock.calls.map((call) => call.arguments),
+      [[subject.world.jobId, 6, subject.world.terms]],
+    );
+    await assert.rejects(resync(seated(), {}, { ports: { reader: fakeReader() } }), /can't read jobs/);
+  });
+
+  it("the end of a job whose opening is pruned", async () => {
+    const subject = offered();
+    await resync(subject, openAt(subject.world.now));
+    await resync(subject, ACCEPTED);
+
+    assert.deepEqual(
+      Object.entries(getJob(subject).checked ?? {}).filter(([key]) => /phase|commitments/.test(key)),
+      [["phase", "accepted"]],
+    );
+  });
+
+  it("events until the keeper's last deadline, but none before the first block", async () => {
+    const keeper = { getLastDeadline: () => 500 } as OrderKeeper;
+    const { needsEvents } = await resync(offered(), {}, { keeper });
+
+    assert.deepEqual(
+      [cursorAt(499), cursorAt(500), undefined].map((cursor) => needsEvents?.(cursor)),
+      [true, false, false],
+    );
+  });
+
+  it("no events for a job that went to others, was closed meanwhile, or no longer exists", async () => {
+    const needs = async (subject: TestAgent, state: Partial<CheckedJob>, then = () => {}, ports = {}) => {
+      const { needsEvents } = await resync(subject, state, { ports });
+      then();
+      return needsEvents?.(cursorAt(0));
+    };
+    const [closed, undone] = [seated(), seated()];
+
+    assert.equal(await needs(seated(), ACCEPTED), true);
+    assert.equal(await needs(seated(), ACCEPTED, undefined, { provider: testAddress(9) }), false);
+    assert.equal(
+      await needs(closed, ACCEPTED, () => closed.send({ type: "rested", jobIds: [closed.world.jobId] })),
+      false,
+    );
+    assert.equal(await needs(undone, {}, () => undone.record(undone.world.rollBack(3))), false);
+  });
+
+  it("the relays only if its own commitment is on chain, and some are missing", async (t) => {
+    const find = async (
+      subject: TestAgent,
+      committed: number[],
+      changes: { terms?: undefined; provider?: string } = {},
+    ) => {
+      const list = t.mock.fn(async () => []);
+      const state = { ...openAt(1, { committed }), terms: TERMS, ...changes } as Partial<CheckedJob>;
+      await resync(subject, state, { ports: { relays: { list }, ...changes } });
+      return [list.mock.callCount(), getJob(subject).checked?.commitments?.map(({ place }) => place)];
+    };
+    const voted = (subject = seated(), seen: readonly number[] = []): TestAgent => {
+      subject.vote();
+      subject.mine(seen.map((place) => subject.world.committed(place)));
+      return subject;
+    };
+
+    assert.deepEqual(await find(voted(seated(), [2]), [0, 1, 2]), [1, [2, 0]]);
+    assert.deepEqual(await find(voted(seated(), [0]), [0, 1]), [1, [0]]);
+    for (const found of [
+      await find(voted(seated(), [0]), [0]),
+      await find(voted(), [1]),
+      await find(seated(), [0]),
+      await find(voted(offered()), [0]),
+      await find(voted(), [0], { terms: undefined }),
+    ])
+      assert.deepEqual(found, [0, undefined]);
+  });
+
+  it("further back if a bond is locked that only a settled job or another token's could explain", async () => {
+    const lookBack = async (subject: TestAgent, state: Partial<CheckedJob>) =>
+      (await resync(subject, state, { locked: subject.world.request.bond })).lookbackBlocks;
+    const open = openAt(1);
+
+    assert.equal(await lookBack(offered(), open), 450);
+    assert.equal(await lookBack(seated(), ACCEPTED), 7 * 43_200);
+    assert.equal(await lookBack(seated(new World({ token: testAddress(9) })), open), 7 * 43_200);
   });
 });
