@@ -22,8 +22,9 @@ import { findFinalTotal, requireStatedEnd, withoutStatedTotal } from "./mapping/
 import { listFilteredRows } from "./mapping/left-out-rows.ts";
 import { listPrivateFilters } from "./mapping/private-filters.ts";
 import { proposeMapping } from "./mapping/propose.ts";
-import { listDeciding, listRoles, requireDistinctFilters, requireSameColumns, respell } from "./mapping/roles.ts";
-import { createRowFilter, filterRows, listCells, requireUnique, toRowFilter } from "./mapping/row-filter.ts";
+import { listDeciding, listRoles, requireDistinctFilters, respell } from "./mapping/roles.ts";
+import { createRowFilter, listCells, toRowFilter } from "./mapping/row-filter.ts";
+import { selectRows } from "./mapping/select-rows.ts";
 import type { RowFilters, TableMapping } from "./mapping/types.ts";
 import { listMovedLines } from "./moved-lines.ts";
 import type { PreparedTable, PrepareOptions, TableProgram } from "./prepare-types.ts";
@@ -207,19 +208,6 @@ function applyMapping(
       privateFilters: listPrivateFilters(original, given),
     },
   };
-}
-
-/** @throws TableProblem if the table isn't what the mapping was made for. */
-function selectRows(original: Cells, mapping: TableMapping, file: string | undefined): Cells {
-  const filtering = Object.keys(mapping.where ?? {});
-  requireSameColumns(mapping, original.columns);
-  requireValues(original, filtering, file);
-
-  const counted = filterRows(original, mapping.where);
-  if (counted.rows.length === 0)
-    throw new TableProblem(`no row passes the filter on ${quoteAll(filtering)}; check its values`);
-  if (mapping.unique !== undefined) requireUnique(counted, mapping.unique);
-  return counted;
 }
 
 function deriveColumns(cells: Cells, needed: readonly ProgramColumn[], { columns, ranking }: TableMapping): Derived {

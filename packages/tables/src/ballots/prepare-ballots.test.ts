@@ -37,7 +37,7 @@ test("sends sorted names and marks, and no text of a voter's", async () => {
     "Weiß,(other text)",
     "overvote,Bo",
   ]);
-  assert.deepEqual(ballots?.otherLines, [2, 3, 7]);
+  assert.deepEqual([ballots?.otherLines, ballots?.anonymousLines], [[2, 3, 7], []]);
 });
 
 test("keeps a grid's equal and skipped ranks, in either direction", async () => {
@@ -106,6 +106,90 @@ test("a filter leaves out a value that it doesn't list, before second votes are 
   const where = { Member: { keep: ["Yes"], skip: ["No"] } };
   const { lines } = await prepare("ID,Member,1\na,Yes,Ada\na,Maybe,Bo\n", { columns: { 1: "1" }, unique: "ID", where });
   assert.deepEqual(lines, ["1", "Ada"]);
+});
+
+test("reports what each column decided, and lists private filters by the file's lines", async () => {
+  const text = "ID,At,Member,Paid,Why,1\na,1,Yes,Yes,,Ada\nb,2,No,Yes,,Bo\nc,3,Yes,No,,Bo\nd,4,Yes,Yes,,Bo\n";
+  const mapping = { columns: { 1: "1", 2: "" }, unique: "id", time: "at", ignore: ["Why"] };
+  const filter = (keep: string[]) => ({ member: { keep, public: true }, paid: { keep, public: false } });
+  const { lines, report, privateFilters } = await prepare(text, { ...mapping, where: filter(["Yes"]) });
+
+  assert.deepEqual(lines, ["1", "Ada", "Bo"]);
+  assert.deepEqual(privateFilters, { paid: { action: "skip", lines: [4] } });
+  assert.partialDeepStrictEqual(report, {
+    rows: 2,
+    leftOut: [3, 4].map((line) => ({ line, why: LEFT_OUT_REASONS.filtered })),
+  });
+  assert.deepEqual(
+    [report.used.map(({ column, as }) => `${column}=${as}`), report.unused],
+    [["1=1", "ID=unique", "At=time"], ["Why"]],
+  );
+
+  const unfiltered = await prepare(text, { ...mapping, where: filter(["Yes", "No"]) });
+  assert.deepEqual(unfiltered.report.unused, ["Member", "Paid", "Why"]);
+});
+
+test("a voter's ballots conflict if only their weights or later choices differ", async () => {
+  const text = "ID,1,2,Votes\na,Ada,,1\na,Ada,,2\nb,Ada,Bo,1\nb,Ada,Weiß,1\nc,Bo,,1\n";
+  const { lines } = await prepare(text, { columns: { 1: "1", 2: "2", ballots: "Votes" }, unique: "ID" });
+  assert.deepEqual(lines, ["1", "Bo"]);
+});
+
+test("a typed order of dates overrides the mapping's", async () => {
+  const text = "ID,At,1\na,4/3/2026,Ada\na,3/4/2026,Bo\n";
+  const { lines } = await prepare(
+    text,
+    { columns: { 1: "1" }, unique: "ID", time: "At", dates: "mdy" },
+    { dates: "dmy" },
+  );
+  assert.deepEqual(lines, ["1", "Bo"]);
+});
+
+test("asks what an ambiguous weight means, and saves the answer with its example", async () => {
+  const text = "1\tballots\nAda\t1.250\n";
+  const mapping = { version: 1, columns: { 1: "1", 2: "", ballots: "ballots" }, ignore: [] } as const;
+  const { input, choice, doubts } = prepareTable(await read(text), stv, { settings, mapping });
+  assert.deepEqual([input, choice, doubts[0]?.option], [undefined, { 1: "1", ballots: "ballots" }, "decimal"]);
+
+  const answered = await prepare(text, mapping, { decimal: "," });
+  assert.deepEqual([answered.lines[1], answered.mapping], ["Ada,1250", { ...mapping, decimalExample: "1.234" }]);
+  assert.deepEqual((await prepare(text, { ...mapping, decimal: "," })).mapping, { ...mapping, decimal: "," });
+});
+
+test("a weight without a reliable value stops the count, unlike such a choice", async () => {
+  const cells = await read("1,ballots\nAda,2\n");
+  const prepareWithFlaw = (column: number) => {
+    const rows = cells.rows.map((row) => ({ ...row, flaws: [{ column, why: "its formula has no result" }] }));
+    return prepareTable({ ...cells, rows }, stv, { settings });
+  };
+
+  assert.equal(prepareWithFlaw(0).input?.report.rows, 1);
+  assert.throws(() => prepareWithFlaw(1), /formula has no result/);
+});
+
+test("a BLT file may withdraw whom the settings withdraw, or don't list", async () => {
+  const blt = "4 1\n-2 -4\n1 1 0\n0\nAda\nBo\nWeiß\nDev\nTitle";
+  const { lines } = await prepare(blt, undefined, { settings: { ...settings, withdrawn: "Bo" } });
+  assert.deepEqual(lines, ["1", "Ada"]);
+});
+
+test("notices a ballot above the heading, in each layout", async () => {
+  for (const [heading, layout, expected] of [
+    ["First", undefined, [true, false, false]],
+    ["Order", "list", [true, false, false]],
+    ["Ada", "ranks", [false, true, false]],
+  ] as const) {
+    const roles = layout ? { ranking: { layout, columns: [heading] } } : { columns: { 1: heading } };
+    const hasBallot = async (title: string) => {
+      const { ballots } = await prepare(
+        `${title},\n${heading},Why\n,a\n`,
+        { ...roles, ignore: ["Why"] },
+        { header: 2 },
+      );
+      return ballots?.hasBallotInTitle;
+    };
+    assert.deepEqual(await Promise.all(["Bo", "1", "Board"].map(hasBallot)), expected);
+  }
 });
 
 test("gives weights one spelling, and drops them if all are 1", async () => {
@@ -189,6 +273,8 @@ test("refuses the organizer's mistakes", async () => {
     [/a column for "Dev", who isn't a candidate/, "Q [Ada],Q [Bo],Q [Dev]\n1,2,3\n"],
     [/"Ada" is a candidate, but heads/, "Ada,Bo\nBo,Ada\n", { columns: { 1: "Ada", 2: "Bo" } }],
     [/also choose the column that identifies/, "At,1\n1,Ada\n", { columns: { 1: "1" }, time: "At" }],
+    [/"Why" is new/, "Why,1\n,Ada\n", { columns: { 1: "1" } }],
+    [/two filters on "M"/, "M,1\ny,Ada\n", { columns: { 1: "1" }, where: { M: { keep: ["y"] }, m: { keep: [] } } }],
     [/line 3 needs a weight/, "1,ballots\nAda,2\nBo,\n"],
     [/line 2 needs a weight/, "1,ballots\nAda,-2\n"],
     [/line 3 has 3 cells/, "1,2\nAda,Bo\nAda,Bo,Weiß\n"],
