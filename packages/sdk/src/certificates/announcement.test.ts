@@ -98,3 +98,27 @@ test("a heading can't pass for a line, and survives rewrapping", () => {
   const mailed = text.replaceAll(" ", "\r\n ").replace(/[“”]/g, '"');
   assert.partialDeepStrictEqual(readAnnouncement(mailed), { rules: text.slice(-66), isDraw: false });
 });
+
+test("says whether an announcement is incomplete, altered, or of an unknown program", () => {
+  const pad = (length: number): string => DRAW.replace("Winners", "Winners".padEnd(7 + length - DRAW.length, "s"));
+
+  for (const [text, problem] of [
+    [DRAW.slice(1), "incomplete"],
+    [DRAW.slice(0, -1), "incomplete"],
+    [pad(100_001), "incomplete"],
+    [pad(100_000), "altered"],
+    [DRAW.replace("Program", "Script"), "altered"],
+    [DRAW.replace("1.2", "9.9"), "unknownProgram"],
+  ] as const)
+    assert.equal(readAnnouncement(text), problem);
+});
+
+test("a count's announcement states no default but its method", () => {
+  for (const program of [stv, findProgram("stv@1.2") as Program])
+    assert.deepEqual(writeAnnouncement({ program, settings: {} }).split("\n").slice(2, -1), ["Method: “meek”"]);
+});
+
+test("a fault in the reader isn't blamed on the announcement", (t) => {
+  t.mock.method(Object, "fromEntries", () => assert.fail("a fault"), { times: 1 });
+  assert.throws(() => readAnnouncement(DRAW), /a fault/);
+});

@@ -21,6 +21,7 @@ const SCRIPTS: Readonly<Record<string, Readonly<Record<string, readonly string[]
       '// We require a quorum, and import votes.\nawait import("./lib.js"); Array.from("v.txt")',
       'print(kind === "import" ? 1 : 2)',
       bundle('require("fs")'),
+      "const __require = 1;",
     ],
     "v.json": ['import v from "./v.json" with { type: "json" }', "import(`./v.json`)"],
     "v.txt": [
