@@ -1,14 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Package } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
 import { getAddress, type PublicClient } from "viem";
+import { type CheckedCertificate, checkCertificate } from "../certificates/check-certificate.ts";
+import { certificateWording } from "../certificates/wording.ts";
 import { examplePackage } from "../testing/example-package.ts";
+import { hangUp } from "../testing/fake-chain.ts";
 import { BY_BEACON, BY_BLOCK, COMMITTED_AT, createDrawChain, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
 import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } from "../testing/opened-link.ts";
 import type { LinkAnnouncement } from "./announcement.ts";
-import { type CheckLinkOptions, checkLinkResult } from "./check-link.ts";
+import { type CheckLinkOptions, checkLinkResult, listDrawCaveats } from "./check-link.ts";
 import type { LinkResult } from "./read-link.ts";
+import { linkWording } from "./wording.ts";
 
 const ballots = await examplePackage(COUNT, { text: "1,2\nAda,Bela\nBela,\n" });
 const count = buildResult(ballots);
@@ -36,6 +41,7 @@ test("a count that follows its link is green, and its verdict names the account 
 
   assert.deepEqual([verdict, caveats], ["accepted", []]);
   assert.match(sentence, new RegExp(`Account ${market.requester} ran it .* public before voting began`));
+  assert.doesNotMatch(sentence, /This is result/);
 });
 
 test("a recount says which one it is", async () => {
@@ -115,6 +121,7 @@ for (const [what, number, reader, expected] of [
   ["one whose link this device saw after the lock", 3n, { seenAt: after }, ["otherDraws"]],
   ["one that the reader dates before the lock", 3n, { notBefore: before }, []],
   ["one that the reader only dates to the lock's day", 3n, { notBefore: sameDay }, ["otherDraws"]],
+  ["one that the reader dates to the lock's second", 3n, { notBefore: COMMITTED_AT }, []],
   ["one that the reader dates after the lock", 3n, { notBefore: after }, ["otherDraws", "seenLate"]],
 ] as const) {
   test(`the caveats of ${what}`, async () => {
@@ -124,3 +131,78 @@ for (const [what, number, reader, expected] of [
     assert.match(sentence, /had to be public before 23 August 2023 at 15:49 UTC/);
   });
 }
+
+test("only a draw's verdict says that the reader saw its link in time", async () => {
+  const saysSo = async (announcement: LinkAnnouncement, result: FoundResult, seenAt: number) =>
+    (await check(announcement, result, { client: withDraws(1n), seenAt })).sentence.includes(linkWording.seenInTime);
+
+  assert.deepEqual(
+    [await saysSo(RAFFLE, draw, before), await saysSo(RAFFLE, draw, after), await saysSo(ELECTION, count, before)],
+    [true, false, false],
+  );
+});
+
+test("a draw that drand didn't decide has a caveat", () => {
+  const listFor = (source: Parameters<typeof getDrawArguments>[0]) => {
+    const checked = { draw: {}, program: { kind: "ready", args: getDrawArguments(source) } } as CheckedCertificate;
+    return Array.from(listDrawCaveats(checked, true, certificateWording), ({ id }) => id);
+  };
+
+  const sources = [BY_BEACON, { ...BY_BEACON, beacon: "the test beacon" } as const, BY_BLOCK, "dice"];
+  assert.deepEqual(sources.map(listFor), [[], ["draw"], ["draw"], ["draw"]]);
+});
+
+test("the link of another program had to be public before its data was collected", async () => {
+  const program = findProgram("totals") ?? assert.fail();
+  const { sentence } = await check({ ...ELECTION, program, settings: {} }, buildResult(await examplePackage(program)));
+  assert.match(sentence, /before the data was collected/);
+});
+
+test("a malformed time is the reader's mistake, whatever the verdict", async () => {
+  await assert.rejects(check(ELECTION, draw, { notBefore: "May" }), { code: "ACCEPTS_INVALID" });
+});
+
+test("a forged or unreadable certificate keeps its own reason", async () => {
+  const forged = { ...count.certificate, result: Uint8Array.of(1) };
+
+  for (const certificate of [forged, {} as typeof forged]) {
+    const { verdict, sentence } = await check(ELECTION, { ...count, certificate });
+    const accepts = { ...market.accepts, providers: market.providers };
+    const own = await checkCertificate(certificate, { client: market.client, accepts });
+    assert.deepEqual([verdict, sentence], ["refused", own.sentence]);
+  }
+});
+
+test("a result isn't accepted while the chain doesn't answer", async () => {
+  const client = { ...withDraws(1n), getCode: hangUp };
+  const { verdict, sentence } = await check(RAFFLE, draw, { client });
+
+  assert.equal(verdict, "unknown");
+  assert.doesNotMatch(sentence, /ran it/);
+});
+
+test("a draw that hides its program can't be compared, unlike one with other rules", async () => {
+  const hidden = await check(RAFFLE, buildResult(list, "result"));
+  const other = await check(RAFFLE, count);
+  assert.deepEqual([hidden.verdict, hidden.isIncomparable, "isIncomparable" in other], ["refused", true, false]);
+});
+
+test("a count that hides its ballots isn't said to lack the announced weights", async () => {
+  const { verdict } = await check(mapColumns({ 1: "1", ballots: "ballots" }), buildResult(ballots, "program"));
+  assert.equal(verdict, "accepted");
+});
+
+test("a result that no chain was asked about isn't said to follow its link", async () => {
+  const { verdict, sentence } = await check(ELECTION, count, { client: undefined });
+
+  assert.equal(verdict, "unanchored");
+  assert.doesNotMatch(sentence, /ran it/);
+});
+
+test("a reader who names the day that begins with the lock hasn't seen the link late", async () => {
+  const committedAt = Date.parse(sameDay) / 1_000;
+  const client = createDrawChain(BY_BEACON, { committedAt }, market.client);
+  const { verdict, caveats } = await check(RAFFLE, draw, { client, notBefore: sameDay });
+
+  assert.deepEqual([verdict, caveats], ["accepted", []]);
+});

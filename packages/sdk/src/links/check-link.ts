@@ -113,7 +113,8 @@ function refuse(
   return { ...found, verdict: "refused", sentence, caveats: [], explanation: [], facts: [], steps };
 }
 
-function* listDrawCaveats(
+/** What a link's reader has to know about a draw that passed its check. */
+export function* listDrawCaveats(
   { draw, program }: CheckedCertificate,
   isSeenInTime: boolean,
   wording: Required<CertificateWording>,

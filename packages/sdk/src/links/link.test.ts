@@ -100,3 +100,23 @@ test("an announcement can't bring a date, or a name that could pass for another"
   assert.throws(() => parseAnnouncement({ ...json, notBefore: 1 }), { code: "LINK_INVALID" });
   assert.throws(() => parseAnnouncement({ ...json, name: "Board\u202eelection" }), { code: "LINK_INVALID" });
 });
+
+test("an announcement leaves out blank settings and an empty list of filters, and can't have broken text", () => {
+  const mapping = { version: 1, columns: {}, ignore: [] } as const;
+  const read = roundTrip({ ...ELECTION, mapping, settings: { ...ELECTION.settings, withdrawn: " " } });
+  assert.deepEqual([read.settings, read.mapping], [ELECTION.settings, mapping]);
+
+  const broken = { ...ELECTION, settings: { seats: "1", candidates: "Ada; Bela\ud800" } };
+  assert.throws(() => roundTrip(broken), { code: "LINK_INVALID" });
+});
+
+test("a reader drops a private filter that an announcement has after all", () => {
+  const mapping = { version: 1, where: { Email: { keep: ["ada@club.example"], public: false } } };
+  const read = parseAnnouncement({ ...(encodeAnnouncement(ELECTION) as object), mapping });
+  assert.deepEqual(read.mapping, { version: 1, columns: {}, ignore: ["Email"] });
+});
+
+test("a draw is announced under its cleaned name", () => {
+  const raffle = { ...ELECTION, name: " May  raffle", program: findProgram("draw") as Program, settings: {} };
+  assert.equal(roundTrip(raffle).name, "May raffle");
+});

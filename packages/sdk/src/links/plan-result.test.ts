@@ -1,16 +1,20 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8, withDataNote } from "@quorate/core";
+import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
+import { certificateWording } from "../certificates/wording.ts";
 import { getDrawDigest } from "../draws/registry.ts";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { examplePackage } from "../testing/example-package.ts";
-import { DRAW } from "../testing/locked-draw.ts";
-import { buildLink, buildResult, COUNT, ELECTION, market } from "../testing/opened-link.ts";
-import { planResult } from "./plan-result.ts";
+import { BY_BEACON, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
+import { buildLink, buildResult, COUNT, ELECTION, type FoundResult, market } from "../testing/opened-link.ts";
+import { scriptPackage } from "../testing/script-package.ts";
+import { isDataPublic, planResult } from "./plan-result.ts";
 import { MAX_RESULTS } from "./result-registry.ts";
+import { MAX_INFLATED_BYTES } from "./seal.ts";
 import { linkWording } from "./wording.ts";
 
 const { requester } = market;
@@ -86,9 +90,11 @@ test("a full link takes no further result", async () => {
 
 test("weighted ballots stay hidden, whatever a front end asks for", async () => {
   const weighted = await examplePackage(COUNT, { text: "1,ballots\nAda,176.3\nBela,2\n" });
-  const { showsData } = await planResult(buildLink(ELECTION), { requester, pkg: weighted, showsData: true });
 
-  assert.equal(showsData, false);
+  assert.deepEqual(await planResult(buildLink(ELECTION), { requester, pkg: weighted, showsData: true }), {
+    showsData: false,
+    warnings: [warnings.caveat(certificateWording.caveats.dataHidden.clause)],
+  });
 });
 
 test("a list with contact details is hidden, unless the organizer says otherwise", async () => {
@@ -100,4 +106,54 @@ test("a list with contact details is hidden, unless the organizer says otherwise
 test("a list that is too large for a link is hidden, with a warning", async () => {
   const names = randomBytes(1_100_000).toString("base64url");
   assert.deepEqual(await planDraw(names, true), { showsData: false, warnings: [warnings.tooLarge] });
+});
+
+test("a result that is too large for a link is stopped before payment", async () => {
+  const output = new Uint8Array(MAX_INFLATED_BYTES / 2);
+  await assert.rejects(planResult(buildLink(ELECTION), { requester, pkg, output }), { code: "LINK_FULL" });
+});
+
+test("a job is found among all of a link's results, but not by a hidden one alone", async () => {
+  const [hidden, own] = [buildResult(more, "result"), buildResult(pkg)];
+  const bare = buildResult({ ...pkg, files: new Map([...pkg.files, ["more.csv", utf8("")]]) });
+  const plan = (...results: FoundResult[]) => planResult(buildLink(ELECTION, results), { requester, pkg });
+
+  assert.equal((await plan(hidden, buildResult(more), own)).published, own);
+  assert.equal((await plan(hidden, bare)).published, undefined);
+});
+
+test("a draw is paid for once, whatever its list", async () => {
+  const first = buildResult(await buildTrial("Ada\nBela"));
+  const { published } = await planResult(buildLink(RAFFLE, [first]), { requester, pkg: await buildTrial("Cy\nDev") });
+  assert.equal(published, first);
+});
+
+test("a draw that has its seed needs the link's name", async () => {
+  const { manifest, files } = await buildTrial("Ada\nBela");
+  const drawn = { manifest: { ...manifest, args: getDrawArguments(BY_BEACON, { seats: "2" }) }, files };
+  const plan = (name: string) => planResult(buildLink({ ...RAFFLE, name }), { requester, pkg: drawn });
+
+  assert.equal((await plan(BY_BEACON.id.name)).showsData, true);
+  await assert.rejects(plan("June raffle"), { code: "LINK_RULES_DIFFER" });
+});
+
+test("warns of tickets that a link doesn't announce, and stops them if it has a mapping", async () => {
+  const job = { requester, pkg: await examplePackage(DRAW, { text: "name,tickets\nAda,9\nBela,1\n", options }) };
+  const mapping = { version: 1, columns: { name: "name" }, ignore: [] } as const;
+
+  assert.deepEqual((await planResult(buildLink(RAFFLE), job)).warnings, [
+    warnings.caveat(linkWording.caveats.otherColumns("tickets").clause),
+  ]);
+  await assert.rejects(planResult(buildLink({ ...RAFFLE, mapping }), job), { code: "LINK_RULES_DIFFER" });
+});
+
+test("a job whose record no reader could check is stopped before payment", async () => {
+  const noted = withDataNote(pkg, JSON.stringify({ version: 99 }));
+
+  await assert.rejects(planResult(buildLink(ELECTION), { requester, pkg: noted }), { code: "LINK_RULES_DIFFER" });
+});
+
+test("only the data of a count or a draw is public by default", async () => {
+  const totals = await examplePackage(findProgram("totals") ?? assert.fail());
+  assert.deepEqual([totals, scriptPackage("")].map(isDataPublic), [false, false]);
 });

@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Package, utf8, withDataNote } from "@quorate/core";
+import type { TableMapping } from "@quorate/tables";
+import { encodeTableRecord } from "../tables/write-record.ts";
+import { examplePackage } from "../testing/example-package.ts";
+import { buildJob } from "../testing/identified-job.ts";
+import { BY_BEACON, BY_BLOCK, DRAW, getDrawArguments } from "../testing/locked-draw.ts";
+import { COUNT, ELECTION } from "../testing/opened-link.ts";
+import { compareRules, hasAnnouncedName, listAnnouncedSettings, listTableRules } from "./announced-rules.ts";
+import type { LinkAnnouncement } from "./announcement.ts";
+import { listDifferingColumns } from "./optional-columns.ts";
+import { linkWording } from "./wording.ts";
+
+const { differs, tableTopics } = linkWording;
+const RAFFLE = { ...ELECTION, name: BY_BEACON.id.name, program: DRAW, settings: { seats: "2" } };
+const Status = { keep: ["Paid"], skip: ["Test"], public: true };
+const MAPPING: TableMapping = { version: 1, columns: { 1: "First" }, unique: "ID", where: { Status }, ignore: [] };
+
+const { manifest, files } = await examplePackage(COUNT);
+const program = { manifest, files: new Map([[manifest.program, files.get(manifest.program) as Uint8Array]]) };
+const withMapping = (changes: Partial<TableMapping>): Package =>
+  withDataNote(program, encodeTableRecord({ mapping: { ...MAPPING, ...changes } }, []));
+const compare = (pkg: Package) =>
+  compareRules({ ...ELECTION, mapping: MAPPING }, { requester: ELECTION.requester, pkg, isWhole: true });
+
+test("a job with the announced mapping follows its link", () => {
+  assert.equal(typeof compare(withMapping({})), "object");
+});
+
+for (const [what, changes, topic] of [
+  ["keeps other values", { where: { Status: { ...Status, keep: ["Paid", "Test"] } } }, "filters"],
+  ["skips other values", { where: { Status: { ...Status, skip: ["Late"] } } }, "filters"],
+  ["has no filter", { where: {} }, "filters"],
+  ["lets a voter's latest ballot count", { time: "At" }, "columns"],
+  ["identifies voters otherwise", { unique: "Email" }, "columns"],
+] as const) {
+  test(`a job that ${what} differs in its ${topic}`, () => {
+    assert.equal(compare(withMapping(changes)), differs.table(tableTopics[topic]));
+  });
+}
+
+test("the table isn't blamed if other rules differ too", () => {
+  const pkg = withMapping({ time: "At" });
+  const engine = { ...manifest.engine, version: "0.32.0+99" };
+  assert.equal(compare({ ...pkg, manifest: { ...pkg.manifest, engine } }), differs.other);
+});
+
+test("the announced program doesn't count if something could change it", () => {
+  const altered = { ...program, manifest: { ...manifest, env: { A: "1" } } };
+  assert.equal(compare(altered), differs.otherProgram(`${COUNT.title} ${COUNT.version}`));
+});
+
+test("a draw has the announced name only with a beacon", () => {
+  const sources = [BY_BEACON, { ...BY_BEACON, id: { name: "June raffle" } }, BY_BLOCK, "dice"];
+  const hasName = (source: (typeof sources)[number]) =>
+    hasAnnouncedName(RAFFLE, { manifest: { ...manifest, args: getDrawArguments(source) }, files });
+  assert.deepEqual(sources.map(hasName), [true, false, false, false]);
+});
+
+test("lists every setting that a link fixes, and no seed", () => {
+  assert.deepEqual(listAnnouncedSettings(RAFFLE), [
+    { name: "seats", value: "2", isDefault: false },
+    { name: "total-line", value: "refuse", isDefault: true },
+  ]);
+});
+
+test("shows what each filter keeps and skips", () => {
+  const where = { Status, Shop: { keep: ["North"], public: true } };
+  const rules = listTableRules({ ...ELECTION, mapping: { ...MAPPING, where } });
+
+  assert.deepEqual(
+    rules.map(({ id }) => id),
+    ["tableColumns", "tableFilter", "tableSkipped"],
+  );
+  assert.match(rules.at(-1)?.text ?? "", /^.Status. = .Test.$/);
+  assert.deepEqual(listTableRules(ELECTION), []);
+});
+
+test("only a link without a mapping leaves weights open by saying how they're shown", () => {
+  const list = (announcement: LinkAnnouncement, heading: string, source = "") => {
+    const job = buildJob(announcement.program.name, { "t.csv": heading });
+    const settings = { "weighted-ballots": "hidden" };
+    return listDifferingColumns(
+      { ...announcement, settings },
+      { ...job, files: new Map(job.files).set("main.js", utf8(source)) },
+    );
+  };
+
+  assert.deepEqual(list(ELECTION, "1,ballots"), []);
+  assert.deepEqual(list({ ...ELECTION, mapping: MAPPING }, "1,ballots"), ["ballots"]);
+  assert.deepEqual(list(RAFFLE, "name,tickets"), ["tickets"]);
+  assert.deepEqual(list(RAFFLE, "name", "tickets"), []);
+});
