@@ -128,7 +128,7 @@ test("only a certificate with evidence has version 3, in a file and in a link", 
 
 test("doesn't parse proofs that are empty, huge or not hex", () => {
   const json = JSON.parse(encodeCertificate(lasting));
-  for (const settled of [[], Array(17).fill("0xc0"), [`0x${"00".repeat(2 ** 21)}`], ["0xc"], ["0xzz"], [12]]) {
+  for (const settled of [[], Array(17).fill("0xc0"), [`0x${"00".repeat(2 ** 21)}`], ["0xc"], ["0xzz"], [12], [null]]) {
     const text = JSON.stringify({ ...json, evidence: { ...json.evidence, settled } });
     assert.throws(() => parseCertificate(text), { code: "CERTIFICATE_INVALID", message: /evidence\.settled/ });
   }

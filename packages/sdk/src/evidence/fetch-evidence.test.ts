@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertCode, testHash } from "@quorate/testkit";
+import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type Answers, buildReceiptChain, refusePruned } from "../testing/receipt-chain.ts";
+import { skipWaits } from "../testing/skip-waits.ts";
 import { fetchEvidence } from "./fetch-evidence.ts";
 import type { RpcReceipt } from "./receipt.ts";
 
@@ -43,4 +44,53 @@ test("evidence is unavailable from blocks that lack the job", async () => {
 test("says so if a chain's receipts don't give its root", async () => {
   const { message } = await assertCode(fetchFrom(changeEach({ type: "0x71" })), "EVIDENCE_UNSUPPORTED");
   assert.match(message, /receipts of block 1 don't hash to the root/);
+});
+
+test("proves the first receipt of a block, and passes the signal to each request", async (t) => {
+  const own = await buildReceiptChain({}, 0);
+  const client = own.client();
+  const request = t.mock.method(client.public, "request");
+
+  assert.deepEqual(await fetchEvidence(client, own.jobId, certificate.blocks, t.signal), own.evidence);
+  assert.deepEqual(
+    request.mock.calls.map((call) => call.arguments[1]),
+    Array(4).fill({ signal: t.signal }),
+  );
+});
+
+test("waits for an endpoint that doesn't have a new block or its receipts yet", async (t) => {
+  skipWaits(t);
+  const lacking = new Set(["block", "receipt"]);
+  const eth_getBlockByNumber = (block: object, [tag]: readonly unknown[]) => {
+    if (tag === "latest") return { ...block, number: "0x2" };
+    return lacking.delete("block") ? null : block;
+  };
+  const eth_getTransactionReceipt = (receipt: unknown) => (lacking.delete("receipt") ? null : receipt);
+
+  const answers = { eth_getBlockByNumber, eth_getTransactionReceipt, eth_getBlockReceipts: refusePruned };
+  assert.deepEqual(await fetchFrom(answers), chain.evidence);
+});
+
+test("keeps the receipts of four blocks at most", async () => {
+  let fork = 0;
+  let reads = 0;
+  const toHash = (hash: string) => testHash(Number(hash) + 10 * fork);
+  const client = chain.client({
+    eth_getBlockByNumber: (block: { hash: string }) => ({ ...block, hash: toHash(block.hash) }),
+    eth_getBlockReceipts(all: RpcReceipt[]) {
+      reads += 1;
+      return all.map((receipt) => ({ ...receipt, blockHash: toHash(receipt.blockHash) }));
+    },
+  });
+
+  const counts = [];
+  for (fork of [1, 2, 1, 3, 3, 1])
+    counts.push(await fetchEvidence(client, jobId, certificate.blocks).then(() => reads));
+  assert.deepEqual(counts, [2, 4, 4, 6, 6, 8]);
+});
+
+test("says so if a receipt is too large for a certificate", async () => {
+  const large = { address: testAddress(7), topics: [], data: `0x${"00".repeat(2 ** 21)}` } as const;
+  const own = await buildReceiptChain({ settled: ({ logs }) => ({ logs: [...logs, large] }) });
+  await assertCode(fetchEvidence(own.client(), own.jobId, certificate.blocks), "EVIDENCE_UNSUPPORTED");
 });

@@ -37,6 +37,6 @@ for (const [what, change, expected] of [
 
 test("decodes the logs of legacy, typed and deposit receipts", () => {
   const logs = [{ address: testAddress(1), topics: [testHash(2)], data: "0x00" }] as const;
-  for (const type of ["0x0", "0x2", "0x7e"] as const)
+  for (const type of ["0x0", "0x2", "0x7e", "0x7f"] as const)
     assert.deepEqual(decodeReceiptLogs(encodeReceipt({ ...receipt, type, logs, depositReceiptVersion: "0x1" })), logs);
 });

@@ -38,7 +38,8 @@ export function encodeReceipt(receipt: RpcReceipt): Hex {
     logs.map(({ address, topics, data }) => [address, topics, data]),
     ...deposit.map(toRlpInteger),
   ]);
-  return type === 0 ? fields : concatHex([toRlpInteger(type), fields]);
+  // A legacy receipt has type 0, which takes no byte.
+  return concatHex([toRlpInteger(type), fields]);
 }
 
 /**

@@ -60,8 +60,7 @@ function buildNode(entries: readonly Entry[]): TrieNode {
     return { ...leaf, index: first.index };
   }
 
-  let shared = 0;
-  while (entries.every(({ path }) => path[shared] === first.path[shared])) shared++;
+  const shared = [...first.path].findIndex((nibble, at) => entries.some(({ path }) => path[at] !== nibble));
   if (shared > 0) {
     const child = buildNode(dropNibbles(entries, shared));
     return toNode([encodePath(first.path.slice(0, shared), 0), child.hash], [child]);

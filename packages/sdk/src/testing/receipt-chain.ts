@@ -41,16 +41,15 @@ export type ReceiptChain = {
 export const HEAD = 1_000_000;
 export const SETTLED_AT = 1_700_000_002;
 
-/** The job's receipt is the second of three in each of its blocks. */
-const INDEX = 1;
-
 /** How Geth refuses history that it has dropped. */
 export function refusePruned(): never {
   throw new RpcRequestError({ body: {}, url: "", error: { code: 4444, message: "pruned history unavailable" } });
 }
 
+/** @param place Of the job's receipt among the three of each block. */
 export async function buildReceiptChain(
   changes: { readonly opened?: ReceiptChange; readonly settled?: ReceiptChange } = {},
+  place = 1,
 ): Promise<ReceiptChain> {
   const market = mockJobMarket();
   const certificate = parseCertificate(market.certificate("42\n"));
@@ -69,7 +68,7 @@ export async function buildReceiptChain(
         cumulativeGasUsed: numberToHex(index + 1),
         logs: [other],
       };
-      if (index !== INDEX) return receipt;
+      if (index !== place) return receipt;
 
       const own = { ...receipt, logs: [other, ...logs] };
       return { ...own, ...changes[name]?.(own) };
@@ -113,7 +112,7 @@ export async function buildReceiptChain(
     market,
     jobId,
     certificate,
-    evidence: { opened: opened.trie.prove(INDEX), settled: settled.trie.prove(INDEX) },
+    evidence: { opened: opened.trie.prove(place), settled: settled.trie.prove(place) },
     calls,
     endpoint,
     client: (answers) => ({
