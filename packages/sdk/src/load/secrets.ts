@@ -18,7 +18,7 @@ export function isHidden(path: string): boolean {
 }
 
 /** Whether its name suggests a secret. Any other file may hold one too. */
-export function looksSecret(path: string): boolean {
+function looksSecret(path: string): boolean {
   const toWords = (name: string): string => name.replaceAll(/(?<=[a-z])(?=[A-Z])|[._-]+/g, " ").toLowerCase();
   return path
     .split(/[\\/]/)
@@ -44,8 +44,14 @@ export function isSecretFile(name: string, path: string = name): boolean {
   }
 }
 
+/** Whether a file that is sent may hold a secret. pnpm keeps all packages in a hidden folder. */
+export function needsSecretWarning(name: string, content: Uint8Array): boolean {
+  const isHiddenSetting = isHidden(name) && content.length > 0 && !name.includes("node_modules");
+  return looksSecret(name) || isHiddenSetting || holdsSecret(content);
+}
+
 /** Whether a file's content has a private key, or sets something like a password. */
-export function holdsSecret(content: Uint8Array): boolean {
+function holdsSecret(content: Uint8Array): boolean {
   const text = content.length <= MAX_SEARCHED_BYTES ? new TextDecoder().decode(content) : "";
   return PRIVATE_KEY.test(text) || ASSIGNED_SECRET.test(text);
 }

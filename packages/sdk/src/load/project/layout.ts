@@ -88,12 +88,6 @@ export function toSandboxPath({ top }: Pick<Layout, "top">, path: string): strin
   return path === top ? ROOT : `${ROOT}/${toRelative(top, path)}`;
 }
 
-/** Whether an import alone may send a file. A link mustn't lead to one that it couldn't. */
-export function mayFollow({ disk }: Layout, folder: string, path: string): boolean {
-  const isOrdinary = (file: string): boolean => isInside(folder, file) && !mayBeSecret(toRelative(folder, file));
-  return isOrdinary(path) && isOrdinary(disk.toRealPath(path)) && !isSecretFile(basename(path), path);
-}
-
 /** The nearest folder, from `start` up, that holds all of these paths. */
 function findTop(start: string, paths: readonly string[]): string {
   return paths.every((path) => isInside(start, path)) || start === dirname(start)

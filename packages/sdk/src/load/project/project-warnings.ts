@@ -3,7 +3,7 @@ import type { Package } from "@quorate/core";
 import { decodeName } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { importRuntimes } from "../import-runtimes.ts";
-import { holdsSecret, isHidden, looksSecret } from "../secrets.ts";
+import { needsSecretWarning } from "../secrets.ts";
 import type { LoadContext, ProgramSource } from "../types.ts";
 import type { CollectedProject } from "./collect-project.ts";
 import { MAY_DIFFER } from "./collected.ts";
@@ -41,12 +41,8 @@ function findSecrets(
     [...encodeFiles(files)].map(([name, bytes]) => [decodeName(name), bytes] as const),
   );
 
-  const isSuspect = ([name, content]: readonly [string, Uint8Array]): boolean =>
-    looksSecret(name) ||
-    (isHidden(name) && content.length > 0 && !name.includes("node_modules")) ||
-    holdsSecret(content);
   return [...new Map([...shared, ...ofTasks])]
-    .filter(isSuspect)
+    .filter(([name, content]) => needsSecretWarning(name, content))
     .map(([name]) => `${name} may hold a secret. It's sent, and providers can read it.`);
 }
 

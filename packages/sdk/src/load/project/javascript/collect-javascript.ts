@@ -3,7 +3,8 @@ import { FatalError, shellWord } from "@quorate/core";
 import { isNodeModule, type JavaScriptFile } from "@quorate/sandbox/internal/project";
 import { byPath, COMPILED, type Collected, MAY_DIFFER, type MissingDependency, toContent } from "../collected.ts";
 import { isInside, listAncestors, toRelative } from "../disk.ts";
-import { type Layout, mayFollow, ROOT, toSandboxPath } from "../layout.ts";
+import { type Layout, ROOT, toSandboxPath } from "../layout.ts";
+import { maySendJavaScript } from "../may-send.ts";
 import { type CompiledModule, compileModule } from "./compile.ts";
 import { getPackageName, type Kind, Resolver, TYPESCRIPT } from "./resolver.ts";
 
@@ -111,19 +112,9 @@ class Collector {
       this.#locate(file);
 
       const bringsOwnFiles = isProgram && this.#findPackage(file) === undefined;
-      for (const [, , target] of module.links) if (this.#maySend(target, bringsOwnFiles)) waiting.push(target);
+      for (const [, , target] of module.links)
+        if (maySendJavaScript(this.#layout, target, this.#findPackage(target), bringsOwnFiles)) waiting.push(target);
     }
-  }
-
-  #maySend(file: string, bringsOwnFiles: boolean): boolean {
-    const { data, top } = this.#layout;
-    if (isNodeModule(file)) return false;
-    // JSON that the user calls data stays data.
-    if (data.has(file)) return !file.endsWith(".json");
-
-    const folder = this.#findPackage(file);
-    if (folder === undefined) return bringsOwnFiles && mayFollow(this.#layout, top, file);
-    return /[\\/]node_modules[\\/]/.test(folder) || mayFollow(this.#layout, folder, file);
   }
 
   #isSent(file: string): boolean {

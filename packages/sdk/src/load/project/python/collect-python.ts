@@ -4,7 +4,8 @@ import { type CodeFile, toText } from "@quorate/sandbox/internal/project";
 import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";
 import { isInside, listAncestors, listNames, toRelative } from "../disk.ts";
-import { type Layout, mayFollow, toSandboxPath } from "../layout.ts";
+import { type Layout, toSandboxPath } from "../layout.ts";
+import { maySendPython } from "../may-send.ts";
 import { chooseStart, type Start } from "./choose-start.ts";
 import { findMissing } from "./declared.ts";
 import { type Distribution, type Environment, findEnvironment } from "./environment.ts";
@@ -175,12 +176,9 @@ class Collector {
   }
 
   #follow(from: string, statement: Omit<Import, "when">, importer: Importer): void {
-    const { data, top } = this.#layout;
-
     for (const file of this.#resolve(from, statement, importer)) {
       if (this.#environment !== undefined && isInside(this.#environment.sitePackages, file)) this.#addDependency(file);
-      else if (importer === "program" && (data.has(file) || mayFollow(this.#layout, top, file)))
-        this.#addOwn(file, importer);
+      else if (maySendPython(this.#layout, file, importer === "program")) this.#addOwn(file, importer);
     }
   }
 
