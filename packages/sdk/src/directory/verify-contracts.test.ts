@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mock, test } from "node:test";
+import { test } from "node:test";
 import { jobMarketArtifact, jobOrdersArtifact, poseidon2Artifact, queryMarketArtifact } from "@quorate/abi/artifacts";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import {
@@ -86,7 +86,7 @@ function createUnindexed(changes: Changes = {}, blocks: readonly number[] = [1_0
   };
   return {
     ...indexed,
-    getBlock: mock.fn(async ({ blockNumber }: { blockNumber: bigint }) => ({ transactions: listHashes(blockNumber) })),
+    getBlock: async ({ blockNumber }: { blockNumber: bigint }) => ({ transactions: listHashes(blockNumber) }),
     getTransaction: async ({ blockNumber, index }: { blockNumber?: bigint; index: number }) =>
       indexed.getTransaction({ hash: listHashes(blockNumber)[index] ?? testHash(9) }),
   };
@@ -134,12 +134,13 @@ test("checks the previous order contract, and refuses a verifier that is listed 
     await assertCode(countConfirmations({ ...network, ...change }, createEndpoint()), "BYTECODE_DIFFERS");
 });
 
-test("finds the deployments without a transaction index, and reads each block once", async () => {
+test("finds the deployments without a transaction index, and reads each block once", async (t) => {
   const endpoints = [createUnindexed(), createUnindexed()];
+  const reads = endpoints.map((endpoint) => t.mock.method(endpoint, "getBlock"));
 
   assert.deepEqual(await countConfirmations(network, ...endpoints), [2, 2, 2, 2]);
   assert.equal(
-    endpoints.reduce((sum, { getBlock }) => sum + getBlock.mock.callCount(), 0),
+    reads.reduce((sum, { mock }) => sum + mock.callCount(), 0),
     13,
   );
 });

@@ -79,7 +79,7 @@ test("a panel that another process has begun to pay for isn't replaced", async (
 });
 
 test("jobs that get ready during a group's payment wait for their own turn with the sending lock", async (t) => {
-  const { context, chain } = await setUpUnpaidJobs();
+  const { context } = await setUpUnpaidJobs();
   const readsByTurn: boolean[] = [];
   const get = t.mock.method(context.keyStore, "get");
   const queue = new PaymentQueue(context, async (send) => {
@@ -88,14 +88,25 @@ test("jobs that get ready during a group's payment wait for their own turn with 
     return result;
   });
 
-  let later: Promise<unknown> | undefined;
-  chain.node.call = async () => {
-    later = Promise.allSettled([1, 2].map((number) => pay(queue, { ...JOB, jobId: testHash(number) })));
-    return {};
-  };
-  await Promise.all(BOTH.map((job) => pay(queue, job)));
-  await later;
-  assert.deepEqual(readsByTurn, [false, false]);
+  const [offers, other] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const prepare = (number: number) =>
+    offers.promise.then(() => ({ ...JOB, jobId: testHash(number), transactionCount: 0 }));
+  const later = Promise.allSettled([1, 2].map((number) => queue.pay(() => prepare(number), undefined)));
+  const group = Promise.all(BOTH.map((job) => pay(queue, job)));
+  await setImmediate();
+
+  // The later jobs get ready behind another task, and the group stops waiting for them before that ends.
+  const exclusive = queue.runExclusive(() => other.promise, undefined);
+  offers.resolve();
+  await setImmediate();
+  t.mock.timers.runAll();
+  t.mock.timers.reset();
+  await setImmediate();
+  other.resolve();
+
+  await Promise.all([exclusive, group, later]);
+  assert.deepEqual(readsByTurn, [false, false, false]);
 });
 
 test("a job that gets ready during a payment shares a transaction with one that begins before that ends", async () => {
