@@ -21,6 +21,67 @@ export const REQUESTER_MODULES: GuardModules = {
     ],
     tests: ["{draws,rules}/*.test.ts", "origins/check-*.test.ts"],
   },
+  // Which rows and ballots count, and which values of a filter stay on the machine.
+  filters: {
+    package: "tables",
+    sources: [
+      "mapping/{left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
+      "ballots/{prepare-ballots,read-times,second-votes}.ts",
+      "legacy/guess-private.ts",
+    ],
+    tests: ["{ballots,mapping}/*.test.ts", "prepare-table.test.ts"],
+  },
+  // What a rules hash covers.
+  rules: {
+    package: "sdk",
+    sources: [
+      "rules/{coverage,data-as-code,hash-rules,project-code}.ts",
+      "tables/{record,write-record}.ts",
+      "certificates/announcement.ts",
+    ],
+    tests: [
+      "rules/*.test.ts",
+      "tables/{announced-rules,record-rules,write-record}.test.ts",
+      "certificates/announcement.test.ts",
+    ],
+  },
+  // Announcing a link or locking a draw, and paying for its result once.
+  announcements: {
+    package: "sdk",
+    sources: [
+      "links/{announce,announced-rules,announcement,check-link,optional-columns}.ts",
+      "links/{plan-result,publish-result,read-link,result-registry}.ts",
+      "draws/{check-seed,commit-draw,not-before}.ts",
+    ],
+    tests: ["links/*.test.ts", "draws/{check-seed,commit-draw,not-before}.test.ts"],
+  },
+  // Finding a call's saved run, so that nobody pays twice.
+  runs: {
+    package: "sdk",
+    sources: ["jobs/find/*.ts", "jobs/{cancel-job,reservation}.ts", "jobs/engine/claim.ts"],
+    tests: [
+      "jobs/find/*.test.ts",
+      "jobs/{cancel-job,reservation}.test.ts",
+      "jobs/engine/claim.test.ts",
+      "connect/call-hash.test.ts",
+    ],
+  },
+  evidence: {
+    package: "sdk",
+    sources: ["evidence/*.ts"],
+    tests: ["evidence/*.test.ts", "certificates/evidence.test.ts"],
+  },
+  // What keeps a project from sending secrets, and files outside it.
+  secrets: {
+    package: "sdk",
+    sources: ["load/secrets.ts", "load/project/{disk,layout,may-send}.ts"],
+    tests: ["load/secrets.test.ts", "load/project/*.test.ts"],
+  },
+  rewards: {
+    package: "sdk",
+    sources: ["rewards/*.ts", "links/plan-reward-claim.ts"],
+    tests: ["rewards/*.test.ts", "links/plan-reward-claim.test.ts"],
+  },
   directory: { package: "sdk", sources: ["directory/*.ts"], tests: ["directory/*.test.ts"] },
   payment: { package: "sdk", sources: ["requester/payment/*.ts"], tests: ["requester/{payment,request}/*.test.ts"] },
   sending: {
