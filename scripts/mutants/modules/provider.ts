@@ -24,6 +24,11 @@ export const PROVIDER_MODULES: GuardModules = {
       "internal/{planning/accepting,newcomers/newcomers,runtime/treasury,capacity/capacity,capacity/shares}.test.ts",
     ],
   },
+  "vote-plans": {
+    package: "agent",
+    sources: ["internal/planning/{committing,effects,job-view,revealing,set-voting}.ts"],
+    tests: ["internal/{planning/effects,planning/set-voting,journal/reduce}.test.ts"],
+  },
   gaps: { package: "chain", sources: ["follower/gap.ts"], tests: ["follower/{gap,gap-crossing}.test.ts"] },
   resync: {
     package: "agent",

@@ -155,7 +155,7 @@ export function getActiveWindow(
   const role = roleOfPlace(facts.terms, place);
   const promotion = facts.promotions.find(({ spare }) => spare === place);
   if (role === "spare" && promotion === undefined) return undefined;
-  if (role === "seat" && facts.promotions.some(({ seat }) => seat === place)) return undefined;
+  if (facts.promotions.some(({ seat }) => seat === place)) return undefined;
 
   const startedAt = promotion?.promotedAt ?? facts.openedAt;
   return { startedAt, deadline: startedAt + commitWindow };
@@ -190,7 +190,6 @@ export function planCommitmentBatch(view: JobView): Effect[] {
     ...shadows,
     ...available.filter((found) => found !== undefined && "signature" in found),
   ] as CarriedCommitment[];
-  if (others.length === 0 && !missing.includes(own)) return [];
 
   const deadline = Math.min(...missing.map((place) => status.deadlines[status.occupants.indexOf(place)] ?? 0));
   if (now >= deadline) return [];

@@ -14,7 +14,7 @@ import { isTurn, type JobView, listActivePlaces, transact } from "./job-view.ts"
 export function planReveal(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms, revealHorizon } = view;
   const { jobId, vote } = job;
-  if (facts.settled !== undefined || revealHorizon === undefined) return [];
+  if (revealHorizon === undefined) return [];
   if (status.status === JobStatus.Settleable) return planSettlement(view);
   if (status.status !== JobStatus.Revealing) return [];
 
