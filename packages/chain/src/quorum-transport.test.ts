@@ -122,6 +122,7 @@ test("reports whether more than one endpoint confirmed a read", async (t) => {
   assert.deepEqual(await ask([liar, liar]), [999n, false], "the same node twice is one voice");
   assert.deepEqual(await ask([down, one]), [3n, false]);
   assert.equal(await getErrorCode(ask([liar, one])), "NODES_DISAGREE");
+  assert.equal(await getErrorCode(ask([one, two, liar], 3)), "NODES_DISAGREE");
   assert.deepEqual(await ask([liar, one], 1), [999n, true], "a node of one's own");
 });
 

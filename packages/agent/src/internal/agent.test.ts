@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ChainProfile, chainOf } from "@quorate/chain";
+import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain";
 import { type Hex, hashRequirements, jobIdOf, requirementsOf, untilAborted } from "@quorate/core";
 import {
   buildManifest,
@@ -15,13 +15,16 @@ import {
 import type { Envelope } from "@quorate/wire";
 import { draftRedeliveryNotice } from "@quorate/wire";
 import { createTestAgent, settledJob, subscribeTo } from "../testing/agent.ts";
+import { buildPlacement, DEADLINE, JOB_ORDERS } from "../testing/keeper.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
 import { awaitsFinality } from "./journal/archiving.ts";
 import { replay } from "./journal/reduce.ts";
 import { getJobFacts } from "./journal/state.ts";
 import { createAgentStore } from "./journal/store.ts";
+import { KeeperStore } from "./orders/keeper-store.ts";
 import type { AgentOutbox } from "./performing/perform-ports.ts";
+import type { OrderPorts } from "./runtime/agent-ports.ts";
 
 const requirements = requirementsOf(buildManifest());
 const createRequest = (nonce: bigint) => buildRequest({ requirementsHash: hashRequirements(requirements), nonce });
@@ -239,5 +242,47 @@ test("claims a bond whose probation ended while it was away as soon as it has ca
 
   assert.match(await until(() => submitted[0]), /^treasury\/claim\/.*\/1$/);
   stop.abort(new Error("the test is over"));
+  await running;
+});
+
+test("tells its keeper of a reorg", async (t) => {
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  let height = 20;
+  const source = fakeSource(() => height);
+  // From height 21 on, the chain has other blocks after block 18.
+  const getHash = (number: number): Hex => testHash(10 * number + Number(height > 20 && number > 18));
+  const fork = (header: BlockHeader): BlockHeader => ({
+    ...header,
+    hash: getHash(header.number),
+    parentHash: getHash(header.number - 1),
+  });
+  const forking: BlockSource = {
+    ...source,
+    latest: (...args) => source.latest(...args).then(fork),
+    header: (...args) => source.header(...args).then((header) => header && fork(header)),
+    headers: (...args) => source.headers(...args).then((headers) => headers.map(fork)),
+  };
+
+  const db = memoryDb();
+  const orders = new KeeperStore(db);
+  const { orderId, log } = buildPlacement({}, { blockNumber: 19 });
+  orders.addDeclined(orderId, DEADLINE, log);
+  const agent = createTestAgent({
+    db,
+    sources: [forking],
+    orders: { jobOrders: JOB_ORDERS } as OrderPorts,
+    policy: buildPolicy({ finality: { endpoints: 1 }, keeper: { enabled: true } }),
+    outbox: { run: untilAborted, pending: () => [] } as unknown as AgentOutbox,
+    relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
+  });
+  const running = agent.run(stop.signal);
+  await until(() => agent.status().head?.number === 20);
+  assert.equal(orders.listDeclined().length, 1);
+
+  height = 21;
+  await until(() => agent.status().head?.number === 21);
+  assert.deepEqual(orders.listDeclined(), []);
+  stop.abort();
   await running;
 });

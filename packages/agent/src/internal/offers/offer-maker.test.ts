@@ -6,6 +6,7 @@ import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../testing/por
 import { TestAgent } from "../../testing/test-agent.ts";
 import { World } from "../../testing/world.ts";
 import type { JournalEntry } from "../journal/journal-entry.ts";
+import { replay } from "../journal/reduce.ts";
 import { emptyState } from "../journal/state.ts";
 import { createAgentStore } from "../journal/store.ts";
 import type { OrderRequests } from "../orders/order-requests.ts";
@@ -122,6 +123,13 @@ describe("a request gets no offer", () => {
     assert.deepEqual([await ask(first), await ask()], ["TAKES", "BOND_NOT_COVERED"]);
     store.markCanceled(first.jobId);
     assert.equal(await ask(), "TAKES");
+  });
+
+  it("if offers for its consumer's other orders take up the room", async () => {
+    const policy = buildPolicy({ maxLiveOffers: 1 });
+    const attributeOffers = () => replay([buildJob({ requester: CONSUMER }).offerFixed()]);
+
+    assert.match(await setUp({ policy }, { orders: { ...ORDERS, attributeOffers } as never }).ask(), /TOO_MANY_OFFERS/);
   });
 
   it("beyond what the provider has authorized the agent's key for, or the key can pay in gas", async () => {

@@ -138,19 +138,29 @@ test("reserves gas for the open jobs in which the provider still has work", asyn
   assert.partialDeepStrictEqual(await collect({ state }), { openJobs: 0, callbackGas: 0 });
 });
 
-test("reads each balance of the account that it belongs to", async () => {
+test("reads each fact for the account and the token that it belongs to", async (t) => {
   const [provider, account] = [testAddress(1), testAddress(2)];
+  const { token, requester } = buildRequest();
   const reader = fakeReader({
-    free: async (_, owner) => BigInt(owner),
-    tokenBalance: async (_, owner) => 2n * BigInt(owner),
-    gasBalance: async (owner) => BigInt(owner),
-    onProbation: async (owner) => owner === provider,
+    free: async (_, owner) => (owner === provider ? 1n : 20n),
+    tokenBalance: async () => 300n,
   });
+  const expected = {
+    free: [
+      [token, provider],
+      [token, requester],
+    ],
+    tokenBalance: [[token, requester]],
+    reserve: [[provider, account, token]],
+    authorization: [[provider, account, token]],
+    onProbation: [[provider]],
+    gasBalance: [[account]],
+  };
+  const spies = Object.keys(expected).map((name) => t.mock.method(reader, name as "free"));
 
-  assert.partialDeepStrictEqual(await collect({ provider, account, reader }), {
-    free: 1n,
-    gasBalance: 2n,
-    requesterFunds: 3n * BigInt(buildRequest().requester),
-    onProbation: true,
-  });
+  assert.partialDeepStrictEqual(await collect({ provider, account, reader }), { free: 1n, requesterFunds: 320n });
+  assert.deepEqual(
+    spies.map(({ mock }) => mock.calls.map((call) => call.arguments)),
+    Object.values(expected),
+  );
 });

@@ -5,6 +5,7 @@ import { jobOrdersAbi } from "@quorate/abi";
 import type { Intent } from "@quorate/service";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { encodeErrorResult } from "viem";
+import { SENDER } from "../../testing/keeper.ts";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import { seated } from "../../testing/test-agent.ts";
 import { World } from "../../testing/world.ts";
@@ -14,6 +15,7 @@ import { type SenderPorts, sendThroughOutbox } from "./keeper-sender.ts";
 
 type Situation = {
   readonly balance?: bigint;
+  readonly dataFee?: bigint;
   /** The gas of the keeper's pending calls. */
   readonly pending?: readonly number[];
   readonly state?: AgentState;
@@ -36,8 +38,12 @@ async function send({
     policy: buildPolicy({ gas: { perJob: 600_000 }, maxLiveOffers: 2 }),
     getState: () => state,
     client: { public: { estimateGas: async () => 100_000n } },
-    reader: fakeReader({ gasBalance: async () => balance }),
+    reader: fakeReader({
+      gasBalance: async (account) => (account === SENDER ? balance : 0n),
+      dataFeePerGas: async () => situation.dataFee ?? 0n,
+    }),
     outbox: {
+      address: SENDER,
       pending: () => [{ key: "vote" }, ...pending.map((gas) => ({ key: "order:other", context: { gas } }))],
       enqueue: (intent: Intent) => queued.push(intent),
       wait: async () => situation.ending ?? { status: "mined", item: { minedHash: "0x01" } },
@@ -57,6 +63,7 @@ test("leaves the gas for the votes of open jobs and offers, and for its own pend
 
   for (const [needed, situation] of [
     [900_000n, {}],
+    [1_800_000n, { dataFee: 1n }],
     [900_090n, { pending: [10, 20] }],
     [1_564_000n, { state: opened }],
     [2_100_000n, { state: offered }],

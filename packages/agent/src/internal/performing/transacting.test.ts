@@ -40,11 +40,13 @@ test("adds its own commitment or reveal to a batch only if the plan names its pl
   assert.deepEqual(await subject.send(commit), ["commitBySig", [carried]]);
   assert.deepEqual(await subject.send(reveal), ["reveal", commitments, reveal.others]);
 
-  const [, batch] = (await subject.send({ ...commit, ownPlace: OWN })) as [string, (typeof carried)[]];
-  assert.deepEqual(
-    batch.map(({ place, commitment }) => ({ place, commitment })),
-    [...commitments, { place: OWN, commitment: vote.commitment }],
-  );
+  await subject.perform({ type: "publish-commitment", place: OWN, validUntil: 0 });
+  const own = {
+    place: OWN,
+    commitment: vote.commitment,
+    signature: Object(subject.relays.messages[0]?.body).signature,
+  };
+  assert.deepEqual(await subject.send({ ...commit, ownPlace: OWN }), ["commitBySig", [carried, own]]);
   assert.deepEqual((await subject.send({ ...reveal, ownPlace: OWN }))[2], [...reveal.others, openingOf(OWN, vote)]);
 });
 

@@ -151,6 +151,21 @@ describe("answering and declining", () => {
     );
   });
 
+  it("every way to a vote is told what the provider has committed to, on chain and on relays", () => {
+    const moment = {
+      own: 1,
+      votedAt: false,
+      peers: { commits: SEATS, shares: SEATS, signs: SEATS },
+      set: SEATS,
+    } as const;
+    const published = Array(3).fill(new World().commitmentOf(1));
+    const getSeen = (name: string, changes: Moment = {}) => Object(find(name, { ...moment, ...changes })).seen;
+
+    assert.deepEqual([getSeen("answer"), getSeen("report", { at: 300 })], [published, published]);
+    for (const name of ["answer", "recall-vote"])
+      assert.deepEqual(getSeen(name, { events: [commit(0), commit(1, testHash(9))] }), [testHash(9), ...published]);
+  });
+
   it("a lost vote is recovered only while it can be revealed", () => {
     assertPlanned("recall-vote", { events: ALL_COMMIT, votedAt: false, at: 419 }, { at: 420 });
   });
@@ -235,6 +250,12 @@ describe("revealing", () => {
   it("the reveal is published once, and sent alone after half of the window", () => {
     assertPlanned("publish-opening", committed, { job: { openingPublishedAt: OPENED_AT } }, { unconfirmed: [settle] });
     assertPlanned("reveal", { ...committed, at: 220 }, { at: 219 });
+  });
+
+  it("a commitment that a set brings late isn't revealed before that set is safe", () => {
+    const set: Event = (world) => world.setPlaced(world.setOf([0, 1, 2, 3]));
+    const shadow = { ...BY_SET, own: 3, shadows: 1, at: 150, events: [...ALL_COMMIT, set] };
+    assertPlanned("publish-opening", shadow, { events: ALL_COMMIT, unconfirmed: [set] });
   });
 
   it("reveals are carried with the agent's own once, and not after all are on chain", () => {

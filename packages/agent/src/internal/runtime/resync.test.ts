@@ -40,7 +40,10 @@ async function resync(
   const relays = new FakeRelays();
   relays.messages.push(...(messages as Envelope[]));
 
-  const reader = fakeReader({ job: async () => checked, locked: async () => locked });
+  const reader = fakeReader({
+    job: async () => checked,
+    locked: async (token, owner) => (BigInt(token) === 0x70cen && owner === world.settings.provider ? locked : 0n),
+  });
   const ports = { ...world.settings, policy: buildPolicy(), reader, relays: relays.client(), ...changes };
   const host = {
     keeper,
@@ -238,6 +241,16 @@ describe("what a gap's check reads", () => {
       [[subject.world.jobId, 6, subject.world.terms]],
     );
     await assert.rejects(resync(seated(), {}, { ports: { reader: fakeReader() } }), /can't read jobs/);
+  });
+
+  it("several jobs, each for itself", async () => {
+    const subject = offered();
+    const other = new World({ nonce: 2n });
+    subject.record(other.offerFixed());
+    await resync(subject, ACCEPTED);
+
+    const checked = subject.journal.filter(({ kind }) => kind === "job-checked").map(({ jobId }) => jobId);
+    assert.deepEqual(checked, [subject.world.jobId, other.jobId]);
   });
 
   it("the end of a job whose opening is pruned", async () => {

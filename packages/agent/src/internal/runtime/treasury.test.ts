@@ -91,7 +91,9 @@ test("withdraws only what is above the threshold and the bonds that live offers 
   const policy = buildPolicy({ treasury: { sweep: [{ token: TOKEN, above: "100", to: RECIPIENT }] } });
   const offers = [{ bond: 30n }, { bond: 5n, token: testAddress(9) }].map((changes) => new World(changes).offerFixed());
   const sweep = (free: bigint, changes = {}, earlier = {}) => {
-    const reader = fakeReader({ free: async (_, account) => (account === PROVIDER ? free : 0n) });
+    const reader = fakeReader({
+      free: async (token, account) => (token === TOKEN && account === PROVIDER ? free : 0n),
+    });
     return setUp({ policy, reader, state: () => ({ ...replay(offers), horizons }), ...changes }, earlier).poll();
   };
 
