@@ -24,7 +24,7 @@ const { screenshots, only, readme } = readOptions(USAGE, {
   readme: { type: "boolean" },
 });
 const playwright = fileURLToPath(import.meta.resolve("@playwright/test/cli"));
-const pattern = readme ? "five clicks .*: desktop" : only;
+const pattern = readme ? "a count of 500 ballots is one link" : only;
 const filter = pattern === undefined ? [] : ["--grep", pattern];
 spawn(process.execPath, [playwright, "test", "--config", "test/e2e/web", ...filter], {
   cwd: root,

@@ -97,10 +97,6 @@ for (const size of ["desktop", "phone"] as const) {
     await expect(certificate.getByText("Verified", { exact: true })).toBeVisible();
     await expect(certificate.getByText(/, a founding provider$/)).toHaveCount(4);
     await savePicture(stranger.page, `certificate-example-${size}`);
-
-    const path = process.env.QUORATE_README_PICTURE;
-    if (path && size === "desktop")
-      await stranger.page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1100 } });
   });
 }
 

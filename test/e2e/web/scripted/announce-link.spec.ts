@@ -1,13 +1,14 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Page } from "@playwright/test";
 import { drawRegistryAbi } from "@quorate/abi";
 import { startRelay } from "@quorate/relay";
 import { DRAW_REGISTRY } from "@quorate/sdk";
 import { encodeFunctionData, pad } from "viem";
 import { backdateDraw, ROUND } from "../../presets/beacon.ts";
 import { assertAccessible } from "../support/looks.ts";
-import { expectVerdict, look, openPhone, type Phone } from "../support/phone.ts";
+import { expectVerdict, look, openPhone, type Phone, SCREEN } from "../support/phone.ts";
 import type { ScriptedMarket } from "../support/scripted-market.ts";
 import { expect, test } from "./fixtures.ts";
 
@@ -38,6 +39,15 @@ async function startOtherRelay({ network: { chainId, market } }: ScriptedMarket)
       await rm(dataDir, { recursive: true, force: true });
     },
   };
+}
+
+async function saveReadmePicture(page: Page): Promise<void> {
+  const path = process.env.QUORATE_README_PICTURE;
+  if (path === undefined) return;
+
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await page.screenshot({ path });
+  await page.setViewportSize(SCREEN);
 }
 
 test("a draw of 500 names is one link, from its rules to its winners", async ({ visit, market }) => {
@@ -191,6 +201,7 @@ test("a count of 500 ballots is one link, also with a tie, a stranger, a recount
   await expect(reader.page.getByRole("figure")).toBeVisible();
   await assertAccessible(reader.page, "a link's count");
   await look(reader.page, "link-count-result");
+  await saveReadmePicture(reader.page);
 
   await organizer.open(link);
   await organizer.page.getByRole("link", { name: "Count again" }).click();
