@@ -29,7 +29,7 @@ export function jobCommand(command: Command): void {
   for (const option of rules.options) if (option.name().startsWith("origin")) option.hideHelp();
 
   withTableOptions(command.command("announce <program> [name]"))
-    .description("make a short link that shows a draw's or a count's rules now, and its result later")
+    .description("make one link that shows a draw's or a count's rules now, and its result later")
     .option("--set <name=value...>", "settings of the ready program. See quorate program show NAME")
     .option("--mapping <file>", "confirmed mapping of its table, so that nothing is guessed")
     .option("--out <file>", "save the link's file, with its results so far")

@@ -53,7 +53,7 @@ export function packageCommand(command: Command): void {
 
   command
     .command("build [path]")
-    .description(`build a project from its ${PROJECT_FILE}, or bundle a .js or .ts file with its imports`)
+    .description(`build a program folder from its ${PROJECT_FILE}, or bundle a .js or .ts file with its imports`)
     .option("--out <file>", "bundle output path for a single file (default: its name with .bundle.js)")
     .action(
       action(async ({ output }, path: string = ".", { out }: { readonly out?: string }) => {

@@ -200,7 +200,7 @@ export type DomainConfig = {
   readonly refusalMs: number;
   /** How proofs are made. */
   readonly prover: {
-    /** Folder with a ceremony's proving keys, which are verified once. The built-in development keys if omitted. */
+    /** Folder with a ceremony's proving keys, which are verified once. The built-in test keys if omitted. */
     readonly artifactsDir?: string | undefined;
     /** An external prover, such as rapidsnark, to use instead of the built-in one. */
     readonly executable?: string | undefined;
