@@ -1,9 +1,11 @@
 // `npm run bench -- latency`: where the time goes between `quorate job run` and its result.
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
+import { chainOf } from "@quorate/chain";
 import { root } from "../scripts/lib/workspace.ts";
 import { measureLatency } from "./lib/latency.ts";
 import { isSmoke, pickSize, readBenchOptions } from "./lib/options.ts";
+import { measurePresetLatency } from "./lib/preset-latency.ts";
 
 const USAGE = `usage: npm run bench -- latency [options] [-- options of job run]
 
@@ -12,16 +14,24 @@ warm up and then several times. Shows the run with the median time by phase: sec
 of the command and of the market's processes. Needs Linux.
 
   --runs N         measured runs (default 5)
+  --chain NAME     time whole jobs and checks instead, with the installed package and that chain's defaults
   --checkout DIR   measure the command line and the market of another installed checkout
   --trace          list every event of every run
   --json           print one line of JSON last`;
 
 const [flag, text] = [{ type: "boolean" }, { type: "string" }] as const;
-const options = readBenchOptions(USAGE, { runs: text, checkout: text, trace: flag, json: flag });
+const options = readBenchOptions(USAGE, { runs: text, chain: text, checkout: text, trace: flag, json: flag });
 const count = Number(options.runs ?? pickSize(5, 1));
 if (!Number.isInteger(count) || count < 1) {
   console.error(`--runs takes a positive whole number.\n\n${USAGE}`);
   process.exit(64);
+}
+
+if (options.chain !== undefined) {
+  const preset = chainOf(options.chain) ?? assert.fail(`There's no preset "${options.chain}".`);
+  const latency = await measurePresetLatency(preset, 1 + count);
+  console.log(options.json ? JSON.stringify({ latency }) : latency);
+  process.exit();
 }
 
 const runs = await measureLatency({

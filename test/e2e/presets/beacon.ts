@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { TestContext } from "node:test";
 import { drawRegistryAbi } from "@quorate/abi";
 import { DRAW_REGISTRY } from "@quorate/sdk";
 import { concat, keccak256, numberToHex, pad } from "viem";
 import type { Anvil } from "../../integration/chain/anvil.ts";
+import type { Scope } from "./chain.ts";
 
 /** A round of quicknet, published by the League of Entropy (https://drand.love). */
 export const ROUND = {
@@ -17,7 +17,7 @@ export const ROUND = {
 const ROUND_TIME = 1_694_775_603n;
 
 /** Starts a beacon relay that has only {@link ROUND}, and returns its URL. */
-export async function startBeaconRelay(t: TestContext): Promise<string> {
+export async function startBeaconRelay(t: Scope): Promise<string> {
   const server = createServer((_, response) => response.end(JSON.stringify(ROUND))).listen(0, "127.0.0.1");
   t.after(() => void server.close());
   await once(server, "listening");

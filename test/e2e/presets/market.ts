@@ -1,7 +1,6 @@
 // Launches a market of three providers with the installed package, as docs/operate describes.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TestContext } from "node:test";
 import type { ChainProfile } from "@quorate/chain";
 import { parseTrustPolicy } from "@quorate/sdk";
 import { freePorts } from "@quorate/testkit";
@@ -9,7 +8,7 @@ import type { Address } from "viem";
 import { writeTrust } from "../../../packages/cli/src/state/trust-file.ts";
 import { createUser, type Running, type User } from "../support/user.ts";
 import { startBeaconRelay } from "./beacon.ts";
-import { type Chain, startChain } from "./chain.ts";
+import { type Chain, type Scope, startChain } from "./chain.ts";
 import { createMember, type Member } from "./member.ts";
 
 export type Market<Name extends string = never> = {
@@ -27,7 +26,7 @@ export type Market<Name extends string = never> = {
 
 /** Launches a market that these requesters have joined. It ends with the test. */
 export async function launchMarket<Name extends string>(
-  t: TestContext,
+  t: Scope,
   preset: ChainProfile,
   names: readonly Name[],
 ): Promise<Market<Name>> {
