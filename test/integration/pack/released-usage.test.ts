@@ -5,7 +5,7 @@ import { createProgram } from "../../../packages/cli/src/program.ts";
 import { checkOutRelease, importReleased, RELEASE_VERSIONS, type Release } from "../../../scripts/lib/releases.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { run } from "./install.ts";
-import { listCommands, listErrorCodes, listRouteParts } from "./released-usage.ts";
+import { listErrorCodes, listRouteParts } from "./released-usage.ts";
 
 type Usage = { readonly commands: Record<string, readonly string[]>; readonly routes: readonly string[] };
 type Command = Awaited<ReturnType<typeof createProgram>>;
@@ -13,12 +13,21 @@ type Command = Awaited<ReturnType<typeof createProgram>>;
 /** Earlier releases had no generated references. */
 const RELEASES = ["c8374195", ...RELEASE_VERSIONS] as const;
 
-function readUsage(release: Release | "c8374195"): Usage {
+/** Lists the options of each command, such as `--home <folder>`. */
+function listCommands(command: Command, name = "quorate"): Usage["commands"] {
+  const children = command.commands.map((child) => listCommands(child, `${name} ${child.name()}`));
+  return Object.assign({ [name]: command.options.map(({ flags }) => flags) }, ...children);
+}
+
+async function readUsage(release: Release | "c8374195"): Promise<Usage> {
   if (release === "c8374195")
     return JSON.parse(run("tar", ["xzOf", `released/${release}.tgz`, "./usage.json"], import.meta.dirname));
 
-  const sources = checkOutRelease(release);
-  return { commands: listCommands(sources), routes: listRouteParts(sources) };
+  const cli = await importReleased<{ createProgram: typeof createProgram }>(release, "packages/cli/src/program.ts");
+  return {
+    commands: listCommands(await cli.createProgram(() => {})),
+    routes: listRouteParts(checkOutRelease(release)),
+  };
 }
 
 function findCommand(parent: Command | undefined, [word, ...rest]: readonly string[]): Command | undefined {
@@ -36,7 +45,7 @@ function listSpellings(flags: string): readonly string[] {
 for (const release of RELEASES) {
   test(`every command and option of release ${release} is still there`, async () => {
     const program = await createProgram(() => {});
-    const { commands } = readUsage(release);
+    const { commands } = await readUsage(release);
     assert.ok(commands["quorate job run"]?.includes("--no-preview"));
 
     for (const [name, options] of Object.entries(commands)) {
@@ -47,8 +56,8 @@ for (const release of RELEASES) {
     }
   });
 
-  test(`every route of release ${release} keeps its parameters, statuses and members`, () => {
-    const { routes } = readUsage(release);
+  test(`every route of release ${release} keeps its parameters, statuses and members`, async () => {
+    const { routes } = await readUsage(release);
     assert.ok(routes.includes("relay paths /v1/profiles get responses 200"));
 
     const today = new Set(listRouteParts(root));

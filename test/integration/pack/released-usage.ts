@@ -1,17 +1,9 @@
-// The commands, routes and errors that scripts and clients rely on, read from a checkout's generated references.
+// The routes and errors that scripts and clients rely on, read from a checkout's generated references.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const readReference = (checkout: string, file: string): string =>
   readFileSync(join(checkout, "docs/reference", file), "utf8");
-
-/** Lists the options of each command, such as `--home <folder>`. */
-export function listCommands(checkout: string): Readonly<Record<string, readonly string[]>> {
-  const [, ...sections] = readReference(checkout, "cli.md").split(/^#{2,} (?=quorate)/m);
-  return Object.fromEntries(
-    sections.map((section) => [section.split("\n", 1)[0], section.match(/(?<=^\| `|^As for .* `)-[^`]+/gm) ?? []]),
-  );
-}
 
 export function listErrorCodes(checkout: string): readonly string[] {
   return readReference(checkout, "errors.md").match(/(?<=^\| `)[A-Z0-9_]+(?=`)/gm) ?? [];
