@@ -274,7 +274,7 @@ describe("picking up an order", () => {
   it("asks the policy again with the result's size, the package and the current price of gas", async () => {
     const prices = buildPrices(0n);
     const subject = new TestKeeper(PRICED_GAS, { prices }).start();
-    const { decline = assert.fail } = (await subject.place()).options;
+    const decline = (await subject.place()).options.decline ?? assert.fail();
     const output = new Uint8Array(62_500);
 
     assert.equal(decline(buildPackage(), { kind: "failed", output } as unknown as RunResult), undefined);
@@ -498,7 +498,9 @@ describe("an order under way", () => {
 
     for (balance of [50n, 250n]) {
       options.onError?.(
-        new RetryableError("ORDER_FUNDS_MISSING", "short", { details: { required: "250" } }),
+        new RetryableError("ORDER_FUNDS_MISSING", "short", {
+          details: { token: TOKEN, balance: String(balance), required: "250" },
+        }),
         "prepare",
       );
       await setImmediate();

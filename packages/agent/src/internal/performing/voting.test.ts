@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import {
   commitmentSetDigest,
   contentHashOf,
+  createSemaphore,
   derivePackageKeys,
   encodePackage,
   encryptPackage,
@@ -84,7 +85,11 @@ describe("answering", () => {
     for (const workers of [undefined, remote]) {
       const sandbox = { supports: () => true, run };
       const world = new World({ own: 3, spares: 1, packageHash: root, contentHash });
-      const subject = await new TestPerformer(world, { workers, sandbox, places: { enter } }).open();
+      const subject = await new TestPerformer(world, {
+        workers,
+        sandbox,
+        places: { ...createSemaphore(1), enter },
+      }).open();
       for (const { cid, bytes } of blocks) subject.relays.blocks.set(cid, bytes);
       subject.agent.mine([{ eventName: "SparePromoted", args: { seat: 0, spare: 3 } }]);
 
