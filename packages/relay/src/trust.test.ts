@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress, testHash } from "@quorate/testkit";
-import type { Profile } from "@quorate/wire";
 import { getAddress } from "viem";
 import { defaultLimits } from "./config.ts";
 import { openProfiles } from "./profiles.ts";
-import { openTestStorage } from "./testing/quotas.ts";
+import { buildProfile, openTestStorage } from "./testing/quotas.ts";
 import { createTrust } from "./trust.ts";
 
 const [listed, member, stranger] = [0xa1, 0xb2, 0xc3].map((index) => getAddress(testAddress(index))) as [
@@ -28,15 +27,12 @@ test("a relay trusts listed accounts, members and their agents, and nobody else"
   assert.deepEqual(await check(providers), [true, true, false]);
 
   for (const [index, provider] of providers.entries()) {
-    const body = { name: "Quorum Labs", agents: [agents[index]], engines: [], endpoints: [] };
-    const profile = {
-      provider,
-      body,
-      createdAt: 0,
-      expiry: 900,
-      signature: `0x${"11".repeat(65)}`,
-    } as unknown as Profile;
-    await openProfiles(db, defaultLimits).put(profile, testHash(index), "a", true);
+    await openProfiles(db, defaultLimits).put(
+      buildProfile(provider, agents.slice(index, index + 1)),
+      testHash(index),
+      "a",
+      true,
+    );
   }
   assert.deepEqual(await check(agents), [true, true, false]);
 });

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { buildQuotas, fill } from "../testing/quotas.ts";
+import { testAddress, testHash } from "@quorate/testkit";
+import { openProfiles } from "../profiles.ts";
+import { buildProfile, buildQuotas, fill, openTestStorage } from "../testing/quotas.ts";
 import { admitProfile } from "./profiles.ts";
 
 const { limits } = buildQuotas({ profiles: 16, sourceShare: 25 });
@@ -26,4 +28,14 @@ test("trusted providers get all of the profiles, from any address, and then leav
     "16 RELAY_FULL",
   );
   assert.equal(admitProfile({ total: 13, taken: 13, own: 0 }, true, limits), 2);
+});
+
+test("the store counts strangers' profiles apart from trusted ones", async (t) => {
+  const store = openProfiles((await openTestStorage(t)).db, { ...limits, profiles: 3, strangerShare: 34 });
+  const put = (index: number, isTrusted: boolean) =>
+    store.put(buildProfile(testAddress(index)), testHash(index), `source ${index}`, isTrusted);
+
+  assert.deepEqual([await put(1, true), await put(2, false)], [true, true]);
+  await assert.rejects(put(3, false), { code: "RELAY_FULL" });
+  assert.equal(await put(3, true), true);
 });

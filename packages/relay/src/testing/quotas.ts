@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { type QuorateError, silentLogger } from "@quorate/core";
+import { type Address, type QuorateError, silentLogger } from "@quorate/core";
 import { testDomain } from "@quorate/testkit";
+import type { Profile } from "@quorate/wire";
 import type { Quotas } from "../admission/capacity.ts";
 import { parseRelayConfig } from "../config.ts";
 import { openStorage, type Storage } from "../storage.ts";
@@ -30,6 +31,12 @@ export function fill(admit: (index: number) => unknown): string {
     }
   }
   return "no limit";
+}
+
+/** A profile with a signature that only a store accepts. */
+export function buildProfile(provider: Address, agents: readonly Address[] = []): Profile {
+  const body = { name: "Quorum Labs", agents, engines: [], endpoints: [] };
+  return { provider, body, createdAt: 0, expiry: 900, signature: `0x${"11".repeat(65)}` } as unknown as Profile;
 }
 
 /** An empty relay's storage, which ends with the test. */
