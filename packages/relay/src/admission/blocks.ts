@@ -32,7 +32,7 @@ export const getSourceKey = (source: string, scope: string = SCOPES.others): str
 
 /** Whether a stored block that is uploaded again stays where it's counted. Otherwise, it has to be admitted anew. */
 export function keepsPlace(
-  stored: Place & { readonly is_trusted: boolean },
+  stored: Place & { readonly is_trusted: boolean | 0 | 1 },
   wanted: Place,
   { isTrusted }: Uploader,
 ): boolean {

@@ -16,7 +16,7 @@ export function buildQuotas(limits: object = {}, trustedLimits: object = {}): Qu
 }
 
 /** A refusal's code, and the setting that it names. */
-export function describeRefusal(error: unknown): string {
+function describeRefusal(error: unknown): string {
   const { code, message } = error as QuorateError;
   return [code, ...(/\w*imits\.\w+|disk/.exec(message) ?? [])].join(" ");
 }
