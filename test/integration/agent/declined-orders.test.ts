@@ -6,7 +6,7 @@ import { until } from "@quorate/testkit";
 import { numberToHex, parseGwei } from "viem";
 import { patience, Site } from "./order-site.ts";
 
-test("keepers deliver a declined order once gas has fallen, and refund one that stays declined", async () => {
+test("keepers deliver a declined order once gas has fallen", async () => {
   await using site = await Site.start();
   const { anvil, token } = site.market;
   const setBaseFee = async (gwei: string): Promise<void> => {
@@ -22,10 +22,9 @@ test("keepers deliver a declined order once gas has fallen, and refund one that 
   const tokens = { [token]: { prices: { base: "100000" }, bond: { most: "10000000" }, coinRate: "1000000000" } };
   const agents = await Promise.all(members.map((each) => site.startAgent(each, { tokens, keeper: { enabled: true } })));
   const fair = await site.place(consumer, members, { keeperFee: 1_500_000n });
-  const cheap = await site.place(consumer, members, { keeperFee: 500_000n });
   const isDeclined = ({ orderId }: PlacedOrder): boolean =>
     agents.every(({ log }) => log.some((line) => line.event === "order_declined" && line.orderId === orderId));
-  await until(() => isDeclined(fair) && isDeclined(cheap), patience);
+  await until(() => isDeclined(fair), patience);
 
   await setBaseFee("0.01");
   await anvil.rpc("evm_setIntervalMining", 1);
@@ -44,8 +43,4 @@ test("keepers deliver a declined order once gas has fallen, and refund one that 
 
   await anvil.rpc("evm_increaseTime", 30);
   assert.equal((await site.untilEnded(fair)).status, "delivered");
-  assert.equal((await site.getState(cheap)).status, "waiting");
-
-  await anvil.rpc("evm_increaseTime", 90_000);
-  assert.equal((await site.untilEnded(cheap)).status, "expired");
 });

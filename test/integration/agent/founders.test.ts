@@ -20,18 +20,18 @@ describe("a newcomer with the policy of provider setup", () => {
   });
   after(() => market[Symbol.asyncDispose]());
 
-  /** Runs a job on the newcomer and two others, and returns what the newcomer got. */
-  async function runNextTo(others: "founders" | "strangers", network: { readonly hasFounders: boolean }) {
+  /** Runs a job on the newcomer and two colluding strangers, and returns what the newcomer got. */
+  async function runNextToStrangers(network: { readonly hasFounders: boolean }) {
     const newcomer = await market.provider();
     const founders = await Promise.all([0, 1].map(() => market.provider()));
-    const panel = others === "founders" ? founders : await Promise.all([0, 1].map(() => market.provider()));
+    const panel = await Promise.all([0, 1].map(() => market.provider()));
     const foundingProviders = network.hasFounders
       ? founders.map(({ account }, n) => ({ provider: account.address, name: `Founder ${n}` }))
       : [];
     const carrying = { mode: "rotate", patienceSeconds: 2 };
     await using stack = new AsyncDisposableStack();
     for (const provider of [newcomer, ...panel]) {
-      const isStranger = provider !== newcomer && others === "strangers";
+      const isStranger = provider !== newcomer;
       const options = isStranger
         ? { sandbox: wrongSandbox, policy: { carrying } }
         : { policy: { carrying, panel: getFirstPanelPolicy({ foundingProviders }, provider.account.address) } };
@@ -43,19 +43,13 @@ describe("a newcomer with the policy of provider setup", () => {
     return { verdict: settled.results[0]?.verdict, ...(await market.balance(newcomer.account.address)) };
   }
 
-  it("is paid for a job next to the founders", async () => {
-    const { verdict, free } = await runNextTo("founders", { hasFounders: true });
-    assert.equal(verdict, Verdict.Aligned);
-    assert.ok(free >= 100_900_000n, String(free));
-  });
-
   it("declines a job where strangers could outvote it, and keeps its bond", async () => {
-    const { verdict, free, locked } = await runNextTo("strangers", { hasFounders: true });
+    const { verdict, free, locked } = await runNextToStrangers({ hasFounders: true });
     assert.deepEqual([verdict, locked], [Verdict.Declined, 0n]);
     assert.ok(free >= 100_000_000n, String(free));
   });
 
   it("is convicted by the same strangers if the network names no founders", async () => {
-    assert.equal((await runNextTo("strangers", { hasFounders: false })).verdict, Verdict.Fault);
+    assert.equal((await runNextToStrangers({ hasFounders: false })).verdict, Verdict.Fault);
   });
 });

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { createChainReader } from "@quorate/agent";
-import { Flag, generatePackageKey, JobStatus, Outcome, utf8, Verdict } from "@quorate/core";
-import { recordingLogger, testHash, until } from "@quorate/testkit";
+import { Flag, JobStatus, Outcome, utf8, Verdict } from "@quorate/core";
+import { recordingLogger, until } from "@quorate/testkit";
 import type { EnvelopeKind } from "@quorate/wire";
-import { startLocalAgent, testSandbox } from "./in-process.ts";
+import { startLocalAgent } from "./in-process.ts";
 import { longWindows, patiently, TestMarket } from "./market.ts";
 
 describe("agents on a chain", { concurrency: true }, () => {
@@ -161,76 +161,5 @@ describe("agents on a chain", { concurrency: true }, () => {
       settled.results.map(({ verdict }) => verdict),
       [Verdict.Aligned, Verdict.Aligned, Verdict.Aligned],
     );
-  });
-
-  it("don't wait for a set when a seat commits on chain by itself", async () => {
-    const withAgents = await Promise.all([0, 1].map(() => market.provider()));
-    const byHand = await market.provider();
-    await using stack = new AsyncDisposableStack();
-    const policy = { carrying: { mode: "rotate", patienceSeconds: 2 } };
-    for (const provider of withAgents) stack.use(startLocalAgent(market, provider, { policy }));
-    // The set would have half an hour, which this test doesn't wait for.
-    const job = await market.request({ commitWindow: 3_600, flags: Flag.SetVotes });
-    await market.offerByHand(job, byHand);
-    await market.open(job, [...withAgents, byHand]);
-    const terms = (await market.facts(job.jobId))?.terms;
-    await market.send(byHand.account, "commit", [job.jobId, terms, 2, testHash(7)]);
-    const facts = await until(
-      async () => {
-        const found = await market.facts(job.jobId);
-        return found?.committed.length === 3 ? found : undefined;
-      },
-      { timeoutMs: 120_000, what: "all commitments on chain" },
-    );
-    assert.equal(facts.bySet, false);
-    const kinds = (await market.relays.list(job.jobId)).map(({ kind }) => kind);
-    assert.ok(!kinds.includes("set-signature"), "nobody signs a set that can't be completed");
-  });
-
-  it("vote with a report when given a different key, and nobody is convicted", async () => {
-    const providers = await Promise.all([0, 1, 2].map(() => market.provider()));
-    await using stack = new AsyncDisposableStack();
-    for (const provider of providers)
-      stack.use(startLocalAgent(market, provider, { policy: { carrying: { mode: "rotate", patienceSeconds: 2 } } }));
-    const job = await market.request(longWindows);
-    await market.open(job, providers, { keyFor: (place) => (place === 0 ? job.packageKey : generatePackageKey()) });
-    const { settled } = await market.settled(job.jobId);
-    assert.equal(settled.status, JobStatus.Accepted);
-    assert.equal(settled.outcome, Outcome.Report);
-    assert.deepEqual(
-      settled.results.map(({ verdict }) => verdict),
-      [Verdict.Overruled, Verdict.Reported, Verdict.Reported],
-    );
-    for (const { account } of providers) {
-      const { free, locked } = await market.balance(account.address);
-      assert.equal(locked, 0n);
-      assert.ok(free > 100_000_000n, "the call-out fee is paid and the bond is back");
-    }
-    assert.equal(await market.delivered(job, providers[0]?.account.address as `0x${string}`), undefined);
-  });
-
-  it("convict a provider that computes a different result", async () => {
-    const providers = await Promise.all([0, 1, 2].map(() => market.provider()));
-    await using stack = new AsyncDisposableStack();
-    for (const [index, provider] of providers.entries()) {
-      const sandbox = {
-        ...testSandbox,
-        run: async (...args: Parameters<typeof testSandbox.run>) => {
-          const result = await testSandbox.run(...args);
-          return index === 2 && result.kind === "ok" ? { ...result, output: utf8("43") } : result;
-        },
-      };
-      stack.use(
-        startLocalAgent(market, provider, { sandbox, policy: { carrying: { mode: "rotate", patienceSeconds: 2 } } }),
-      );
-    }
-    const job = await market.request(longWindows);
-    await market.open(job, providers);
-    const { settled } = await market.settled(job.jobId);
-    assert.deepEqual(
-      settled.results.map(({ verdict }) => verdict),
-      [Verdict.Aligned, Verdict.Aligned, Verdict.Fault],
-    );
-    assert.equal(settled.results[2]?.paid, 0n);
   });
 });

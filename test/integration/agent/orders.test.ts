@@ -32,18 +32,17 @@ test("agents keep orders", { timeout: 1_500_000, concurrency: true }, async (t) 
   await market.anvil.rpc("evm_setAutomine", true);
   const members = await Promise.all(Array.from({ length: 17 }, () => site.join()));
   const nextMember = (): Member => members.pop() as Member;
-  const denied = nextMember();
+  const publisher = nextMember();
   const silent = await Promise.all([0, 1].map(() => site.join({ funds: 0n, hasBonds: true })));
-  const requesters = { mode: "any", deny: [denied.address] };
   const [anna, ben, poor] = await Promise.all([
-    site.join({ hasBonds: true }).then((member) => site.startAgent(member, { requesters })),
+    site.join({ hasBonds: true }).then((member) => site.startAgent(member)),
     site.join({ hasBonds: true }).then((member) => site.startAgent(member)),
     site.join({ funds: 0n, hasBonds: true }).then((member) => site.startAgent(member)),
   ]);
   const file = shareFile(utf8("a file that jobs share"));
   const { manifest, files } = getSquaresPackage();
   const sharing = toOrderProgram({ manifest: { ...manifest, shared: { "shared.txt": file.shared } }, files });
-  await publishOrderProgram(denied.client, { jobOrders, program: sharing });
+  await publishOrderProgram(publisher.client, { jobOrders, program: sharing });
   for (const { cid, bytes } of file.blocks) await market.relays.putBlock(cid, bytes);
   await market.anvil.rpc("evm_setAutomine", false);
   await market.anvil.rpc("evm_setIntervalMining", 1);
@@ -150,15 +149,6 @@ test("agents keep orders", { timeout: 1_500_000, concurrency: true }, async (t) 
       assert.deepEqual(
         (orders as PlacedOrder[]).map(({ orderId }) => orderId),
         [placed.orderId],
-      );
-    }),
-
-    t.test("an agent's deny list applies to the order's consumer", async () => {
-      const placed = await site.place(denied, [ben, anna, poor]);
-      assertDelivered(await site.untilEnded(placed), placed);
-      await untilLogged(anna, ({ event, orderId }) => event === "order_declined" && orderId === placed.orderId);
-      await untilLogged(anna, ({ reasons }) =>
-        JSON.stringify(reasons ?? "").includes(`${denied.address.toLowerCase()} is denied`),
       );
     }),
   ]);

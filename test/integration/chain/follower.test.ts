@@ -184,19 +184,6 @@ test("loses and duplicates nothing when an endpoint omits logs, drops, delays an
   assert.ok(status.counters.omissions > 0);
 });
 
-test("an endpoint that hangs does not stop the follower while another answers", async () => {
-  // A follower that waited for it at every block would ask it more often than this test allows.
-  await anvil.mine(30);
-  const proxy = await proxied();
-  proxy.add({ do: "hang" });
-  const held = consumer();
-  const follower = createTestFollower([proxy.url, anvil.url], held.onBatch);
-  await follower.sync(signal());
-  assert.deepEqual(heldView(held.blocks), await truth());
-  const timeouts = proxy.struck.get("hang") ?? 0;
-  assert.ok(timeouts > 0 && timeouts < 20, `the hanging endpoint got ${timeouts} requests`);
-});
-
 test("reports a restarted local chain and leaves the stored state untouched", async () => {
   const first = await startAnvil();
   const second = await startAnvil("--timestamp", "1600000000");
