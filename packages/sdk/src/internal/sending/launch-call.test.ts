@@ -161,6 +161,26 @@ test("a singleton's failed deployment is no error if somebody else was faster, u
   await assertCode(fail([TOKEN], new AbortController()), "NODE_UNREACHABLE");
 });
 
+test("a singleton's deployment is waited for only if the wallet may have sent it, and the call goes on", async (t) => {
+  skipWaits(t);
+  const deploy = (error: Error, controller?: AbortController) => {
+    const chain = new FakeChain();
+    chain.node.getCode = async ({ address }) => (address === CREATE2_PROXY || chain.head > 20n ? "0xfe" : undefined);
+    chain.wallet.eth_sendTransaction = () => {
+      const pending = chain.add(signPayment());
+      setTimeout(() => chain.mine(pending), 60_000);
+      controller?.abort();
+      throw error;
+    };
+    return deploySingleton(chain.walletClient, { address: TOKEN, code: "0xfe" }, { signal: controller?.signal });
+  };
+
+  const lost = new Error("The connection was closed.");
+  assert.equal(await deploy(lost), "found");
+  await assertCode(deploy(lost, new AbortController()), "TRANSACTION_UNKNOWN");
+  await assertCode(deploy(rpcError("User rejected the request.", 4_001)), "WALLET_REFUSED");
+});
+
 test("a call that spends nothing still holds its nonce while no endpoint has it", async (t) => {
   skipWaits(t);
   const { node, keyClient } = new FakeChain();
