@@ -51,9 +51,9 @@ export const REQUESTER_MODULES: GuardModules = {
     sources: [
       "links/{announce,announced-rules,announcement,check-link,optional-columns}.ts",
       "links/{plan-result,publish-result,read-link,result-registry}.ts",
-      "draws/{check-seed,commit-draw,not-before}.ts",
+      "draws/{check-seed,commit-draw,draw-seed,not-before}.ts",
     ],
-    tests: ["links/*.test.ts", "draws/{check-seed,commit-draw,not-before}.test.ts"],
+    tests: ["links/*.test.ts", "draws/{check-seed,commit-draw,draw-seed,not-before}.test.ts"],
   },
   // Finding a call's saved run, so that nobody pays twice.
   runs: {

@@ -50,6 +50,11 @@ test("a header from one endpoint of two is unconfirmed, and one that they differ
   assert.equal((await check(lasting, [NO_LOGS, liar])).verdict, "unknown");
 });
 
+test("the logs still tell who agreed if the endpoints differ on a header", async () => {
+  const lie = (block: { number: Hex }) => (block.number === "0x1" ? { ...block, receiptsRoot: testHash(9) } : block);
+  assert.equal((await check(lasting, [{}, { eth_getBlockByNumber: lie }])).verdict, "accepted");
+});
+
 test("one endpoint's header counts, unconfirmed, where both answer null for a dropped block", async () => {
   const eth_getBlockByNumber = (block: unknown, [tag]: readonly unknown[]) => (tag === "latest" ? block : null);
   const answers = [NO_HEADERS, NO_BODIES].map((each) => ({ ...each, eth_getBlockByNumber }));

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES } from "@quorate/core";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { parseLinkBlock } from "@quorate/wire";
-import { getCreate2Address } from "viem";
+import { createPublicClient, custom, fallback, getCreate2Address, type Hex, type PublicClient } from "viem";
 import { commitDraw } from "../draws/commit-draw.ts";
 import { REGISTRY_INIT_CODE } from "../draws/deploy-draw-registry.ts";
-import { getDrawDigest } from "../draws/registry.ts";
+import { DRAW_REGISTRY, getDrawDigest } from "../draws/registry.ts";
 import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
 import { listStates, OWN_ELECTION, setUpLink } from "../testing/announced-link.ts";
 import { failWith } from "../testing/fake-chain.ts";
@@ -118,4 +118,18 @@ test("an announcement may fill a block", async (t) => {
   t.mock.method(crypto.subtle, "encrypt", async () => new ArrayBuffer(MAX_BLOCK_BYTES - header - nonce));
 
   assert.equal((await announce(context, OWN_ELECTION)).block.length, MAX_BLOCK_BYTES);
+});
+
+test("one endpoint alone can't hide a result or a lock", async () => {
+  const { context, link } = await setUpLink(RAFFLE);
+
+  for (const registry of [RESULT_REGISTRY, DRAW_REGISTRY]) {
+    const connect = (code: Hex) =>
+      custom({ request: async ({ params: [address] }) => (address === registry ? code : "0x") }, { retryCount: 0 });
+    const endpoints = createPublicClient({ transport: fallback([connect("0x"), connect("0xfe")], { retryCount: 0 }) });
+    const split = { ...context, client: { ...context.client, agreement: 2, public: endpoints as PublicClient } };
+
+    await assertCode(openLink(split, link), "NODES_DISAGREE");
+    await assertCode(announce(split, RAFFLE), "NODES_DISAGREE");
+  }
 });

@@ -40,6 +40,12 @@ for (const [what, changes, topic] of [
   });
 }
 
+test("a job has to keep and skip the announced lines", () => {
+  const job = { requester: ELECTION.requester, pkg: program, isWhole: true };
+  for (const lines of [{ keepLines: [2] }, { skipLines: [2] }])
+    assert.equal(compareRules({ ...ELECTION, ...lines }, job), differs.table(tableTopics.lines));
+});
+
 test("the table isn't blamed if other rules differ too", () => {
   const pkg = withMapping({ time: "At" });
   const engine = { ...manifest.engine, version: "0.32.0+99" };

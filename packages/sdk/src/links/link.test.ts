@@ -64,8 +64,10 @@ test("an announcement has no value of a private filter, and ignores its column",
     Email: { keep: ["ada@club.example"], public: false },
     Status: { keep: ["Paid"], skip: ["Test"], public: true },
   };
-  const { mapping } = roundTrip({ ...ELECTION, mapping: { version: 1, columns: {}, ignore: [], where } });
+  const announcement = { ...ELECTION, mapping: { version: 1, columns: {}, ignore: [], where } } as const;
+  const { mapping } = roundTrip(announcement);
 
+  assert.doesNotMatch(JSON.stringify(encodeAnnouncement(announcement)), /ada@/);
   assert.deepEqual(mapping?.where, { Status: { keep: ["Paid"], skip: ["Test"], public: true } });
   assert.deepEqual(mapping?.ignore, ["Email"]);
 });

@@ -64,7 +64,7 @@ test("a count with hidden ballots is recognized by its result", async () => {
 test("nothing is paid while a silent server may have the result, but a lost one can be counted again", async () => {
   const plan = (isCertain: boolean) => {
     const lost = { state: "missing", isCertain, hash: testHash(1), recordedAt: 1 } as const;
-    return planResult(buildLink(ELECTION, [lost]), { requester, pkg });
+    return planResult(buildLink(ELECTION, [buildResult(more), lost]), { requester, pkg });
   };
 
   await assert.rejects(plan(false), { code: "LINK_NOT_FOUND" });

@@ -37,7 +37,7 @@ test("every choice about custom code changes its hash, except its data and its t
     { tasks: [{ args: ["1"] }] },
     { engine: { name: "quickjs", version: "0.32.0+7" } },
     ...["fuel", "memoryBytes", "outputBytes"].map((name) => ({ limits: { ...limits, [name]: 7 } })),
-    ...["1", "2"].map((cid) => ({ shared: { "big.js": { cid, bytes: 1 } } })),
+    ...["1", "2"].map((cid) => ({ shared: { "a.js": { cid: "1", bytes: 1 }, "b.js": { cid, bytes: 1 } } })),
   ];
 
   assertDistinct([

@@ -64,7 +64,10 @@ for (const [program, groups] of Object.entries(SCRIPTS)) {
 
 test("finds data that a module or an environment variable loads", async () => {
   for (const source of [
-    { program: "main.js", files: { "main.js": 'import "./lib.js"', "lib.js": 'import "./v.txt"', ...DATA } },
+    {
+      program: "main.js",
+      files: { "main.js": 'import "./lib.js"', "a.js": "", "lib.js": 'import "./v.txt"', ...DATA },
+    },
     { program: "main.lua", files: { "main.lua": "", ...DATA }, env: { LUA_INIT: "@v.txt" } },
   ])
     assert.ok(hashRules(await loadProgram(source)).runnableData.includes("v.txt"));

@@ -8,7 +8,7 @@ import { loadProgram } from "../load/load-program.ts";
 import { addTableRules } from "../rules/hash-rules.ts";
 import { findTableCoverage } from "../rules/table-rules.ts";
 import { describeLeftOut, describeRows, hasUnannouncedValues, listPickingFilters } from "./left-out.ts";
-import type { RecordedTable, TableChoices } from "./record.ts";
+import { type RecordedTable, readTableRecord, type TableChoices } from "./record.ts";
 import { inspectData, type JobTable, rereadOriginal } from "./reread.ts";
 import { tableWording } from "./wording.ts";
 import type { PreparedFile } from "./write-record.ts";
@@ -157,5 +157,25 @@ test("a fault in the checker isn't blamed on the data", async () => {
   await assert.rejects(
     inspectData({ ...table, program: { ...table.program, columns: undefined as never } }, {}),
     TypeError,
+  );
+});
+
+test("an original that raises a question isn't the job's", async () => {
+  const table = toTable("totals", "group,amount|A,1250");
+  assert.equal(await rereadOriginal(table, toBytes("group\tamount|A\t1.250"), undefined), undefined);
+});
+
+test("a job's record has each of its tables", async () => {
+  const list = `account,amount,Note\n0x${"1".repeat(40)},5,a\n`;
+  const files = { "may.csv": list, "april.csv": list };
+  const loaded = await loadProgram({
+    program: "reward-root",
+    files,
+    settings: { decimals: "0", previous: "april.csv" },
+  });
+
+  assert.deepEqual(
+    readTableRecord(loaded)?.tables.map(({ file }) => file),
+    Object.keys(files),
   );
 });

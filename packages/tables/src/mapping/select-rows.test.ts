@@ -45,7 +45,7 @@ test("only the rows that count have to be unique", async () => {
   const mapping = { ...MAPPING, unique: "EMAIL", ignore: [] };
 
   assert.equal((await prepare({ mapping })).report.rows, 3);
-  await assert.rejects(prepare({ mapping }, SALES.replace("cy", "bo")), /lines 4 and 5 have the same "Email"/);
+  await assert.rejects(prepare({ mapping }, SALES.replace("cy", "ada")), /lines 2 and 5 have the same "Email"/);
 });
 
 for (const [what, text, changes, message] of [

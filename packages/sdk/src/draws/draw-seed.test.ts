@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { formatSeedSource } from "@quorate/programs";
+import { assertCode, testHash } from "@quorate/testkit";
+import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
+import { hangUp } from "../testing/fake-chain.ts";
+import { LOCKED } from "../testing/locked-draw.ts";
+import { RegistryChain } from "../testing/registry-chain.ts";
+import type { DrawProgress } from "./draw-options.ts";
+import { type DrawSeedParameters, drawSeed, getDrawId } from "./draw-seed.ts";
+import { DRAW_REGISTRY } from "./registry.ts";
+
+/** Block 10 has the time at which the registry takes a commitment, and blocks are a second apart. */
+function setUp() {
+  const chain = new RegistryChain();
+  const [start, { getBlock }] = [BigInt(chain.timestamp - 10), chain.node];
+  chain.node.getBlock = async ({ blockNumber = chain.head } = {}) => ({
+    ...((await getBlock?.({ blockNumber })) as object),
+    hash: testHash(Number(blockNumber)),
+    timestamp: start + blockNumber,
+  });
+
+  const draw = (changes: Partial<DrawSeedParameters>) => drawSeed(chain.keyClient, { draw: LOCKED, ...changes });
+  return { chain, draw };
+}
+
+test("a commitment that a reorg moves during the wait gets the seed of its new time", async () => {
+  const { chain, draw } = setUp();
+  const movedTo = chain.timestamp + 5;
+  const steps: DrawProgress[] = [];
+  const onProgress = (step: DrawProgress): void => {
+    steps.push(step);
+    chain.timestamp = movedTo;
+  };
+
+  assert.deepEqual(await draw({ name: " May", onProgress }), {
+    seed: testHash(17),
+    source: formatSeedSource({ id: { name: "May" }, block: 17n }),
+  });
+  assert.deepEqual(
+    steps,
+    [true, false].map((isNew) => ({ step: "committed", isNew, source: "block" })),
+  );
+});
+
+test("an unnamed draw is told apart by its list and its label, and not by its program", () => {
+  const id = getDrawId({ draw: LOCKED });
+
+  assert.deepEqual(getDrawId({ draw: { ...LOCKED, program: "", settings: [] } }), id);
+  assert.notDeepEqual(getDrawId({ draw: { ...LOCKED, list: "" } }), id);
+  assert.notDeepEqual(getDrawId({ draw: LOCKED, label: "May" }), id);
+});
+
+test("without a registry, only an unnamed draw is locked by a note, which it then keeps", async () => {
+  const { chain, draw } = setUp();
+  chain.undeployed.add(DRAW_REGISTRY).add(CREATE2_PROXY);
+  const { request = hangUp } = chain.node;
+  chain.node.request = (call) => (call.method === "hardhat_setCode" ? hangUp() : request(call));
+  chain.onMined = () => {
+    chain.head += 9n;
+  };
+
+  await assertCode(draw({ name: "May" }), "DRAW_REGISTRY_MISSING");
+  const noted = await draw({});
+
+  chain.undeployed.delete(DRAW_REGISTRY);
+  assert.deepEqual([await draw({ name: "May" }), chain.sent.length], [noted, 1]);
+});
