@@ -91,6 +91,14 @@ test("only the founders can add a query market", () => {
   assert.equal(findAddedQueries(member.network, buildDirectory({ deployment: { ...deployment, network } })), undefined);
 });
 
+test("an added query market comes with the blocks of its deployment, if it has any", () => {
+  for (const blocks of [{}, { deploymentBlocks: [90_000] }]) {
+    const added = { queryMarket: testAddress(5), deployments: { market: testHash(1) }, ...blocks };
+    const latest = buildDirectory({ listing: buildListing({ network: { ...deployment.network, ...added } }) });
+    assert.deepEqual(findAddedQueries(member.network, latest), added);
+  }
+});
+
 test("a member hears of new keys, and of a new founder unless it has declined that roster", () => {
   assert.deepEqual(describeNews(member, buildDirectory()), []);
   assert.deepEqual(describeNews(member, listWithKey(1)), [NEW_KEYS]);

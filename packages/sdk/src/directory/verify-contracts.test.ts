@@ -14,7 +14,7 @@ import {
 } from "viem";
 import type { Network } from "../client/network.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
-import { addDeploymentBlock } from "./find-deployment.ts";
+import { addDeploymentBlock, createDeploymentFinder } from "./find-deployment.ts";
 import { describeUnconfirmed, MARKET_WINDOWS, verifyContracts } from "./verify-contracts.ts";
 
 const LAUNCHER = testAddress(1);
@@ -173,9 +173,26 @@ test("finds a contract that was deployed much later only by its noted block", as
   const noted = blocks.reduce(addDeploymentBlock, network);
 
   assert.deepEqual(noted.deploymentBlocks, [90_000]);
+  assert.deepEqual(addDeploymentBlock(network, 1_300).deploymentBlocks, [1_300]);
   assert.deepEqual(await countConfirmations(network, createUnindexed({}, blocks)), [1, 1, 0, 1]);
   assert.deepEqual(await countConfirmations(noted, createUnindexed({}, blocks)), [1, 1, 1, 1]);
   assert.deepEqual(await countConfirmations(noted, createUnindexed({}, blocks, 50_000)), [0, 0, 1, 1]);
+});
+
+test("a search ends at the first block that was pruned, and doesn't hide a fault of its own", async (t) => {
+  const pruned = createUnindexed({}, [], Number.POSITIVE_INFINITY);
+  const getBlock = t.mock.method(pruned, "getBlock");
+  assert.deepEqual([await countConfirmations(jobsOnly, pruned), getBlock.mock.callCount()], [[0], 1]);
+
+  const faulty = { getTransaction: () => Promise.reject(new RangeError()) } as unknown as PublicClient;
+  await assert.rejects(createDeploymentFinder(jobsOnly)(faulty, testHash(1)), RangeError);
+});
+
+test("a contract that one endpoint confirms isn't known by its code only", async () => {
+  const nodes = [createPruned(), createEndpoint()].map((node) => ["the endpoint", node as PublicClient] as const);
+  assert.deepEqual(await verifyContracts(jobsOnly, nodes), [
+    { contract: "job market", address: MARKET, confirmedBy: 1 },
+  ]);
 });
 
 test("without old blocks, refuses what the contracts' state shows to be wrong", async () => {
