@@ -52,7 +52,10 @@ test("a header from one endpoint of two is unconfirmed, and one that they differ
 
 test("the logs still tell who agreed if the endpoints differ on a header", async () => {
   const lie = (block: { number: Hex }) => (block.number === "0x1" ? { ...block, receiptsRoot: testHash(9) } : block);
-  assert.equal((await check(lasting, [{}, { eth_getBlockByNumber: lie }])).verdict, "accepted");
+  assert.equal(
+    (await check(lasting, [{}, { eth_getBlockByNumber: lie, eth_getHeaderByNumber: lie }])).verdict,
+    "accepted",
+  );
 });
 
 test("one endpoint's header counts, unconfirmed, where both answer null for a dropped block", async () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { type TestContext, test } from "node:test";
+import { test } from "node:test";
 import type { DrawId } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
 import { failWith, rpcError } from "../testing/fake-chain.ts";
-import { BY_BEACON, LOCKED } from "../testing/locked-draw.ts";
+import { LOCKED, serveDrand } from "../testing/locked-draw.ts";
 import { RegistryChain } from "../testing/registry-chain.ts";
 import { skipWaits } from "../testing/skip-waits.ts";
 import { quicknet } from "./beacons.ts";
@@ -22,12 +22,6 @@ function setUp(chainId = 31_337) {
   const commit = (id = NAMED, options: DrawOptions = {}, draw = LOCKED, client = chain.keyClient) =>
     commitDraw({ ...client, chainId }, draw, id, { ...options, beaconRelays: options.beaconRelays ?? [] });
   return { chain, commit };
-}
-
-/** Every relay answers with one round of drand. */
-function serveDrand(t: TestContext): DrawOptions {
-  t.mock.method(globalThis, "fetch", async () => Response.json(BY_BEACON));
-  return { beaconRelays: ["http://127.0.0.1"] };
 }
 
 test("a draw is locked once for its beacon, and keeps that source in any spelling of its name", async (t) => {

@@ -4,15 +4,16 @@ import { formatSeedSource } from "@quorate/programs";
 import { assertCode, testHash } from "@quorate/testkit";
 import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
 import { hangUp } from "../testing/fake-chain.ts";
-import { LOCKED } from "../testing/locked-draw.ts";
+import { BY_BEACON, COMMITTED_AT, LOCKED, SEED, SEED_TIME, serveDrand } from "../testing/locked-draw.ts";
 import { RegistryChain } from "../testing/registry-chain.ts";
+import { getNameKey } from "./draw-name.ts";
 import type { DrawProgress } from "./draw-options.ts";
 import { type DrawSeedParameters, drawSeed, getDrawId } from "./draw-seed.ts";
-import { DRAW_REGISTRY } from "./registry.ts";
+import { DRAW_REGISTRY, getDrawDigest } from "./registry.ts";
 
 /** Block 10 has the time at which the registry takes a commitment, and blocks are a second apart. */
 function setUp() {
-  const chain = new RegistryChain();
+  const chain = Object.assign(new RegistryChain(), { timestamp: SEED_TIME });
   const [start, { getBlock }] = [BigInt(chain.timestamp - 10), chain.node];
   chain.node.getBlock = async ({ blockNumber = chain.head } = {}) => ({
     ...((await getBlock?.({ blockNumber })) as object),
@@ -43,6 +44,23 @@ test("a commitment that a reorg moves during the wait gets the seed of its new t
   );
 });
 
+test("a commitment that a reorg drops is made again, and its new source decides", async (t) => {
+  const { chain, draw } = setUp();
+  const relays = serveDrand(t);
+  chain.record(DRAW_REGISTRY, getNameKey(BY_BEACON.id), getDrawDigest(LOCKED, "block"));
+
+  // The new commitment has the same time for its seed as the dropped one.
+  const onProgress = (step: DrawProgress): void => {
+    if (step.step !== "committed" || step.source !== "block") return;
+    chain.commits.length = 0;
+    chain.timestamp = COMMITTED_AT;
+  };
+  assert.deepEqual(await draw({ ...BY_BEACON.id, ...relays, onProgress }), {
+    seed: SEED,
+    source: formatSeedSource(BY_BEACON),
+  });
+});
+
 test("an unnamed draw is told apart by its list and its label, and not by its program", () => {
   const id = getDrawId({ draw: LOCKED });
 
@@ -51,7 +69,7 @@ test("an unnamed draw is told apart by its list and its label, and not by its pr
   assert.notDeepEqual(getDrawId({ draw: LOCKED, label: "May" }), id);
 });
 
-test("without a registry, only an unnamed draw is locked by a note, which it then keeps", async () => {
+test("without a registry, only an unnamed draw is locked by a note, which it then keeps", async (t) => {
   const { chain, draw } = setUp();
   chain.undeployed.add(DRAW_REGISTRY).add(CREATE2_PROXY);
   const { request = hangUp } = chain.node;
@@ -61,6 +79,7 @@ test("without a registry, only an unnamed draw is locked by a note, which it the
   };
 
   await assertCode(draw({ name: "May" }), "DRAW_REGISTRY_MISSING");
+  await assertCode(draw({ seedFrom: "beacon", ...serveDrand(t) }), "DRAW_REGISTRY_MISSING");
   const noted = await draw({});
 
   chain.undeployed.delete(DRAW_REGISTRY);

@@ -57,21 +57,19 @@ test("a result is published even if the wallet's reply is lost", async (t) => {
 test("a record that a closed tab left pending isn't sent again", async (t) => {
   const { chain, context, link } = await setUpLink();
   const tab = new AbortController();
-  chain.isMining = false;
-  const { eth_sendTransaction: send } = chain.wallet;
-  chain.wallet.eth_sendTransaction = (parameters) => [send?.(parameters), tab.abort()][0];
-  await assert.rejects(
-    publishResult({ ...context, client: chain.walletClient }, link, { ...FIRST_COUNT, signal: tab.signal }),
-  );
-
-  // It's mined right after the first look at the account's pending transactions.
-  const { getTransactionCount } = chain.node;
-  chain.node.getTransactionCount = async (query) => {
-    const count = await getTransactionCount?.(query);
-    if (query.blockTag === "pending" && chain.commits.length === 0) chain.mine(chain.sent[0] ?? assert.fail());
-    return count;
-  };
   skipWaits(t);
+  chain.mineOnlyIfAwaited();
+
+  const { eth_sendTransaction: send } = chain.wallet;
+  chain.wallet.eth_sendTransaction = (parameters) => {
+    tab.abort();
+    return send?.(parameters);
+  };
+  const closed = publishResult({ ...context, client: chain.walletClient }, link, {
+    ...FIRST_COUNT,
+    signal: tab.signal,
+  });
+  await assert.rejects(closed, { name: "AbortError" });
 
   assert.deepEqual(listStates(await publishResult(context, link, FIRST_COUNT)), ["found"]);
   assert.equal(chain.sent.length, 1);

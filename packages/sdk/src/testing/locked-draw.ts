@@ -1,4 +1,5 @@
 // Draws that pass every check, so that a test can change one thing.
+import type { TestContext } from "node:test";
 import {
   argumentsOf,
   type FixedDraw,
@@ -37,6 +38,12 @@ export const COMMITTED_AT: number = SEED_TIME - quicknet.margin;
 export function getDrawArguments(source: SeedSource | string, changes: Record<string, string> = {}): readonly string[] {
   const from = typeof source === "string" ? source : formatSeedSource(source);
   return argumentsOf({ seats: "1", seed: SEED, from, ...changes });
+}
+
+/** Makes a relay answer every request with that round. */
+export function serveDrand(t: TestContext): { readonly beaconRelays: readonly string[] } {
+  t.mock.method(globalThis, "fetch", async () => Response.json(BY_BEACON));
+  return { beaconRelays: ["http://127.0.0.1"] };
 }
 
 export type Registered = { readonly committedAt?: number; readonly seedTime?: number; readonly number?: bigint };

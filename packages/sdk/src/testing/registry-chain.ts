@@ -1,7 +1,7 @@
 import { drawRegistryAbi } from "@quorate/abi";
 import { type Address, decodeFunctionData, type Hex, zeroHash } from "viem";
 import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
-import { FakeChain, type FakeTransaction, hangUp, PAYER } from "./fake-chain.ts";
+import { FakeChain, hangUp, PAYER } from "./fake-chain.ts";
 
 /** What `commit` was called with, and where. */
 export type Commit = {
@@ -41,13 +41,26 @@ export class RegistryChain extends FakeChain {
     this.commits.push({ to, key, name: "", digest, delay: 0 });
   }
 
-  /** Makes the wallet lose its replies. Each transaction is mined a few seconds later. */
+  /** Keeps transactions pending until somebody waits for them, which shows in repeated reads of the pending nonce. */
+  mineOnlyIfAwaited(): void {
+    const { getTransactionCount } = this.node;
+    let polls = 0;
+    this.isMining = false;
+
+    this.node.getTransactionCount = (query) => {
+      const pending = this.sent.find(({ status }) => status === undefined);
+      polls = pending === undefined ? 0 : polls + Number(query.blockTag === "pending");
+      if (pending !== undefined && polls === 3) this.mine(pending);
+      return getTransactionCount?.(query);
+    };
+  }
+
+  /** Makes the wallet send each transaction, and lose its reply. */
   loseWalletReplies(): void {
     const { eth_sendTransaction: send } = this.wallet;
-    this.isMining = false;
+    this.mineOnlyIfAwaited();
     this.wallet.eth_sendTransaction = (parameters) => {
       send?.(parameters);
-      setTimeout(() => this.mine(this.sent.at(-1) as FakeTransaction), 3_000);
       return hangUp();
     };
   }
