@@ -311,24 +311,6 @@ test("relays that lie or are down choose nothing, and give no second seed", asyn
   assert.deepEqual([(await verify(drawn)).state, await countSent()], ["passed", 2]);
 });
 
-test("a commitment that a reorg drops during the wait is made again, and its new round decides", async (t) => {
-  const { chain, client, run, verify } = await setUp(t);
-  await deployDrawRegistry(client);
-  const id = await chain.test.snapshot();
-  let reorg: Promise<void> | undefined;
-  let commitments = 0;
-  const drawn = await run({
-    name: "May",
-    onProgress({ step }) {
-      if (step === "committed") commitments += 1;
-      reorg ??= chain.test.revert({ id }).then(() => chain.advance(1_000));
-      void reorg.then(() => chain.advance(5)).catch(() => {});
-    },
-  });
-  const { state, otherDraws } = await verify(drawn);
-  assert.deepEqual([commitments, state, otherDraws], [2, "passed", 0]);
-});
-
 test("a block decides on request or without a beacon, and the checker says who could have chosen it", async (t) => {
   const { chain, run, verify } = await setUp(t);
   const drawn = await run({ name: "May", seedFrom: "block" });

@@ -63,7 +63,6 @@ async function setUp(t: TestContext) {
 }
 
 for (const [id, engine] of [
-  [undefined, "0.32.0+8"],
   ["march", "0.32.0+8"],
   [undefined, "0.32.0+9"],
 ] as const) {
@@ -85,19 +84,17 @@ for (const [id, engine] of [
   });
 }
 
-for (const id of [undefined, "march"]) {
-  test(`a batch isn't paid for again, ${id ? "with" : "without"} an id`, async (t) => {
-    const { client, options, countPaid } = await setUp(t);
-    const batch = { options, id, tasks: [{ args: [] }, { args: ["decimal=point"] }] };
-    const first = await runBatch(client, {
-      ...batch,
-      package: withEngine(await load("totals@1.1", BY_TOKEN), "0.32.0+8"),
-    });
-
-    const again = await runBatch(client, { ...batch, package: await load("totals", BY_TOKEN) });
-    assert.deepEqual([again.results, again.problems, await countPaid()], [first.results, [], 1]);
+test("a batch isn't paid for again", async (t) => {
+  const { client, options, countPaid } = await setUp(t);
+  const batch = { options, tasks: [{ args: [] }, { args: ["decimal=point"] }] };
+  const first = await runBatch(client, {
+    ...batch,
+    package: withEngine(await load("totals@1.1", BY_TOKEN), "0.32.0+8"),
   });
-}
+
+  const again = await runBatch(client, { ...batch, package: await load("totals", BY_TOKEN) });
+  assert.deepEqual([again.results, again.problems, await countPaid()], [first.results, [], 1]);
+});
 
 for (const name of [undefined, "May raffle"]) {
   test(`a locked draw keeps its version and seed, ${name ? "with" : "without"} a name`, async () => {

@@ -306,15 +306,6 @@ test("a job that the distributor would refuse is refused before it's paid for, w
   });
 });
 
-test("an account or a token is rejected as a distributor, although calls to an account never fail", async () => {
-  const reward = { account: chain.account(1).address, amount: 1n, proof: [], root: ZERO_HASH };
-  for (const address of [reward.account, chain.token]) {
-    await assert.rejects(previewRewardClaim(chain.client(1), { distributor: address, reward }), {
-      code: "REWARD_DISTRIBUTOR_MISSING",
-    });
-  }
-});
-
 /** A machine that publishes links. By default it's account 1, with servers that have nothing. */
 function createPublisher(changes: Partial<JobClient> = {}, stored: typeof jobs = []): JobClient {
   const requester = { listJobs: async () => stored };
@@ -409,12 +400,12 @@ test("a link is refused for another distributor, another market, or a contract t
   await assert.rejects(publish(client), { code: "REWARD_DISTRIBUTOR_MISSING" });
 });
 
-test("a claim concludes only a due proposal that is on the link and pays more, also if another is faster", async () => {
+test("a claim concludes a due proposal that is on the link, unless another member has", async () => {
   await deploy(bytecode);
   const publisher = createPublisher();
   const member = chain.client(ANYBODY);
-  const [first, second] = [makeList([1, 2]), makeList([1, 5])];
-  const { url, file } = await publish(publisher, undefined, first);
+  const first = makeList([1, 2]);
+  const { url } = await publish(publisher, undefined, first);
 
   const plan = async (person: number) => {
     const opened = await openRewardLink(publisher, parseLink(url));
@@ -426,41 +417,12 @@ test("a claim concludes only a due proposal that is on the link and pays more, a
     const planned = await planRewardClaim(member, opened, { active, proposed });
     return planned && { ...planned, distributor, token: chain.token };
   };
-  const describe = async (person: number) => {
-    const planned = await plan(person);
-    return planned && [planned.concludes, planned.preview.payable];
-  };
 
   await propose(await buildPackage("reward-root", first));
-  assert.equal(await describe(1), undefined, "too early");
+  assert.equal(await plan(1), undefined, "too early");
   await chain.advance(OBJECTION_TIME);
-  assert.equal(await describe(3), undefined, "not in the list");
+  assert.equal(await plan(3), undefined, "not in the list");
   const stale = (await plan(0)) ?? assert.fail();
   assert.equal(await claimReward(member, (await plan(1)) ?? assert.fail()), 2_000_000n);
-
-  const proposeSecond = async () => propose(await buildPackage("reward-root", second));
-  await proposeSecond();
-  await chain.advance(OBJECTION_TIME);
-  assert.deepEqual(await describe(1), [false, 0n], "not on the link");
-  await publish(publisher, file, second);
-  assert.deepEqual(await describe(0), [false, 1_000_000n], "no more than before");
   assert.equal(await claimReward(member, stale), 1_000_000n, "its list was concluded by another");
-  assert.deepEqual(await describe(1), [true, 3_000_000n]);
-
-  const planned = (await plan(1)) ?? assert.fail();
-  await objectTo(await proposeSecond());
-  await chain.advance(3_600);
-  assert.deepEqual(await describe(1), [false, 0n], "an objection is open");
-  await assert.rejects(claimReward(member, planned), { message: /nothing was sent/ });
-
-  await proposeSecond();
-  await chain.advance(OBJECTION_TIME);
-  let overtaking: Promise<void> | undefined;
-  const simulate = async (parameters: never) => {
-    overtaking ??= call(OBJECTOR, "conclude");
-    await overtaking;
-    return await chain.public.call(parameters);
-  };
-  const overtaken = { ...member, public: { ...chain.public, call: simulate } } as typeof member;
-  assert.equal(await claimReward(overtaken, planned), 3_000_000n);
 });

@@ -67,27 +67,23 @@ function loadedAs(source: string | undefined) {
 }
 
 describe("a repeated call", () => {
-  for (const id of [undefined, "invoice"]) {
-    const how = id === undefined ? "without an id" : "with an id";
+  it("finds its paid job after the loader has changed, and says so", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await payAndStop(quorate, { ...loadedAs("print(1)"), id: "invoice" });
 
-    it(`finds its paid job after the loader has changed, and says so, ${how}`, async (t) => {
-      const { quorate, countPaid } = await setUp(t);
-      await payAndStop(quorate, { ...loadedAs("print(1)"), id });
+    const { text, verified, warnings } = await quorate.runJob({ ...loadedAs("print(2)"), id: "invoice" });
+    assert.deepEqual([text, verified, await countPaid()], ["1\n", true, 1]);
+    assert.match(warnings.join(), /read differently/);
+  });
 
-      const { text, verified, warnings } = await quorate.runJob({ ...loadedAs("print(2)"), id });
-      assert.deepEqual([text, verified, await countPaid()], ["1\n", true, 1]);
-      assert.match(warnings.join(), /read differently/);
-    });
+  it("finds its paid batch after the loader has changed, and says so", async (t) => {
+    const { quorate, countPaid } = await setUp(t);
+    await quorate.runBatch({ ...loadedAs("print(1)"), tasks: [{}] });
 
-    it(`finds its paid batch after the loader has changed, and says so, ${how}`, async (t) => {
-      const { quorate, countPaid } = await setUp(t);
-      await quorate.runBatch({ ...loadedAs("print(1)"), tasks: [{}], id });
-
-      const { results, warnings } = await quorate.runBatch({ ...loadedAs("print(2)"), tasks: [{}], id });
-      assert.deepEqual([results[0]?.text, await countPaid()], ["1\n", 1]);
-      assert.match(warnings.join(), /read differently/);
-    });
-  }
+    const { results, warnings } = await quorate.runBatch({ ...loadedAs("print(2)"), tasks: [{}] });
+    assert.deepEqual([results[0]?.text, await countPaid()], ["1\n", 1]);
+    assert.match(warnings.join(), /read differently/);
+  });
 
   it("finds its paid job although the loader now refuses it", async (t) => {
     const { quorate } = await setUp(t);

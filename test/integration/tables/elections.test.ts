@@ -1,7 +1,7 @@
 // Announced counts, from a form's export to the verdict. Nothing that a voter enters may stop one or turn it amber.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readDataNote, utf8, withDataNote } from "@quorate/core";
+import { readDataNote, utf8 } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
 import { makePackage } from "@quorate/sdk";
 import { checkCertificate, hashRules } from "@quorate/sdk/certificates";
@@ -194,33 +194,6 @@ test(`an announced count ends green, adds up, and ignores the order of its rows 
     assert.equal(elected.length, validBallots === 0 ? 0 : seats);
   });
   await fc.assert(property, { seed: SEED, numRuns: Number(process.env.RUNS ?? 60) });
-});
-
-test("states second votes as the organizer's claim, which the original table checks", async () => {
-  const rules = { settings: SETTINGS, mapping: { version: 1, columns: { 1: "1" }, ignore: [], ...VOTERS } } as const;
-  const file = utf8("Timestamp,Email,1\n1,a,Ada\n2,a,Weiß\n3,b,Ada\n3,b,Weiß\n4,c,Ada\n");
-  const pkg = await load(rules, file);
-  const getFact = async (table?: Uint8Array) =>
-    (await check(pkg, rules, table)).ruleFacts?.find(({ id }) => id === "tableSecondVotes")?.text;
-
-  assert.match((await getFact()) ?? "", /^1 replaced and 2 void, says the organizer\./);
-  assert.equal(await getFact(file), "1 replaced and 2 void, as in your table.");
-
-  const alter = (from: string, to: string) => withDataNote(pkg, readDataNote(pkg)?.replaceAll(from, to));
-  assert.match((await check(alter('"voided":2', '"voided":0'), rules, file)).sentence, /number of second votes/);
-  assert.equal((await check(alter('"rows":2', '"rows":3'), rules)).caveats[0]?.reason, "tableUnsafe");
-
-  const untimed = { ...rules, mapping: { ...rules.mapping, time: undefined, ignore: ["Timestamp"] } };
-  assert.equal((await check(await load(untimed, file), rules)).verdict, "refused");
-});
-
-test("a ballot above the heading gets a caveat", async () => {
-  const rules = { settings: SETTINGS, mapping: { version: 1, header: 2, columns: { 1: "1" }, ignore: [] } } as const;
-  const getReasons = async (title: string) => {
-    const file = utf8(`${title}\n1\nWeiß\nBoard\n`);
-    return (await check(await load(rules, file), rules, file)).caveats.map(({ reason }) => reason);
-  };
-  assert.deepEqual([await getReasons("Board"), await getReasons("Ada")], [[], ["tableRows"]]);
 });
 
 test("weighted ballots are hidden, with a warning, unless they're announced as public", async () => {

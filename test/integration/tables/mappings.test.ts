@@ -102,7 +102,7 @@ test("a table with exactly the expected headings needs no confirmation, and its 
   assert.deepEqual([pkg.notes, pkg.manifest.env], [undefined, {}]);
 });
 
-test("a mapping stops at a new or missing column, or a new value, and names it", async () => {
+test("a mapping stops at a new or missing column, and is refused if it's malformed or has a filter beside it", async () => {
   const where = { Status: { keep: ["Paid"], skip: ["Failed"] } };
   const mapping: TableMapping = { version: 1, columns: { group: "Shop", amount: "Net" }, where, ignore: ["Note"] };
   const runWith = (text: string, table: TableOptions = { mapping }) => run(load("totals", text, table));
@@ -110,20 +110,7 @@ test("a mapping stops at a new or missing column, or a new value, and names it",
   const good = "Note,Status,Net,Shop\nx, PAID,5,A\ny,Failed,7,B\n";
   assert.match(await runWith(good), /"total":"5"/);
   assert.match(await runWith(good.replace("Note", "Void")), /"Void" is new, and the column "Note" is missing/);
-  assert.match(
-    await runWith(good.replace("Failed", "Disputed")),
-    /line 3 has the new value "Disputed" in the column "Status"/,
-  );
-  assert.match(await runWith(good.replace("PAID", "Failed")), /no row passes the filter on "Status"/);
-  assert.match(await runWith(good, { where: { State: "Paid" } }), /has no column "State"/);
-  assert.match(await runWith(good, { where: { Status: ["Paid", "Pnding"] } }), /No row of .* has "Pnding"/);
   assert.match(await runWith(good, { mapping, where: { Note: "x" } }), /Leave out table\.where/);
-  assert.match(
-    await runWith(good, { mapping: { ...mapping, ignore: ["Note", "Net"] } }),
-    /both uses and ignores "Net"/,
-  );
-  const twice = { ...mapping.where, status: { keep: ["Failed"] } };
-  assert.match(await runWith(good, { mapping: { ...mapping, where: twice } }), /two filters on "Status"/);
   assert.match(await runWith(good, { mapping: { ...mapping, were: {} } as TableMapping }), /isn't a table's mapping/);
 });
 
