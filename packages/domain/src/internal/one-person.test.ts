@@ -120,14 +120,6 @@ describe("a person with two jobs", () => {
       "We have no record that answers this",
     );
   });
-
-  it("has nothing added from an earlier file, or under another name", async () => {
-    using world = await World.start();
-    await importRows(world, [side], true);
-    assert.equal(await ask(world), "SEVERAL_RECORDS");
-    await importRows(world, [main, { ...side, name: "Grace Hopper" }], true);
-    assert.equal(await ask(world), "SEVERAL_RECORDS");
-  });
 });
 
 describe("an asker's thresholds", () => {

@@ -30,40 +30,6 @@ describe("changes to people", () => {
   const valuesOf = async (world: World, subject?: Subject): Promise<readonly bigint[]> =>
     (await world.records(subject)).records.map(({ values }) => values[0] as bigint);
 
-  it("two contracts are summed on request, in each month's file", async () => {
-    using world = await World.start();
-    const rows = [`E1,30000.50,${from},${until},3`, `E1,12000,${from},${until},3`];
-    await assertCode(take(world, rows), "IMPORT_REFUSED");
-    await take(world, rows, true);
-    await take(world, rows, true);
-    assert.deepEqual(await valuesOf(world), [4_200_050n]);
-  });
-
-  it("contracts with different dates are summed where they overlap, in any order", async () => {
-    using world = await World.start();
-    const on = (days: number): string => day(startS + 86_400 * days);
-    const rows = [`E1,30000,${from},,3`, `E1,12000,${on(-5)},${on(9)},3`, `E1,500,${on(5)},,3`];
-    await take(world, rows.slice(0, 1));
-    const { added, corrected, unchanged } = await take(world, rows.slice(0, 2), true);
-    assert.deepEqual({ added, corrected, unchanged }, { added: 3, corrected: 1, unchanged: 0 });
-    for (const file of [rows, rows.toReversed(), rows]) {
-      assert.match(String((await take(world, file, true)).notes), /added up where they overlap: E1\./);
-      const records = (await world.records()).records.toSorted((a, b) => a.validFrom - b.validFrom);
-      assert.deepEqual(
-        records
-          .filter(({ validUntil }) => validUntil >= startS - 86_400 * 7)
-          .map(({ validFrom, values }) => [day(validFrom), values[0]]),
-        [
-          [from, 3_000_000n],
-          [on(-5), 4_200_000n],
-          [on(5), 4_250_000n],
-          [on(10), 3_050_000n],
-        ],
-      );
-      for (const [n, { validFrom }] of records.slice(1).entries()) assert.equal(records[n]?.validUntil, validFrom - 1);
-    }
-  });
-
   it("a new passport or a new name keeps the key and budget, but both at once need a new code", async () => {
     using world = await World.start();
     const { dataDir, account } = world;

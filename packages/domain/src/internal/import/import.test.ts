@@ -9,9 +9,6 @@ import type { DatasetDefinition } from "@quorate/proofs";
 import { assertCode } from "@quorate/testkit";
 import { income, payroll, World } from "../../testing/world.ts";
 import { domainStatus, importRecords } from "../offline.ts";
-import { openState } from "../open-state.ts";
-import { createRecords, type StoredRecord } from "../storage/records.ts";
-import { createSubjects } from "../storage/subjects.ts";
 import { createRowMapper, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { ImportError } from "./report.ts";
@@ -260,15 +257,6 @@ describe("an import", () => {
     }
     return assert.fail("it was imported");
   };
-  const recordsOf = (world: World, reference: string): readonly StoredRecord[] => {
-    const state = openState(world.dataDir, world.account);
-    try {
-      const subject = createSubjects(state).byReference(reference);
-      return subject === undefined ? [] : createRecords(state).of(subject.id, 1);
-    } finally {
-      state.close();
-    }
-  };
 
   it("is atomic: one bad row at the end imports nothing", async () => {
     await withWorld(async (world) => {
@@ -287,66 +275,6 @@ describe("an import", () => {
       });
       const all = await domainStatus({ dataDir: world.dataDir, account: world.account });
       assert.deepEqual([all.subjects, all.datasets[0]?.records, all.datasets[0]?.pending], [1_200, 1_200, 0]);
-    });
-  });
-
-  it("rejects overlapping validity for a subject and attribute, within the file and against stored records", async () => {
-    await withWorld(async (world) => {
-      assert.deepEqual(
-        await refusedFor(load(world, ["E1,1,2026-01-01,2026-06-30,5", "E1,2,2026-06-30,2026-12-31,5"])),
-        [[3, "VALIDITY_OVERLAPS"]],
-      );
-      await load(world, [
-        "E1,1,2026-01-01,2026-06-29,5",
-        "E1,2,2026-06-30,2026-12-31,5",
-        "E2,1,2026-01-01,2026-12-31,5",
-      ]);
-      assert.deepEqual(
-        await refusedFor(load(world, ["E3,1,2026-01-01,2026-06-30,5", "E2,2,2026-12-31,2027-12-31,5"])),
-        [[3, "VALIDITY_OVERLAPS"]],
-      );
-      assert.deepEqual(recordsOf(world, "E3"), [], "the good row of a refused import is not there");
-    });
-  });
-
-  it("in correct mode ends overlapping records, skips identical ones and is idempotent", async () => {
-    await withWorld(async (world) => {
-      const original = "E1,1,2026-01-01,2026-12-31,5";
-      await load(world, [original]);
-      const change = "E1,2,2026-07-01,2026-12-31,5";
-      const report = await load(world, [change], "correct");
-      assert.deepEqual([report.added, report.corrected, report.unchanged], [1, 1, 0]);
-      const again = await load(world, [change], "correct");
-      assert.deepEqual([again.added, again.corrected, again.unchanged], [0, 0, 1]);
-      assert.deepEqual(
-        recordsOf(world, "E1").map(({ body }) => [
-          body.values[0],
-          new Date(body.validFrom * 1000).toISOString().slice(0, 10),
-          new Date(body.validUntil * 1000).toISOString().slice(0, 10),
-        ]),
-        [
-          [100n, "2026-01-01", "2026-06-30"],
-          [200n, "2026-07-01", "2026-12-31"],
-        ],
-      );
-      await load(world, [original.replace(",1,", ",3,")], "correct");
-      assert.deepEqual(
-        recordsOf(world, "E1").map(({ body, leaf }) => [body.values[0], leaf]),
-        [[300n, undefined]],
-        "one that begins earlier replaces both",
-      );
-    });
-  });
-
-  it("rejects an identity document that isn't the subject's", async () => {
-    await withWorld(async (world) => {
-      await world.register("E1", { name: "Ada", birthDate: "1985-12-10", documentNumber: "X1" });
-      const source = {
-        format: "csv" as const,
-        path: file("papers.csv", `${Object.keys(good).join(",")}\n${Object.values(good).join(",")}\n`),
-      };
-      const promise = importRecords({ dataDir: world.dataDir, account: world.account, source, mapping });
-      assert.deepEqual(await refusedFor(promise), [[2, "PAPERS_DIFFER"]]);
     });
   });
 

@@ -1,11 +1,12 @@
 // An import without a source: each row corrects the records under its reference.
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError } from "@quorate/core";
-import { attributeOf, type DatasetDefinition, type IdentityField, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
+import type { DatasetDefinition, IdentityField } from "@quorate/proofs";
 import { listSeveralAmong } from "../several-records.ts";
 import { createSourceCheck } from "../sources/forgotten-source.ts";
 import { isSameRecord, overlaps, type RecordBody, type StoredRecord, toRecordData } from "../storage/records.ts";
 import { isSamePerson, type StoredSubject } from "../storage/subjects.ts";
+import { sumOverlaps } from "../sums.ts";
 import { getToday } from "./cells.ts";
 import type { Draft } from "./draft.ts";
 import { describeLookalike, findLookalike, findSameIdentity } from "./known-people.ts";
@@ -16,6 +17,7 @@ import { listFirst } from "./notes.ts";
 import type { PlannedImport } from "./planned.ts";
 import { MAX_PROBLEMS, readFile } from "./read.ts";
 import { type Import, ImportError, normalizeReferences } from "./report.ts";
+import { listNotes } from "./unsourced-notes.ts";
 
 /** Up to this many absent people are looked at one by one. */
 const MAX_NAMED_ABSENT = 2_000;
@@ -96,7 +98,7 @@ export async function planUnsourced(input: Import, draft: Draft): Promise<Planne
     staying: countFlags(isStaying),
     stayingTimes,
     hasOnlyStrangers: hadRecords && report.subjects > 1 && absent === named.lastPerson,
-    manyAbsent: absent > Math.max(reading.rows, MAX_NAMED_ABSENT) ? absent : undefined,
+    manyAbsent: countManyAbsent(absent, reading.rows),
   });
 
   // References that were added up once stay so. A further one needs a new decision.
@@ -109,26 +111,11 @@ export async function planUnsourced(input: Import, draft: Draft): Promise<Planne
   }
 
   const several = listSeveralAmong(records, [dataset], groups, now);
-  const added =
-    "These people have rows with different dates, which are added up where they overlap: " +
-    `${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
-  const notes = [...missingNotes, ...sourcedNotes, ...(staggered.size === 0 ? [] : [added])];
-  if (returned.size > 0)
-    notes.push(`These people had left, and get answers again: ${listFirst([...returned])}. Is this file up to date?`);
-  if (addUp === true && mapping.lists === "changes" && report.corrected > 0)
-    notes.push(
-      "--add-up only adds the rows of one file, so these replaced earlier values. If those were from another " +
-        "employer, import each employer's file with --source instead.",
-    );
-  if (merged.length > 0)
-    notes.push(`These references have the same ID details, so their rows were added up: ${listFirst(merged)}.`);
-  if (several.length > 0)
-    notes.push(
-      "These people get no answers, because they have current records under several references: " +
-        `${listFirst(several.map((group) => group.join(" + ")))}. ` +
-        "Import their rows together with --add-up, or give the outdated ones a last day. If they're from several " +
-        "employers, import each employer's file with --source instead.",
-    );
+  const notes = [
+    ...missingNotes,
+    ...sourcedNotes,
+    ...listNotes(input, { ...report, staggered, returned, merged, several }),
+  ];
 
   return {
     reading,
@@ -192,11 +179,9 @@ export async function planUnsourced(input: Import, draft: Draft): Promise<Planne
   }
 
   function takeRecord(subject: StoredSubject, body: RecordBody): void {
-    const all = records.of(subject.id);
-    const hadEnded = all.length === 0 && subject.id <= named.lastPerson && records.isFormer(subject.id);
-    if (hadEnded && body.validUntil >= today) returned.add(subject.reference);
+    if (body.validUntil >= today && records.isFormer(subject.id)) returned.add(subject.reference);
 
-    const overlapping = all.filter((record) => overlaps(record.body, body));
+    const overlapping = records.of(subject.id).filter((record) => overlaps(record.body, body));
     const earlier = overlapping.filter(isListed);
     const stored = overlapping.filter((record) => !earlier.includes(record));
     const sums = earlier.length === 0 ? undefined : addedUp(earlier, body);
@@ -325,8 +310,13 @@ export async function planUnsourced(input: Import, draft: Draft): Promise<Planne
   }
 }
 
+/** The number of people without a row, if looking at each would take longer than the file did. */
+export function countManyAbsent(absent: number, rows: number): number | undefined {
+  return absent > Math.max(rows, MAX_NAMED_ABSENT) ? absent : undefined;
+}
+
 /** Whether a mapping imports a record's attribute or scorecard. */
-function isMapped({ records }: ImportMapping, definition: DatasetDefinition, body: RecordBody): boolean {
+export function isMapped({ records }: ImportMapping, definition: DatasetDefinition, body: RecordBody): boolean {
   const data = toRecordData(definition, body);
   if (data.kind === "attribute")
     return records.some((one) => "attribute" in one && one.attribute === data.attribute.name);
@@ -335,32 +325,6 @@ function isMapped({ records }: ImportMapping, definition: DatasetDefinition, bod
 
 function countFlags(flags: Uint8Array): number {
   return flags.reduce((sum, flag) => sum + flag, 0);
-}
-
-/**
- * Sums an attribute's values for each interval with the same set of rows. Returns undefined if they can't be summed.
- */
-function sumOverlaps(
-  { attributes }: DatasetDefinition,
-  bodies: readonly RecordBody[],
-): readonly RecordBody[] | undefined {
-  const attribute = attributes.find((candidate) => attributeOf(candidate) === bodies[0]?.topic);
-  if (attribute === undefined) return undefined;
-  const zero = attribute.signed ? SIGN_SHIFT : 0n;
-  const cuts = [...new Set(bodies.flatMap(({ validFrom, validUntil }) => [validFrom, validUntil + 1]))].sort(
-    (a, b) => a - b,
-  );
-  const sums: RecordBody[] = [];
-  for (const [n, next] of cuts.slice(1).entries()) {
-    const validFrom = cuts[n] as number;
-    const counting = bodies.filter((body) => body.validFrom <= validFrom && validFrom <= body.validUntil);
-    if (counting.length === 0) continue;
-
-    const value = counting.reduce((sum, { values }) => sum + (values[0] as bigint) - zero, zero);
-    if (value < 0n || value >= VALUE_LIMIT) return undefined;
-    sums.push({ ...(counting[0] as RecordBody), validFrom, validUntil: next - 1, values: [value] });
-  }
-  return sums;
 }
 
 function hasAny(items: Iterable<unknown>): boolean {

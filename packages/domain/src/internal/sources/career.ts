@@ -1,7 +1,8 @@
 // What the sources say about one person, and the records that follow from it. Times are in Unix seconds.
-import { type DatasetDefinition, type IdentityDocument, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
+import type { DatasetDefinition, IdentityDocument, RecordData } from "@quorate/proofs";
 import { isCurrency } from "@quorate/tables";
 import { type RecordBody, toRecordData, type WantedRecord } from "../storage/records.ts";
+import { listPeriods, sumAmounts } from "../sums.ts";
 
 /** A person's rows in one source, under one employee number. */
 export type Job = {
@@ -103,11 +104,9 @@ export function listConflicts(definition: DatasetDefinition, career: Career, tim
 
 /** One record for each topic and period without a conflict: the sum of the jobs' values. */
 export function deriveRecords(definition: DatasetDefinition, career: Career): readonly WantedRecord[] {
-  const times = listTurningPoints(career);
   const periods: { parts: readonly RecordBody[]; validFrom: number; validUntil: number; confirmedAt: number }[] = [];
 
-  for (const [n, next] of times.slice(1).entries()) {
-    const validFrom = times[n] as number;
+  for (const { validFrom, validUntil } of listPeriods(listTurningPoints(career))) {
     const blocked = new Set(listConflicts(definition, career, validFrom).map(({ attribute }) => attribute));
     const entries = career.jobs.flatMap((job) => listValuesAt(job, validFrom).map((body) => ({ job, body })));
 
@@ -118,15 +117,15 @@ export function deriveRecords(definition: DatasetDefinition, career: Career): re
       // Another topic's turning point must not split a record, which would renew its budget.
       const earlier = periods.find((period) => period.validUntil + 1 === validFrom && isSameList(period.parts, parts));
       const confirmedAt = Math.min(...group.map(({ job }) => job.listedAt));
-      if (earlier === undefined) periods.push({ parts, validFrom, validUntil: next - 1, confirmedAt });
-      else earlier.validUntil = next - 1;
+      if (earlier === undefined) periods.push({ parts, validFrom, validUntil, confirmedAt });
+      else earlier.validUntil = validUntil;
     }
   }
 
   return periods.map(({ parts, validFrom, validUntil, confirmedAt }) => {
     const { topic, values } = parts[0] as RecordBody;
     const budget = Math.min(...parts.map((part) => part.budget));
-    const sum = parts.length === 1 ? values : [addUp(definition, parts)];
+    const sum = parts.length === 1 ? values : [sumAmounts(definition, parts) as bigint];
     return { body: { topic, values: sum, validFrom, validUntil, budget }, confirmedAt };
   });
 }
@@ -144,24 +143,17 @@ function canAddUp(definition: DatasetDefinition, valuesByJob: readonly (readonly
   const scorecards = all.filter((body) => !amounts.includes(body)).map(({ topic }) => topic);
   if (scorecards.length > (isShared ? 0 : new Set(scorecards).size)) return false;
 
-  const [first, second] = amounts;
-  if (first === undefined || second === undefined) return true;
+  const [first] = amounts;
+  if (first === undefined) return true;
   if (amounts.some(({ topic }) => topic !== first.topic)) return false;
 
-  const record = toRecordData(definition, first);
-  const isMoney = record.kind === "attribute" && record.attribute.unit.split(/[^\p{L}\p{Sc}]/u).some(isMoneyUnit);
-  const sum = addUp(definition, amounts);
-  return (isMoney || !isShared) && sum >= 0n && sum < VALUE_LIMIT;
+  const { attribute } = toRecordData(definition, first) as Extract<RecordData, { kind: "attribute" }>;
+  const isMoney = attribute.unit.split(/[^\p{L}\p{Sc}]/u).some(isMoneyUnit);
+  return (isMoney || !isShared) && sumAmounts(definition, amounts) !== undefined;
 }
 
 function isMoneyUnit(word: string): boolean {
   return isCurrency(word) || /^\p{Sc}$/u.test(word);
-}
-
-function addUp(definition: DatasetDefinition, parts: readonly RecordBody[]): bigint {
-  const record = toRecordData(definition, parts[0] as RecordBody);
-  const zero = record.kind === "attribute" && record.attribute.signed ? SIGN_SHIFT : 0n;
-  return parts.reduce((sum, { values }) => sum + (values[0] as bigint) - zero, zero);
 }
 
 function isSameList<T>(one: readonly T[], other: readonly T[]): boolean {

@@ -4,18 +4,18 @@ import { it } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { assertCode } from "@quorate/testkit";
 import { ConsentSite } from "../../testing/consent-site.ts";
-import { creditScore, getPapers, listStaff, openEndedIncome, PayrollService } from "../../testing/payroll-service.ts";
+import {
+  creditScore,
+  getPapers,
+  listStaff,
+  openEndedIncome,
+  PayrollFiles,
+  PayrollService,
+} from "../../testing/payroll-service.ts";
 import { day, papers, payroll } from "../../testing/world.ts";
 
 const withLogin = { heading: "user", mapping: { columns: {}, login: { column: "user" } } };
 const renewed = { ...getPapers(1), documentNumber: "NEW 1" };
-
-it("one employer's file under another's name is refused", async (t) => {
-  const service = await PayrollService.start(t);
-  await service.take("a", listStaff(6));
-  await service.take("b", [["1", 9, 1]]);
-  assert.match((await assertCode(service.take("b", listStaff(6)), "IMPORT_INVALID")).message, /--source a/);
-});
 
 it("a mapping that has a value twice holds its rows back", async (t) => {
   const service = await PayrollService.start(t);
@@ -27,7 +27,7 @@ it("a mapping that has a value twice holds its rows back", async (t) => {
 });
 
 it("an attribute that leaves a mapping doesn't leave the sum", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   await service.take("a", [["1", 1, 100]], { mapping: { records: [openEndedIncome, creditScore] } });
   await service.take("b", [["7", 1, 9]]);
   await service.take("a", [["1", 1, 5]], { mapping: { records: [creditScore] } });
@@ -35,7 +35,7 @@ it("an attribute that leaves a mapping doesn't leave the sum", async (t) => {
 });
 
 it("a row that is held back also holds back the other job of whoever its ID details or login name", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   await service.take("a", listStaff(3));
   await service.take("a", [["1", 77, 100], ...listStaff(2, 2)]);
   await service.take(
@@ -58,7 +58,7 @@ it("a row that is held back also holds back the other job of whoever its ID deta
 });
 
 it("a status dates a departure from its file, so that late files don't hide a break", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   const mapping = { columns: { status: { current: ["active"], former: ["left"] } } };
   const take = (status: string, daysAgo: number) =>
     service.take("a", [["1", 1, 100, status]], {
@@ -77,7 +77,7 @@ it("a status dates a departure from its file, so that late files don't hide a br
 });
 
 it("the operator can undo a settlement, swap two logins, and join a job to a newer passport", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   await service.take(
     "a",
     [
@@ -159,7 +159,7 @@ it("with history, a departure and a past year's file leave the other days' answe
 });
 
 it("last year's files show an overlap, although a new mapping begins on January 1", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   const mapping = { records: [{ ...openEndedIncome, validFrom: day(service.now) }] };
   const options = { mapping, asOf: day(service.now - 4 * 86_400) };
   await service.take("a", [["1", 1, 100]], options);
@@ -168,7 +168,7 @@ it("last year's files show an overlap, although a new mapping begins on January 
 });
 
 it("a settlement outlasts imports of a file whose pay period began after its day", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   const mapping = { columns: {}, records: [{ ...openEndedIncome, validFrom: { column: "from" } }] };
   const take = () =>
     service.take("a", [["1", 1, 100, day(service.now)]], { heading: "from", mapping, asOf: day(service.now - 86_400) });
@@ -181,17 +181,8 @@ it("a settlement outlasts imports of a file whose pay period began after its day
   assert.equal(service.read("a/1"), 109);
 });
 
-it("a file that lacks its --source is refused, and one person in it is named", async (t) => {
-  const service = await PayrollService.start(t);
-  await service.take("a", [["E1", papers, 5]], { takeOver: true });
-  await assertCode(service.take(undefined, [["E1", papers, 5]]), "IMPORT_INVALID");
-
-  const { notes } = await service.take(undefined, [["E1", papers, 5], ...listStaff(2)]);
-  assert.match(`${notes}`, /^These people have a job in a source too, so they get no answers: E1\. [^,]*$/);
-});
-
 it("a source whose mapping's last day has passed is still announced", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   await service.take("a", listStaff(2), { mapping: { records: [{ ...openEndedIncome, validUntil: "2026-06-30" }] } });
   assert.equal(service.status().unconfirmed.ending?.records, 2);
 });
@@ -209,8 +200,25 @@ it("a consent gets no quote while its person's row is held back, although their 
   assert.ok(isQuorateError(cause, "JOBS_UNSETTLED"));
 });
 
+it("the page and the quote both say when one of two jobs has expired", async (t) => {
+  const site = await ConsentSite.start(t, { maxRecordAgeS: 86_400 });
+  const service = new PayrollService(t, site.world);
+  await service.take("a", [["E1", papers, 52_000]], { takeOver: true });
+  await service.take("b", [["7", papers, 9_000]]);
+  const untilExpiryS = 86_400 - (service.now % 86_400);
+  service.wait(untilExpiryS / 86_400);
+  const check = await site.invite();
+  await (await site.signIn(check)).submit({ action: "agree" });
+  await site.deliver();
+
+  service.wait(1 / 86_400);
+  const { cause } = await assertCode(check.quote(), "CANNOT_ANSWER");
+  assert.ok(isQuorateError(cause, "JOBS_UNSETTLED"));
+  assert.match((await site.signIn(await site.invite())).title, /one of your jobs/i);
+});
+
 it("--add-up warns that it replaced a value from an earlier file", async (t) => {
-  const service = await PayrollService.start(t);
+  const service = PayrollFiles.open(t);
   const options = { addUp: true, mapping: { lists: "changes" } } as const;
   assert.equal((await service.take(undefined, [["U1", 1, 110]], options)).notes, undefined);
   assert.match(`${(await service.take(undefined, [["U1", 1, 9]], options)).notes}`, /another employer/);

@@ -6,7 +6,9 @@ import { mappingError } from "../import/columns.ts";
 import { listMappedTopics } from "../import/mapper.ts";
 import type { ImportMapping } from "../import/mapping.ts";
 import type { Import } from "../import/report.ts";
+import type { RecordBody } from "../storage/records.ts";
 import type { SourceSummary } from "../storage/sources.ts";
+import { listAttributeNames } from "./career.ts";
 import type { SourceFile } from "./jobs.ts";
 
 const NAME = /^[a-z\d][a-z\d._-]{0,63}$/;
@@ -87,6 +89,11 @@ export function listMappedAttributes(mapping: ImportMapping, definition: Dataset
     ...definition.scorecards.filter((scorecard) => topics.has(schemaOf(scorecard))).flatMap(({ fields }) => fields),
   ];
   return [...new Set(attributes.map(({ name }) => name))];
+}
+
+/** Whether a source has any of a record's attributes. */
+export function sharesAttribute({ definition, attributes }: SourceFile, body: RecordBody): boolean {
+  return listAttributeNames(definition, body).some((name) => attributes.includes(name));
 }
 
 /** The error for a source's file that can't be taken as stated. */

@@ -1,57 +1,35 @@
 // An import with a source: the file replaces that source's jobs, and a doubtful row holds back only its person.
 import { isDeepStrictEqual } from "node:util";
-import type { IdentityDocument, IdentityField } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs";
 import type { InvalidRow, MappedRow } from "../import/mapper.ts";
 import { isUsualShare, requireUsualCount } from "../import/missing-people.ts";
-import { listFirst } from "../import/notes.ts";
 import type { PlannedImport } from "../import/planned.ts";
 import { MAX_PROBLEMS, readFile } from "../import/read.ts";
-import { createNumberTest, type HeldBackRow, type Import, ImportError } from "../import/report.ts";
+import { createNumberTest, type Import, ImportError } from "../import/report.ts";
 import { countUnsourced } from "../storage/freshness.ts";
-import { isSameRecord, type RecordBody } from "../storage/records.ts";
 import { listSources, saveSource } from "../storage/sources.ts";
 import { differingParts } from "../storage/subjects.ts";
-import { type Job, listAttributeNames, listConflicts, toReference } from "./career.ts";
-import { describeFile, invalid } from "./file.ts";
+import { type Job, toReference } from "./career.ts";
+import { describeFile, invalid, sharesAttribute } from "./file.ts";
 import { toWithheld } from "./holds.ts";
 import { endJob, getLastPastSecond, isLasting, listJob, type SourceFile } from "./jobs.ts";
 import { doubtRows, findFormerSubject, type Match, type Matching, type Mismatch, matchRows } from "./match.ts";
 import { openPeople, type Person, replaceJob } from "./people.ts";
+import { countValues, createTally, noteHolds, noteLowerValue, noteNewPapers, type Tally, toReport } from "./tally.ts";
 
 type SourceRow = MappedRow | InvalidRow;
 
 /** One import's state. */
-type Run = Matching & {
-  readonly input: Import;
-  readonly file: SourceFile;
-  readonly hasUnsourced: boolean;
-  readonly counts: { subjects: number; added: number; corrected: number; unchanged: number };
-  readonly heldBack: HeldBackRow[];
-  readonly newPapers: { reference: string; parts: readonly IdentityField[] }[];
-  readonly toEnrol: string[];
-  /** The references that each note lists. */
-  readonly noted: Record<keyof typeof NOTES, string[]>;
-  /** By source, how many of this file's new people have a job there under the same number. */
-  readonly twins: Map<string, number>;
-  /** The current jobs in this file, how many of them were known, and how many have a value for today or later. */
-  readonly jobs: { current: number; staying: number; withValue: number };
-};
-
-const NOTES = {
-  ended: (list) => `These people have no row in this file, so their jobs end: ${list}.`,
-  settled: (list) =>
-    `These jobs were settled as ended since this file's day, so their rows were skipped: ${list}. ` +
-    "If that was a mistake, import the file again with --new and their numbers.",
-  conflicting: (list) =>
-    `These people have several jobs that can't be added up yet, so they get no answers: ${list}. ` +
-    "quorate data-provider status says why.",
-  unsourced: (list) =>
-    `These people also have a record without a source, so they get no answers: ${list}. ` +
-    "Import the file of that record's employer with --source and --take-over.",
-  lower: (list) =>
-    `These people's values are lower than in the records that were taken over: ${list}. ` +
-    "If those included another job, import its file now.",
-} satisfies Record<string, (list: string) => string>;
+type Run = Matching &
+  Tally & {
+    readonly input: Import;
+    readonly file: SourceFile;
+    readonly hasUnsourced: boolean;
+    /** By source, how many of this file's new people have a job there under the same number. */
+    readonly twins: Map<string, number>;
+    /** The current jobs in this file, how many of them were known, and how many have a value for today or later. */
+    readonly jobs: { current: number; staying: number; withValue: number };
+  };
 
 /**
  * Works out the import of a source's file.
@@ -83,25 +61,18 @@ export async function planSourceImport(input: Import): Promise<PlannedImport> {
   requireOwnFile(run, byNumber.size);
   const kept = await endMissingJobs(run, members);
 
-  const { counts, heldBack, newPapers, toEnrol, noted } = run;
-  const notes = Object.entries(noted)
-    .filter(([, references]) => references.length > 0)
-    .map(([name, references]) => NOTES[name as keyof typeof NOTES](listFirst(references)));
   const summary = { name: file.source, asOf: file.asOf, importedAt: now, attributes: file.attributes };
   return {
     reading,
-    report: {
-      ...counts,
-      notes,
-      ...(noted.ended.length === 0 ? {} : { ended: noted.ended.length }),
-      ...(heldBack.length === 0 ? {} : { heldBack }),
-      ...(newPapers.length === 0 ? {} : { newPapers }),
-      ...(toEnrol.length === 0 ? {} : { toEnrol }),
-    },
+    report: toReport(run),
     hasCurrent: run.jobs.withValue > 0 || kept.some((job) => hasCurrentValue(job, now)),
     changes: run.people.listChanges(),
     onCommit: () =>
-      saveSource(state, dataset.id, { ...summary, jobs: run.jobs.current + kept.length, heldBack: heldBack.length }),
+      saveSource(state, dataset.id, {
+        ...summary,
+        jobs: run.jobs.current + kept.length,
+        heldBack: run.heldBack.length,
+      }),
   };
 }
 
@@ -121,11 +92,7 @@ function startRun(input: Import, file: SourceFile, byNumber: ReadonlyMap<string,
     isNew: typeof isNew === "boolean" ? () => isNew : createNumberTest(isNew, source),
     hasNewPapers: createNumberTest(input.newPapers, source),
     hasUnsourced: countUnsourced(state, dataset.id, now) > 0,
-    counts: { subjects: 0, added: 0, corrected: 0, unchanged: 0 },
-    heldBack: [],
-    newPapers: [],
-    toEnrol: [],
-    noted: { ended: [], settled: [], conflicting: [], unsourced: [], lower: [] },
+    ...createTally(),
     twins: new Map(),
     jobs: { current: 0, staying: 0, withValue: 0 },
   };
@@ -230,7 +197,8 @@ function takeJob(run: Run, { person: found, job: earlier, replaced }: Match, row
   if (login !== undefined) people.addLogin(person, login);
   replaceJob(person, earlier, job);
 
-  countJob(run, earlier, job, rows);
+  countJob(run, earlier, job);
+  countValues(run, earlier, job, rows, now);
   noteHolds(run, person, job);
 }
 
@@ -239,56 +207,23 @@ function takeOver(run: Run, former: Person, job: Job): Job {
   const lastSecond = job.values.length === 0 ? undefined : job.startsAt - 1;
   const ended = people.endUnsourced(former, (body) => sharesAttribute(file, body), lastSecond);
 
-  const isLower = (old: RecordBody): boolean => {
-    const current = job.values.filter((body) => body.topic === old.topic && body.validUntil >= now);
-    const [only, second] = current;
-    return (
-      !old.sumOf &&
-      old.validUntil >= now &&
-      only !== undefined &&
-      !second &&
-      (only.values[0] ?? 0n) < (old.values[0] ?? 0n)
-    );
-  };
-  if (ended.some(isLower)) run.noted.lower.push(toReference(job));
+  noteLowerValue(run, job, ended, now);
   return { ...job, formerReference: former.subject.reference };
 }
 
 function correctPapers(run: Run, person: Person, job: Job): void {
-  const { papers: known, keys } = person.subject;
+  const { papers: known } = person.subject;
   const parts = known && differingParts(known, job.papers);
   if (parts?.length === 0) return;
 
   run.people.correctPapers(person, job.papers);
-  if (parts !== undefined) run.newPapers.push({ reference: toReference(job), parts });
-  if (keys !== undefined && parts !== undefined && parts.length > 1) run.toEnrol.push(toReference(job));
+  noteNewPapers(run, person, job, parts);
 }
 
-function countJob({ counts, jobs, now }: Run, earlier: Job | undefined, job: Job, rows: readonly MappedRow[]): void {
-  const stored = earlier?.values ?? [];
-  const isIn = (list: readonly RecordBody[], body: RecordBody): boolean => list.some((one) => isSameRecord(one, body));
-  const listed = rows.flatMap(({ records }) => records).filter((body) => job.values.includes(body));
-  const unchanged = listed.filter((body) => isIn(stored, body)).length;
-  counts.unchanged += unchanged;
-  counts.added += listed.length - unchanged;
-  counts.corrected += stored.filter((body) => body.validUntil >= now && !isIn(job.values, body)).length;
-
+function countJob({ jobs, now }: Run, earlier: Job | undefined, job: Job): void {
   if (job.endsAt >= now) jobs.current += 1;
   if (job.endsAt >= now && earlier !== undefined) jobs.staying += 1;
   if (hasCurrentValue(job, now)) jobs.withValue += 1;
-}
-
-function noteHolds({ people, file, now, noted, hasUnsourced, isListed }: Run, person: Person, job: Job): void {
-  // Their job under an old number ends with this file.
-  const isLeaving = (other: Job): boolean =>
-    other.source === job.source && !isListed(other.number) && file.listsEveryone;
-  const jobs = person.jobs.filter((other) => !isLeaving(other));
-  if (listConflicts(file.definition, { jobs, doubts: [] }, now).length > 0) noted.conflicting.push(toReference(job));
-  if (!hasUnsourced || person.isNew || job.endsAt < now) return;
-
-  const unsourced = people.byIdentity(job.papers).flatMap(people.listUnsourced);
-  if (unsourced.some(({ body }) => body.validUntil >= now && sharesAttribute(file, body)))
-    noted.unsourced.push(toReference(job));
 }
 
 /** A wrong name would make each of an employer's people seem to have two jobs. */
@@ -329,8 +264,4 @@ async function endMissingJobs(run: Run, members: readonly Person[]): Promise<rea
 
 function hasCurrentValue({ values }: Job, now: number): boolean {
   return values.some(({ validUntil }) => validUntil >= now);
-}
-
-function sharesAttribute({ definition, attributes }: SourceFile, body: RecordBody): boolean {
-  return listAttributeNames(definition, body).some((name) => attributes.includes(name));
 }

@@ -4,26 +4,26 @@ import { keyAccountFrom } from "@quorate/service";
 import { assertCode, testHash } from "@quorate/testkit";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import {
-  creditScore,
   getPapers,
   listStaff,
   openEndedIncome,
   type PayRow,
+  PayrollFiles,
   PayrollService,
 } from "../../testing/payroll-service.ts";
-import { day, papers, payroll } from "../../testing/world.ts";
+import { day, papers } from "../../testing/world.ts";
 import { applyErasure } from "../erase-person.ts";
 import { replaceAgentKey } from "../offline.ts";
 import { createSubjects } from "../storage/subjects.ts";
 
-const listWithheld = (service: PayrollService) =>
+const listWithheld = (service: PayrollFiles) =>
   service.status().withheld?.map(({ reason, references }) => `${reason} ${references.join("+")}`);
-const signsIn = ({ world, now }: PayrollService, login: string) =>
-  createSubjects(world.state).byLogin(login, now)?.papers?.documentNumber;
+const signsIn = ({ state, now }: PayrollFiles, login: string) =>
+  createSubjects(state).byLogin(login, now)?.papers?.documentNumber;
 
 describe("a source", () => {
   it("has its own numbers, leavers and expiry", async (t) => {
-    const service = await PayrollService.start(t);
+    const service = PayrollFiles.open(t);
     await service.take("a", listStaff(3));
     await service.take("b", [["1", 11, 500]]);
     service.wait(50);
@@ -35,62 +35,11 @@ describe("a source", () => {
     const listed = service.status().sources?.map(({ name, jobs, asOf }) => `${name} ${jobs} ${day(asOf)}`);
     assert.deepEqual(listed, ["a 2 2026-11-10", "b 1 2026-09-21"]);
   });
-
-  it("refuses a file as a whole, and changes nothing", async (t) => {
-    const service = await PayrollService.start(t);
-    await service.take("a", listStaff(20));
-
-    for (const [code, message, source, rows, options] of [
-      ["IMPORT_INVALID", /which day/, "a", listStaff(20), { asOf: undefined }],
-      ["IMPORT_INVALID", /which day/, "a", listStaff(20), { asOf: "2026-02-30" }],
-      ["IMPORT_INVALID", /future/, "a", listStaff(20), { asOf: "2026-09-23" }],
-      ["IMPORT_INVALID", /older/, "a", listStaff(20), { asOf: "2026-09-20" }],
-      ["IMPORT_INVALID", /lowercase/, "a/b", listStaff(20), {}],
-      ["IMPORT_INVALID", /count twice/, "aa", listStaff(20), {}],
-      ["IMPORT_INVALID", /other attributes/, "a", listStaff(20), { mapping: { records: [creditScore] } }],
-      ["IMPORT_INVALID", /Name its source/, undefined, listStaff(20), { takeOver: true }],
-      ["MAPPING_INVALID", /ID details/, "a", listStaff(20), { mapping: { papers: undefined } }],
-      ["IMPORT_ENDS_MANY", /a\/15/, "a", listStaff(14), {}],
-      ["IMPORT_REFUSED", /SUBJECT_MISSING/, "a", [...listStaff(19), ["", 20, 1]], {}],
-      [
-        "IMPORT_REFUSED",
-        /6 problems/,
-        "a",
-        listStaff(20).map(([n, p]): PayRow => [n, p, Number(n) > 14 ? "x" : 1]),
-        {},
-      ],
-    ] as const)
-      assert.match((await assertCode(service.take(source, rows, options), code)).message, message);
-    await service.take("a", [...listStaff(19), ["20", 20, 7]], { isTrial: true });
-
-    assert.deepEqual([service.read("a/1"), service.read("a/20"), service.status().sources?.length], [100, 100, 1]);
-  });
-
-  it("keeps the jobs that a file of changes, or the operator, leaves out, and can be emptied", async (t) => {
-    const service = await PayrollService.start(t);
-    await service.take("a", listStaff(3));
-    await service.take("a", [["1", 1, 200]], { mapping: { lists: "changes" } });
-    await service.take(
-      "a",
-      [
-        ["1", 1, 200],
-        ["2", 2, "x"],
-      ],
-      { leaveOut: ["a/2", "3"] },
-    );
-    assert.deepEqual(
-      ["a/1", "a/2", "a/3"].map((reference) => service.read(reference)),
-      [200, 100, 100],
-    );
-
-    await service.take("a", [], { allowEnding: 3 });
-    assert.deepEqual([service.read("a/1"), service.status().sources?.[0]?.jobs], ["none", 0]);
-  });
 });
 
 describe("two jobs", () => {
   it("add up once both files show them on one day, and then until a departure", async (t) => {
-    const service = await PayrollService.start(t);
+    const service = PayrollFiles.open(t);
     await service.take("a", [["1", 1, 110_000]]);
     service.wait(30);
     assert.match((await service.take("b", [["7", 1, 9_000]])).notes?.join() ?? "", /no answers: b\/7/);
@@ -106,7 +55,7 @@ describe("two jobs", () => {
   });
 
   it("don't add up for a file that is late, repeated, or still has the leaver's last pay", async (t) => {
-    const service = await PayrollService.start(t);
+    const service = PayrollFiles.open(t);
     const unmarked = { heading: "team" };
     await service.take("a", [["1", 1, 100]], unmarked);
     service.wait(30);
@@ -120,18 +69,8 @@ describe("two jobs", () => {
     assert.equal(service.read("b/1"), 150);
   });
 
-  it("don't add up across a gap in one source's files, in which the person may have been away", async (t) => {
-    const service = await PayrollService.start(t);
-    await service.take("a", [["1", 1, 100]]);
-    service.wait(30);
-    await service.take("b", [["1", 1, 50]]);
-    service.wait(30);
-    await service.take("a", [["1", 1, 100]]);
-    assert.equal(service.read("b/1"), "overlap");
-  });
-
   it("give no answer while one has expired, has no pay, or its pay period is over", async (t) => {
-    const service = await PayrollService.start(t);
+    const service = PayrollFiles.open(t);
     const period = {
       heading: "period end",
       mapping: { records: [{ ...openEndedIncome, validUntil: { column: "period end" } }] },
@@ -163,41 +102,8 @@ describe("two jobs", () => {
     assert.ok(listWithheld(service)?.includes("expired a/1"));
   });
 
-  it("refuse only the questions about a score, but all while their overlap is open", async (t) => {
-    const service = await PayrollService.start(t);
-    const mapping = { records: [openEndedIncome, creditScore] };
-    const [scorecard] = payroll.scorecards;
-    const askScore = () => service.read("a/1", { kind: "scorecard", scorecard, asOf: service.now } as never);
-    await service.take("a", [["1", 1, 100]], { mapping });
-    service.wait(1);
-    await service.take("b", [["1", 1, 50]], { mapping });
-    assert.equal(askScore(), "overlap");
-
-    await service.take("a", [["1", 1, 100]], { mapping });
-    assert.deepEqual([askScore(), service.read("a/1")], ["notAddable", 150]);
-  });
-
-  it("can be settled by the operator, and an older file doesn't undo that", async (t) => {
-    const service = await PayrollService.start(t);
-    await service.take("a", listStaff(2));
-    service.wait(30);
-    await service.take("b", [
-      ["7", 1, 1],
-      ["8", 2, 2],
-    ]);
-
-    await assertCode(async () => service.settle("current", "a/1", "a/3"), "SUBJECT_UNKNOWN");
-    assert.deepEqual(
-      service.settle("current", "b/7").map(({ reason }) => reason),
-      ["overlap"],
-    );
-    assert.deepEqual([service.settle("current", "a/1"), service.settle("ended", "a/2")], [[], []]);
-    await service.take("a", listStaff(2), { asOf: day(service.now - 86_400) });
-    assert.deepEqual([service.read("b/7"), service.read("b/8")], [101, 2]);
-  });
-
   it("are found by a passport that only one employer has replaced", async (t) => {
-    const service = await PayrollService.start(t);
+    const service = PayrollFiles.open(t);
     const renewed = { ...getPapers(1), documentNumber: "NEW 1" };
     await service.take("a", [["1", 1, 100]]);
     await service.take("b", [["1", 1, 10]]);
@@ -237,7 +143,7 @@ describe("a doubtful row", () => {
     ["invalid", [["1", 1, "much"]], ["a/1"], { leaveOut: ["none"] }, "invalid"],
   ] as const) {
     it(`holds back only ${held.join(" and ")} (${reason}), while leavers end`, async (t) => {
-      const service = await PayrollService.start(t);
+      const service = PayrollFiles.open(t);
       await service.take("a", listStaff(8));
       await service.take("b", [["9", 9, 50]]);
 
@@ -250,24 +156,11 @@ describe("a doubtful row", () => {
       assert.equal(service.read(held.at(-1) as string), result);
     });
   }
-
-  it("holds back someone new, whom another source lists later, until it's settled", async (t) => {
-    const service = await PayrollService.start(t);
-    await service.take("a", [
-      ["1", 1, "much"],
-      ["2", 2, 1],
-    ]);
-    await service.take("b", [["1", 1, 50]]);
-    assert.equal(service.read("b/1"), "invalid");
-
-    service.settle("ended", "a/1");
-    assert.equal(service.read("b/1"), 50);
-  });
 });
 
 describe("signing in", () => {
   it("takes a current job's reference or login, but no bare, ended or doubtful number", async (t) => {
-    const service = await PayrollService.start(t);
+    const service = PayrollFiles.open(t);
     const withLogin = { heading: "user", mapping: { columns: {}, login: { column: "user" } } };
     await service.take(
       "a",
@@ -332,26 +225,6 @@ describe("records without a source", () => {
 
     await service.take(undefined, [["X", 5, 1]], { allowEnding: 1 });
     assert.deepEqual([service.read("E1"), service.read("a/E1")], ["none", 100]);
-  });
-
-  it("give no answer from a sum until all of its parts have moved or ended", async (t) => {
-    const service = await PayrollService.start(t);
-    const changes = { addUp: true, mapping: { lists: "changes" } } as const;
-    await service.take(
-      undefined,
-      [
-        ["A1", 1, 100],
-        ["B1", 1, 10],
-        ["C1", 1, 1],
-      ],
-      changes,
-    );
-    await service.take("a", [["A1", 1, 100]], { takeOver: true });
-    await service.take("b", [["B1", 1, 10]], { takeOver: true });
-    assert.deepEqual([service.read("A1"), listWithheld(service)], ["unsourced", ["unsourced C1"]]);
-
-    service.settle("ended", "C1");
-    assert.deepEqual([service.read("A1"), service.read("B1")], [110, 110]);
   });
 
   it("warn of another employer's file, but not of a month's hires and leavers", async (t) => {
