@@ -1,13 +1,15 @@
 import { ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
 import type { Reward } from "@quorate/programs";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
-import { type Address, decodeFunctionData } from "viem";
+import { type Address, decodeFunctionData, type Hex } from "viem";
 import { distributorAbi } from "../rewards/distributor.ts";
 import { FakeChain, TOKEN } from "./fake-chain.ts";
 
 export const DISTRIBUTOR: Address = testAddress(0xd1);
 export const REWARD: Reward = { account: testAddress(0xacc), amount: 70n, proof: [testHash(9)], root: testHash(0xa) };
 export const PROPOSED: Reward = { ...REWARD, amount: 80n, root: testHash(0xb) };
+
+type Proposal = { readonly secondsLeft?: number; readonly objector?: Address; readonly root?: Hex };
 
 /** A fake chain with a distributor that pays by the list of {@link REWARD}. A test changes its fields. */
 export class FakeDistributor extends FakeChain {
@@ -37,7 +39,7 @@ export class FakeDistributor extends FakeChain {
   }
 
   /** Proposes the list of {@link PROPOSED}, which is due now. */
-  propose({ secondsLeft = 0, objector = ZERO_ADDRESS as Address, root = PROPOSED.root } = {}): void {
+  propose({ secondsLeft = 0, objector = ZERO_ADDRESS, root = PROPOSED.root }: Proposal = {}): void {
     this.state.proposal = [testHash(0x70b), root, 110n, this.timestamp + secondsLeft, objector, this.timestamp + 9];
   }
 
