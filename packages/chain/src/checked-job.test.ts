@@ -16,7 +16,7 @@ const settled = { ...opened, settled: {} } as JobFacts;
 const FRESH = { phase: 1, outcome: 0, agreeing: 0, resultHash: "0x", openedAt: 1_000, bySet: false };
 const NO_PROGRESS = { committed: 0, declined: 0, opened: 0, used: 0, classes: 0, lastCommitAt: 0, lastDeclineAt: 0 };
 
-function read(state: object, commitmentChain = jobId): Promise<CheckedJob> {
+function read(state: object, commitmentChain = jobId, known: object = { terms: opened.terms }): Promise<CheckedJob> {
   const results = {
     jobState: { ...FRESH, ...NO_PROGRESS, ...state },
     promotionOf: { seat: 2, promotedAt: 1_050 },
@@ -29,7 +29,7 @@ function read(state: object, commitmentChain = jobId): Promise<CheckedJob> {
     functionName: keyof typeof results;
     blockNumber: bigint;
   }) => (blockNumber === 77n ? results[functionName] : assert.fail());
-  return readCheckedJob({ readContract } as never, { market: testAddress(1), jobId, block: 77, terms: opened.terms });
+  return readCheckedJob({ readContract } as never, { market: testAddress(1), jobId, block: 77, ...known });
 }
 
 test("events match a job's state only if none is missing", async () => {
@@ -76,4 +76,29 @@ test("terms that the contract's hash doesn't confirm are never used", async () =
 
 test("a job that was settled unseen has no facts, so it can't pass for open", async () => {
   assert.equal(foldCheckedJob(opened, await read({ phase: 2 })), undefined);
+});
+
+test("a phase that this release doesn't know is refused", async () => {
+  await assert.rejects(read({ phase: 4 }), { name: "RangeError", message: /unknown phase 4/ });
+});
+
+test("an open job whose terms are unknown is read without them, and gives no facts", async () => {
+  const checked = await read({ committed: 1 }, jobId, {});
+
+  assert.deepEqual([checked.progress?.committed, checked.terms], [[0], undefined]);
+  assert.equal(foldCheckedJob(undefined, checked), undefined);
+});
+
+test("a settlement doesn't match a job that the contract doesn't have", async () => {
+  assert.equal(matchesCheckedJob(settled, await read({ phase: 0 })), false);
+});
+
+test("a job whose settlement was seen keeps its facts", async () => {
+  assert.equal(foldCheckedJob(settled, await read({ phase: 2 })), settled);
+});
+
+test("the contract's refusal of other terms doesn't discard these", async () => {
+  const checked = await read({ committed: 1 }, ZERO_HASH, { terms: { ...opened.terms, quorum: 1 } });
+
+  assert.deepEqual(foldCheckedJob(opened, checked)?.committed, [0]);
 });

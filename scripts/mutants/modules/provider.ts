@@ -40,4 +40,19 @@ export const PROVIDER_MODULES: GuardModules = {
     sources: ["rpc/{failover,failures,results}.ts", "quorum-{read,transport}.ts"],
     tests: ["rpc/{failover,failures,results,transport}.test.ts", "quorum-transport.test.ts"],
   },
+  peers: {
+    package: "agent",
+    sources: ["internal/{performing/peer-messages,orders/order-requests}.ts"],
+    tests: ["internal/{performing/peer-messages,orders/order-requests}.test.ts"],
+  },
+  capacity: {
+    package: "agent",
+    sources: ["internal/capacity/{backlog,holdings,renewal}.ts"],
+    tests: ["internal/capacity/{backlog,holdings,renewal}.test.ts"],
+  },
+  heads: {
+    package: "chain",
+    sources: ["rpc/heads.ts", "checked-job.ts"],
+    tests: ["rpc/heads.test.ts", "checked-job.test.ts"],
+  },
 };
