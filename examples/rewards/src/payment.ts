@@ -66,7 +66,7 @@ export async function resumePayment(payout: Payout, jobId: Hex): Promise<boolean
 }
 
 /** A client that signs no transaction with a higher nonce. */
-function limitNonce({ jobs, client }: Payout, highest: number): JobClient {
+export function limitNonce({ jobs, client }: Payout, highest: number): JobClient {
   const { wallet } = client;
   if (wallet?.account?.type !== "local") throw new Error("Only a private key can pay for a job.");
 
