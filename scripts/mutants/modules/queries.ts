@@ -18,8 +18,11 @@ export const QUERY_MODULES: GuardModules = {
   },
   consent: {
     package: "domain",
-    sources: ["internal/consent/{cookies,decide,fresh-login,links,login,mailbox,page,review,sign-in,steps}.ts"],
-    tests: ["internal/consent/*.test.ts"],
+    sources: [
+      "internal/consent/{cookies,decide,fresh-login,links,login,mailbox,page,review,sign-in,steps}.ts",
+      "internal/storage/logins.ts",
+    ],
+    tests: ["internal/consent/*.test.ts", "internal/storage/logins.test.ts"],
   },
   leavers: {
     package: "domain",

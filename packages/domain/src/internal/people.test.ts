@@ -20,12 +20,12 @@ describe("changes to people", () => {
       await world.open();
     }
   };
-  const take = (world: World, rows: readonly string[], addUp?: boolean): Promise<ImportReport> => {
+  const take = (world: World, rows: readonly string[]): Promise<ImportReport> => {
     const path = join(world.dataDir, "rows.csv");
     writeFileSync(path, `employee,income,from,until,budget\n${rows.join("\n")}\n`);
     const { dataDir, account } = world;
     const source = { format: "csv", path } as const;
-    return offline(world, () => importRecords({ dataDir, account, source, mapping, mode: "correct", addUp }));
+    return offline(world, () => importRecords({ dataDir, account, source, mapping, mode: "correct" }));
   };
   const valuesOf = async (world: World, subject?: Subject): Promise<readonly bigint[]> =>
     (await world.records(subject)).records.map(({ values }) => values[0] as bigint);

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { unixSeconds } from "@quorate/core";
 import { fakeClock } from "@quorate/testkit";
+import { Configuration, type CustomFetchOptions } from "openid-client";
 import type { LoginConfig } from "../config.ts";
-import { classifyLoginError, createLogin, readReference } from "./login.ts";
+import { buildLogout, classifyLoginError, createLogin, createSyncingFetch, readReference } from "./login.ts";
 
 const issuer = "https://login.example";
 const CLIENT = {
@@ -122,4 +123,22 @@ test("an address or number counts only if its verification is exactly true", () 
     for (const verified of [false, "false"])
       assert.throws(() => readReference({ [claim]: "1", [`${claim}_verified`]: verified }, claim), /hasn't verified/);
   }
+});
+
+test("only a token response tells the issuer's time", async (t) => {
+  t.mock.method(globalThis, "fetch", async (_: string, { method }: RequestInit) =>
+    Response.json({}, { headers: { date: `${method}` } }),
+  );
+  const dates: unknown[] = [];
+  const send = createSyncingFetch((date) => dates.push(date));
+
+  for (const method of ["POST", "GET"]) await send(issuer, { method } as CustomFetchOptions);
+  assert.deepEqual(dates, ["POST"]);
+});
+
+test("a logout URL has the ID token only if it then fits in 1,800 characters", () => {
+  const client = new Configuration({ issuer, end_session_endpoint: issuer }, "page");
+  const build = (length: number) => `${buildLogout(client, CLIENT, "x".repeat(length)).url}`;
+  const room = 1_800 - build(1).length + 1;
+  assert.deepEqual([build(room).length, build(room + 1).includes("id_token_hint")], [1_800, false]);
 });

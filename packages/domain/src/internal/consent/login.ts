@@ -60,15 +60,9 @@ const MAX_LOGOUT_URL_LENGTH = 1_800;
 export function createLogin(config: LoginConfig, clock: Clock = systemClock): Login {
   const { redirectUri, scope, claim, allowStaleLogin = false } = config;
   const freshness = createFreshnessCheck(clock);
+  const fetchAndSync = createSyncingFetch(freshness.noteIssuerTime);
   let clients: Clients | undefined;
   let isPromptRefused = false;
-
-  const fetchAndSync: oidc.CustomFetch = async (url, options) => {
-    const response = await fetch(url, options as RequestInit);
-    // A cache may answer the other requests.
-    if (options.method === "POST") freshness.noteIssuerTime(response.headers.get("date"));
-    return response;
-  };
 
   // The issuer doesn't publish which way of sending the secret this client is registered for.
   const redeem = async (order: Clients, url: URL, checks: LoginChecks, attempt = 1): Promise<Tokens> => {
@@ -123,6 +117,15 @@ export function createLogin(config: LoginConfig, clock: Clock = systemClock): Lo
   };
 }
 
+/** Reports the `Date` header of token responses. A cache may answer the other requests. */
+export function createSyncingFetch(onDate: (date: string | null) => void): oidc.CustomFetch {
+  return async (url, options) => {
+    const response = await fetch(url, options as RequestInit);
+    if (options.method === "POST") onDate(response.headers.get("date"));
+    return response;
+  };
+}
+
 async function discover({ issuer, clientId, clientSecret }: LoginConfig, send: oidc.CustomFetch): Promise<Clients> {
   // The configuration allows HTTP only on loopback.
   const execute = issuer.startsWith("http:") ? [oidc.allowInsecureRequests] : [];
@@ -152,7 +155,8 @@ function sendUnescaped(clientId: string, clientSecret: string): oidc.ClientAuth 
   return (_server, _client, _body, headers) => headers.set("authorization", `Basic ${credentials}`);
 }
 
-function buildLogout(client: oidc.Configuration, config: LoginConfig, idToken: string): Logout {
+/** How to end the session that an ID token stands for. */
+export function buildLogout(client: oidc.Configuration, config: LoginConfig, idToken: string): Logout {
   const { redirectUri, logoutRedirect = false } = config;
   // An endpoint that the library refuses mustn't stop the sign-in.
   const endpoint = URL.parse(client.serverMetadata().end_session_endpoint ?? "");

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NOBODY } from "@quorate/proofs";
+import { createJob } from "../../testing/careers.ts";
 import { openVisit } from "../../testing/consent-visit.ts";
+import type { Career } from "../sources/career.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";
 import { agree, sendAgreements } from "./decide.ts";
@@ -19,6 +21,12 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
     request: { ...link.request, statement: { ...link.request.statement, ...change } },
   });
   const twice = { subjects: { ...visit.subjects, withIdentity: () => [subject, subject] } };
+  const withCareer = (career: Career) => ({
+    careers: { ...visit.careers, of: () => career },
+    records: { ...visit.records, of: () => [] },
+  });
+  const doubt = { source: "a", number: "1", kind: "invalid", isTheirs: true } as const;
+  const twoJobs = [createJob("a/1"), createJob("b/1", { since: 1 })];
 
   assert.equal(await review(subject, withUses(2)), "shown");
   assert.equal(await review(subject, withUses(3)), "budgetSpent");
@@ -28,6 +36,8 @@ test("each obstacle stops a review that would otherwise be shown", async (t) => 
   assert.equal(await review(subject, {}, about({ asOf: 1 })), "noRecord");
   assert.equal(await review(subject, { config: { ...visit.config, maxRecordAgeS: -Infinity } }), "noRecord");
   assert.equal(await review(subject, twice), "severalRecords");
+  assert.equal(await review(subject, withCareer({ jobs: [], doubts: [doubt] })), "recordHeldBack");
+  assert.equal(await review(subject, withCareer({ jobs: twoJobs, doubts: [] })), "jobsOpen");
 
   await agree(visit, link, (await reviewLink(visit, link, subject)) as Review, { method: "code", reference: "E1" });
   const oneThreshold = { config: { ...visit.config, thresholdsPerAsker: 1 } };
@@ -46,6 +56,20 @@ test("another reference opens a record only if it's part of its sum", async (t) 
     subject: { id: subject.id },
   });
   assert.equal(await reviewLink(visit, link, { ...subject, id: 8 }), "noRecord");
+});
+
+test("another reference opens a record from jobs only if one of them took it over", async (t) => {
+  const { visit, link, subject } = await openVisit(t);
+  const { stored } = (await reviewLink(visit, link, subject)) as Review;
+  const other = { ...subject, id: 7, reference: "E7" };
+  const review = (isDerived: boolean, opened: StoredSubject) => {
+    const records = { ...visit.records, of: () => [{ ...stored, isDerived }] };
+    const byLogin = (login: string) => (login === other.reference ? opened : undefined);
+    return reviewLink({ ...visit, records, subjects: { ...visit.subjects, byLogin } }, link, other);
+  };
+
+  assert.partialDeepStrictEqual(await review(true, subject), { signedInId: 7, subject: { id: subject.id } });
+  assert.deepEqual([await review(true, other), await review(false, subject)], ["noRecord", "noRecord"]);
 });
 
 test("a record that an import ends during the comparison isn't shown", async (t) => {

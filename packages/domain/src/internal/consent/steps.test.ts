@@ -64,6 +64,7 @@ test("a new sign-in ends the old one, and its callback needs a login and an atte
   for (const form of ["action=login", "action=dance"])
     assert.deepEqual(await submit(visit, link, form), redirect(`./${link.secret}`));
   assert.equal((await show(withLogin, link, "code")).kind, "code");
+  assert.partialDeepStrictEqual(await show(withLogin, link), { kind: "start", hasChanged: false });
 });
 
 test("a consent takes a session and this link's token, can't be declined after, and is shown only to its giver", async (t) => {
@@ -118,6 +119,9 @@ test("a decision ends a code's session, and leaves another link's sign-in alone"
 
   assert.equal((await submit(visit, link, "action=decline")).kind, "declined");
   assert.deepEqual([visit.cookies.get("code"), visit.cookies.get("login")?.secret], [undefined, "other"]);
+
+  visit.cookies.set("code", { secret: "other", code: "1" });
+  assert.deepEqual([(await show(visit, link)).kind, visit.cookies.get("code")?.secret], ["declined", "other"]);
 });
 
 test("a link without its key has ended, and a decision leads back to the asker", async (t) => {

@@ -90,7 +90,10 @@ describe("a row", () => {
     const past = { ...openEndedIncome, validFrom: "2025-01-01", validUntil: "2025-12-31" };
     await take(files, listStaff(2), { mapping: { records: [past, openEndedIncome, creditScore] } });
     const leaver: PayRow[] = [["1", 1, "", "2026-06-30"]];
-    assert.match(await listProblems(take(files, leaver, { mode: "add" })), /^2 VALIDITY_OVERLAPS .*outlasts[^\n]*$/);
+    assert.match(
+      await listProblems(take(files, leaver, { mode: undefined })),
+      /^2 VALIDITY_OVERLAPS .*outlasts[^\n]*$/,
+    );
 
     assert.equal((await take(files, leaver)).corrected, 1);
     assert.equal((await take(files, leaver, { mode: "add" })).corrected, 0);

@@ -13,6 +13,7 @@ import {
   subjectIdOf,
 } from "@quorate/proofs";
 import { romanizeChinese } from "@quorate/proofs/chinese";
+import { findLoginOwner } from "./logins.ts";
 import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";
 import type { Vault } from "./vault.ts";
@@ -324,13 +325,12 @@ export function createSubjects({ db, vault }: State): Subjects {
     byOwnReference: (reference) => read(byReference.get(vault.tag("reference", reference))),
     byLogin(login, now) {
       const aliases = byAlias.all(vault.tag("reference", login));
-      if (aliases.length === 0) {
-        const subject = find(login);
-        return subject && selectOnlyJobs.get(subject.id, now) === undefined ? subject : undefined;
-      }
-
-      const [id, other] = new Set(aliases.filter((row) => (row.ends_at as number) >= now).map((row) => row.id));
-      return id === undefined || other !== undefined ? undefined : demand(id as number);
+      const jobs = aliases.map((row) => ({ id: row.id as number, endsAt: row.ends_at as number }));
+      const id = findLoginOwner(jobs, now, () => {
+        const owner = find(login);
+        return owner && { id: owner.id, hasOnlyJobs: selectOnlyJobs.get(owner.id, now) !== undefined };
+      });
+      return id === undefined ? undefined : demand(id);
     },
     byIdentity(person, papers) {
       const direct = byIdentity.all(...getIdentityTags(vault, { reference: "", person, papers }));
