@@ -53,7 +53,13 @@ test("a waiting batch is refused once it exceeds a limit, or doesn't match its l
 
   const ensure = (funds: bigint, contentHash: string = zeroHash) => {
     const state = { now: 0, batches: [], total: 1_000n, paid: 400n, funds } as unknown as State;
-    const list = { id: zeroHash, root: zeroHash, accounts: 1, total: 1_020n, prepared: { contentHash } } as List;
+    const list = {
+      id: zeroHash,
+      root: zeroHash,
+      accounts: 1,
+      total: 1_020n,
+      prepared: { contentHash },
+    } as unknown as List;
     return ensureBatch(withFolder, state, list, false);
   };
 

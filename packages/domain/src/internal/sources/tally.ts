@@ -11,6 +11,8 @@ import type { SourceFile } from "./jobs.ts";
 import type { Matching } from "./match.ts";
 import type { Person } from "./people.ts";
 
+type Note = "ended" | "settled" | "conflicting" | "unsourced" | "lower";
+
 /** What an import has found so far. */
 export type Tally = {
   readonly counts: { subjects: number; added: number; corrected: number; unchanged: number };
@@ -18,10 +20,10 @@ export type Tally = {
   readonly newPapers: { reference: string; parts: readonly IdentityField[] }[];
   readonly toEnrol: string[];
   /** The references that each note lists. */
-  readonly noted: Record<keyof typeof NOTES, string[]>;
+  readonly noted: Record<Note, string[]>;
 };
 
-const NOTES = {
+const NOTES: Readonly<Record<Note, (list: string) => string>> = {
   ended: (list) => `These people have no row in this file, so their jobs end: ${list}.`,
   settled: (list) =>
     `These jobs were settled as ended since this file's day, so their rows were skipped: ${list}. ` +
@@ -35,7 +37,7 @@ const NOTES = {
   lower: (list) =>
     `These people's values are lower than in the records that were taken over: ${list}. ` +
     "If those included another job, import its file now.",
-} satisfies Record<string, (list: string) => string>;
+};
 
 /** Creates an empty tally. */
 export function createTally(): Tally {
@@ -52,7 +54,7 @@ export function createTally(): Tally {
 export function toReport({ counts, heldBack, newPapers, toEnrol, noted }: Tally): PlannedImport["report"] {
   const notes = Object.entries(noted)
     .filter(([, references]) => references.length > 0)
-    .map(([name, references]) => NOTES[name as keyof typeof NOTES](listFirst(references)));
+    .map(([name, references]) => NOTES[name as Note](listFirst(references)));
 
   return {
     ...counts,
