@@ -23,7 +23,7 @@ import {
 import { buildPackage, testDomain, testHash } from "@quorate/testkit";
 import type { Envelope, EnvelopeBodies } from "@quorate/wire";
 import { AGENT_KEY, createTestGuard, OK_ANSWER, TestPerformer } from "../../testing/performer.ts";
-import { fakeReader } from "../../testing/ports.ts";
+import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";
 import { RunQueue } from "../capacity/schedule.ts";
 import { reportTime } from "../planning/committing.ts";
@@ -100,6 +100,16 @@ describe("answering", () => {
       const { startBy, seconds } = queued.mock.calls.at(-1)?.arguments[0] ?? assert.fail();
       assert.equal(startBy + seconds, reportTime(world.now, 400), "a spare's time starts with its promotion");
     }
+  });
+
+  it("limits the package to the policy's size", async (t) => {
+    const answer = t.mock.fn<WorkersPort["answer"]>(async () => OK_ANSWER);
+    const policy = buildPolicy({ limits: { packageBytes: 123_456 } });
+    const { subject } = await setUp({ policy, workers: { slots: () => 1, answer } });
+
+    await subject.perform(ANSWER);
+
+    assert.equal(answer.mock.calls[0]?.arguments[0].maxPackageBytes, 123_456);
   });
 
   it("refuses a result that differs from any commitment published before a restore", async () => {

@@ -25,7 +25,7 @@ async function judge(subject: TestPerformer): Promise<readonly unknown[]> {
 
 /** Opens another job with the provider on its panel. */
 function addJob({ agent }: TestPerformer, nonce: bigint, stays?: boolean, laterS = 0): void {
-  const world = new World({ own: OWN, nonce });
+  const world = new World({ own: OWN, nonce, callbackGas: 6_300 });
   for (const entry of [world.offerFixed(), ...world.mine([world.opened()], world.now + 12 + laterS)])
     agent.record(entry);
   if (stays !== undefined)
@@ -82,8 +82,8 @@ test("declines unless its key's balance pays for this job and the accepted ones,
     return [...(await judge(subject)), subject.logger.entries[0]?.fields.overloaded];
   };
 
-  assert.deepEqual(await judgeWith(() => 4_128_000n), [true, false]);
-  assert.deepEqual(await judgeWith(() => 4_127_999n), [false, "OVERLOADED", true]);
+  assert.deepEqual(await judgeWith(() => 4_140_800n), [true, false]);
+  assert.deepEqual(await judgeWith(() => 4_140_799n), [false, "OVERLOADED", true]);
   assert.deepEqual(await judgeWith(() => assert.fail("the endpoint is down")), [true, false]);
 });
 

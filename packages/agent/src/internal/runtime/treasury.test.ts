@@ -78,12 +78,12 @@ test("claims each probation's bond that is returnable and unclaimed, if the poli
     asked.push(probation);
     return probation === 3;
   };
-  const reader = fakeReader({ probation: async () => 3, isReturnable });
+  const reader = fakeReader({ probation: async () => 4, isReturnable });
 
   const submitted = await setUp({ reader }, { [`treasury/claim/${TOKEN}/1`]: "mined" }).poll();
 
   const call = encodeClaimQuarantine({ market, provider: PROVIDER, token: TOKEN, number: 3 });
-  assert.deepEqual([asked, submitted], [[2, 3], [{ key: `treasury/claim/${TOKEN}/3`, ...call, simulate: true }]]);
+  assert.deepEqual([asked, submitted], [[2, 3, 4], [{ key: `treasury/claim/${TOKEN}/3`, ...call, simulate: true }]]);
   assert.deepEqual(await setUp({ reader, policy: buildPolicy({ treasury: { claimQuarantine: false } }) }).poll(), []);
 });
 
