@@ -25,7 +25,7 @@ export const REQUESTER_MODULES: GuardModules = {
   filters: {
     package: "tables",
     sources: [
-      "mapping/{left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
+      "mapping/{edit-filters,left-out-rows,private-filters,roles,row-filter,select-rows}.ts",
       "ballots/{prepare-ballots,read-times,second-votes}.ts",
       "legacy/guess-private.ts",
     ],

@@ -10,12 +10,13 @@ import type { PrepareOptions, TableProgram } from "../prepare-types.ts";
 import type { Cells } from "../read-table.ts";
 import type { LeftOut, TableDoubt } from "../types.ts";
 import { createValueCounter, type ValueCounts } from "./count-values.ts";
+import { setFilter, setPublic } from "./edit-filters.ts";
 import { findFinalTotal, withoutStatedTotal } from "./final-total.ts";
 import { groupByReason, type LeftOutRows, listFilteredRows } from "./left-out-rows.ts";
 import { isPrivateColumn, listOtherValues } from "./private-filters.ts";
 import { proposeMapping } from "./propose.ts";
-import { assignRole, ignoreRest, LAYOUTS, listRoles, matchHeading, respell } from "./roles.ts";
-import { listCells, toRowFilter } from "./row-filter.ts";
+import { assignRole, ignoreRest, LAYOUTS, listRoles, respell } from "./roles.ts";
+import { listCells } from "./row-filter.ts";
 import type { RowFilter, RowFilters, TableMapping } from "./types.ts";
 
 /** A column on the screen that confirms a mapping. It holds the table's values, so don't log it. */
@@ -101,23 +102,6 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
     return { rows, counted: leftOut.reduce((rest, { lines }) => rest - lines.length, rows), leftOut, problem };
   };
 
-  const setFilter: MappingReview["setFilter"] = (given, column, keep) => {
-    const mapping = respell(given, names);
-    const filters = Object.entries(mapping.where ?? {}).filter(([name]) => name !== column);
-    if (keep !== undefined)
-      filters.push([column, { ...mapping.where?.[column], ...toRowFilter(keep, listCells(cells, column)) }]);
-    return ignoreRest({ ...mapping, where: filters.length === 0 ? undefined : Object.fromEntries(filters) }, names);
-  };
-
-  // Headings keep their spelling here, because an announced hash depends on it.
-  const setPublic: MappingReview["setPublic"] = (mapping, column, isPublic) => {
-    const filters = Object.entries(mapping.where ?? {}).map(([name, filter]) => [
-      name,
-      matchHeading(name, names) === column ? { ...filter, public: isPublic } : filter,
-    ]);
-    return { ...mapping, where: Object.fromEntries(filters) };
-  };
-
   return {
     headings: names,
     proposal: proposeWithoutDoubts(
@@ -150,9 +134,10 @@ export function reviewMapping(cells: Cells, program: TableProgram, options: Prep
       };
     },
     setRole: (mapping, column, role) => assignRole(respell(mapping, names), names, column, role, isElection),
-    setFilter,
-    setPublic,
-    exclude: (mapping, column, values) => setFilter(mapping, column, listOtherValues(listCells(cells, column), values)),
+    setFilter: (mapping, column, keep) => setFilter(cells, mapping, column, keep),
+    setPublic: (mapping, column, isPublic) => setPublic(cells, mapping, column, isPublic),
+    exclude: (mapping, column, values) =>
+      setFilter(cells, mapping, column, listOtherValues(listCells(cells, column), values)),
   };
 }
 

@@ -49,6 +49,13 @@ test("a unique column has no value twice, in any spelling", () => {
   assert.throws(() => requireUnique(table, "Email"), /lines 2 and 4 have the same "Email"/);
 });
 
+test("a release's run has the values that were unique to that release", () => {
+  const table = buildCells("Email", "ada", "a\u200bda");
+
+  assert.throws(() => requireUnique(table, "Email"), /have the same/);
+  requireUnique({ ...table, release: "0.4.0" }, "Email");
+});
+
 test("a row that is left out is listed once, under the first filter that it fails", () => {
   const table = buildCells("Status,Shop", "Paid,North", "Failed,South", "Paid, South", "Paid,South", "Paid");
   const listed = listFilteredRows(table, { Status: { keep: ["Paid"] }, Shop: { keep: ["North"], skip: ["South"] } });
