@@ -80,8 +80,8 @@ test("without a registry, only an unnamed draw is locked by a note, which it the
 
   await assertCode(draw({ name: "May" }), "DRAW_REGISTRY_MISSING");
   await assertCode(draw({ seedFrom: "beacon", ...serveDrand(t) }), "DRAW_REGISTRY_MISSING");
-  const noted = await draw({});
+  const noted = await draw({ label: "a" });
 
   chain.undeployed.delete(DRAW_REGISTRY);
-  assert.deepEqual([await draw({ name: "May" }), chain.sent.length], [noted, 1]);
+  assert.deepEqual([await draw({ name: "May", label: "a" }), chain.sent.length], [noted, 1]);
 });

@@ -131,5 +131,7 @@ test("one endpoint alone can't hide a result or a lock", async () => {
 
     await assertCode(openLink(split, link), "NODES_DISAGREE");
     await assertCode(announce(split, RAFFLE), "NODES_DISAGREE");
+    if (registry === DRAW_REGISTRY)
+      await assertCode(commitDraw(split.client, LOCKED, { name: RAFFLE.name }, { beaconRelays: [] }), "NODES_DISAGREE");
   }
 });

@@ -206,3 +206,8 @@ test("a reader who names the day that begins with the lock hasn't seen the link 
 
   assert.deepEqual([verdict, caveats], ["accepted", []]);
 });
+
+test("a count's deadline is its settlement, which its organizer can't put off by recording it late", async () => {
+  const { sentence } = await check(ELECTION, count);
+  assert.equal((await check(ELECTION, { ...count, recordedAt: 4_000_000_000 })).sentence, sentence);
+});

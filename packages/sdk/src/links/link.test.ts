@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deflateSync } from "node:zlib";
 import { findProgram, type Program } from "@quorate/programs";
-import { testHash } from "@quorate/testkit";
-import { hexToBytes } from "viem";
+import { testAddress, testHash } from "@quorate/testkit";
+import { getAddress, hexToBytes } from "viem";
 import { buildLink, ELECTION } from "../testing/opened-link.ts";
 import { encodeAnnouncement, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";
 import { formatLink, generateLinkKey, isLink, parseLink } from "./link.ts";
@@ -73,7 +73,8 @@ test("an announcement has no value of a private filter, and ignores its column",
 });
 
 test("a filter that doesn't say whether it's public isn't announced", () => {
-  const mapping = { version: 1, columns: {}, ignore: [], where: { Email: { keep: ["ada@club.example"] } } } as const;
+  const where = { Status: { keep: ["Paid"], public: true }, Email: { keep: ["ada@club.example"] } };
+  const mapping = { version: 1, columns: {}, ignore: [], where } as const;
   assert.throws(() => encodeAnnouncement({ ...ELECTION, mapping }), { message: /"public": true or false/ });
 });
 
@@ -121,4 +122,20 @@ test("a reader drops a private filter that an announcement has after all", () =>
 test("a draw is announced under its cleaned name", () => {
   const raffle = { ...ELECTION, name: " May  raffle", program: findProgram("draw") as Program, settings: {} };
   assert.equal(roundTrip(raffle).name, "May raffle");
+});
+
+test("readers get every rule that was announced", () => {
+  const filter = { keep: ["a", "b"], skip: ["c", "d"], public: true };
+  const roles = { columns: { 1: "A", 2: "B" }, unique: "ID", time: "At", ignore: ["X", "Y"] };
+  const mapping = {
+    version: 1,
+    ...roles,
+    where: { C: filter, D: filter },
+    sheet: "May",
+    endsWithTotal: false,
+  } as const;
+  const [market, requester] = [getAddress(testAddress(0xa)), getAddress(testAddress(0xb))];
+  const announcement = { ...ELECTION, market, requester, mapping, keepLines: [2, 3], skipLines: [4, 5] };
+
+  assert.deepEqual(roundTrip(announcement), announcement);
 });

@@ -157,3 +157,9 @@ test("only the data of a count or a draw is public by default", async () => {
   const totals = await examplePackage(findProgram("totals") ?? assert.fail());
   assert.deepEqual([totals, scriptPackage("")].map(isDataPublic), [false, false]);
 });
+
+test("data is hidden if it only fits a link without the result", async () => {
+  const half = randomBytes(600_000);
+  const job = { requester, pkg: await buildTrial(half.toString("base64url")), output: half, showsData: true };
+  assert.deepEqual(await planResult(buildLink(RAFFLE), job), { showsData: false, warnings: [warnings.tooLarge] });
+});

@@ -14,7 +14,7 @@ import { skipWaits } from "../testing/skip-waits.ts";
 import { announce } from "./announce.ts";
 import { showsData } from "./check-link.ts";
 import { keepLink, publishResult } from "./publish-result.ts";
-import { type OpenedLink, openLink } from "./read-link.ts";
+import { listBlocks, type OpenedLink, openLink } from "./read-link.ts";
 import { getRecordKey, MAX_RESULTS, RESULT_REGISTRY } from "./result-registry.ts";
 import { MAX_INFLATED_BYTES } from "./seal.ts";
 
@@ -34,6 +34,21 @@ test("a job is recorded once, however often it's published, and a recount follow
     certify.mock.calls.map((call) => call.arguments[1]?.signal),
     [t.signal, t.signal],
   );
+});
+
+test("a chain's first result deploys the registry", async () => {
+  const { chain, context, link } = await setUpLink();
+  chain.undeployed.add(RESULT_REGISTRY);
+  assert.deepEqual(listStates(await publishResult(context, link, FIRST_COUNT)), ["found"]);
+});
+
+test("publishing a recorded job again puts its link back on the servers", async () => {
+  const { context, link } = await setUpLink();
+  const blocks = listBlocks(await publishResult(context, link, FIRST_COUNT));
+
+  const fresh = { ...context, relays: memoryRelays(testDomain) };
+  await publishResult(fresh, { ...link, blocks }, FIRST_COUNT);
+  assert.deepEqual(listStates(await openLink(fresh, link)), ["found"]);
 });
 
 test("two calls that take turns record a job once", async () => {

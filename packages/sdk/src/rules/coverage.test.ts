@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Manifest, type Package, withDataNote } from "@quorate/core";
+import { type Manifest, type Package, utf8, withDataNote } from "@quorate/core";
 import { findProgram, programs } from "@quorate/programs";
 import type { PrepareOptions, TableMapping } from "@quorate/tables";
 import { testAddress } from "@quorate/testkit";
+import { sha256 } from "viem";
 import { encodeTableRecord } from "../tables/write-record.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { buildJob } from "../testing/identified-job.ts";
 import { type IdentifiedJob, listDataFiles, listDecidingSettings, listRules } from "./coverage.ts";
+import { formatEngine } from "./engines.ts";
 import { getRulesHash, hashRules } from "./hash-rules.ts";
 
 const FILES = { "lib.js": "1", "more.js": "1", "a.csv": "1" };
@@ -140,5 +142,26 @@ test("a job whose program can't be identified has no rules hash", () => {
   assert.throws(() => hashRules({ ...program, manifest: { ...program.manifest, stdin: "a" } }), {
     code,
     message: /its stdin/,
+  });
+});
+
+test("the rules of custom code have each choice in full", () => {
+  const shared = { "big.js": { cid: "1", bytes: 1 }, "big.csv": { cid: "2", bytes: 1 } };
+  const choices = {
+    args: ["a", "b"],
+    env: { A: "1", B: "2" },
+    stdin: "a.csv",
+    tasks: [{ args: ["1"] }, { args: ["2"] }],
+  };
+  const job = buildJob("print(1)", FILES, { ...choices, shared });
+  const { wallTimeMs: _, ...deciding } = limits;
+
+  assert.deepEqual(Object.fromEntries(listRules(job).map(({ part, value }) => [part, value])), {
+    ...choices,
+    ...deciding,
+    engine: formatEngine(job.manifest.engine),
+    program: "main.js",
+    shared: { command: ["main.js"], files: { "big.js": shared["big.js"] } },
+    files: { "lib.js": sha256(utf8("1")), "more.js": sha256(utf8("1")), "a.csv": "data", "big.csv": "data" },
   });
 });

@@ -131,6 +131,23 @@ test("a column with its role's name goes without saying, unless something else m
     assert.deepEqual(normalizeChoices({ columns, ...other }).columns, columns);
 });
 
+test("the choices that a hash covers have every item of every list, in any order", () => {
+  const [listed, sorted] = [
+    ["b", "c", "a", "b"],
+    ["a", "b", "c"],
+  ];
+  const where = { A: { keep: listed }, B: { keep: listed } };
+  const ranking = { layout: "ranks", columns: listed } as const;
+
+  assert.deepEqual(normalizeChoices({ ranking, where, ignore: listed, keepLines: [4, 2, 3], skipLines: [7, 5, 6] }), {
+    ranking: { ...ranking, columns: sorted },
+    where: { A: sorted, B: sorted },
+    ignore: sorted,
+    keepLines: ["2", "3", "4"],
+    skipLines: ["5", "6", "7"],
+  });
+});
+
 const TABLE: RecordedTable = {
   file: "t.csv",
   original: NO_ORIGINAL,
