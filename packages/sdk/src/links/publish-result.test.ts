@@ -165,7 +165,8 @@ test("data that is too large for a link is left out, and such a result isn't rec
       ...(inflated.includes(options?.shows) && { result }),
     }));
 
-  inflate(Buffer.alloc(MAX_INFLATED_BYTES, " "), ["everything"]);
+  // Binary data takes a third more as base64.
+  inflate(new Uint8Array(0.75 * MAX_INFLATED_BYTES), ["everything"]);
   assert.deepEqual(listShown(await publishResult(context, link, FIRST_COUNT)), [false]);
 
   inflate(randomBytes(MAX_BLOCK_BYTES), ["program"]);
