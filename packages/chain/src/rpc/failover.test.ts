@@ -69,6 +69,12 @@ test("asks a second endpoint beside a slow one, unless that one is behind or wou
   assert.equal(await call(), "b after bc");
 });
 
+test("passes over an endpoint that turns out to be behind while the call waits for another", async (t) => {
+  const connect = setUp(t);
+  for (const first of [{ ...down, delayMs: 500 }, { ...down, delayMs: 9_000 }, { delayMs: 9_000 }])
+    assert.equal(await connect([first, { head: 1 }, {}]).call(), "c after ac");
+});
+
 test("takes the chain ID from an endpoint that is behind, but not its revert", async (t) => {
   const connect = setUp(t);
   const reverts = { error: buildRpcError(3, "execution reverted") };

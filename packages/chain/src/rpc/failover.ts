@@ -78,6 +78,8 @@ async function askInTurn(endpoints: readonly Endpoint[], call: RpcCall, options:
   let queue = endpoints.toSorted(compareEndpoints);
 
   while (queue.length + open.size > 0) {
+    // The heads may have arrived since the call began.
+    queue.sort(putBehindLast);
     const next = open.size === 0 || mayHedge(queue[0], call) ? queue.shift() : undefined;
     if (next !== undefined) open.set(next, askUnlessBehind(next, call, signal));
 
@@ -106,10 +108,14 @@ function mayHedge(endpoint: Endpoint | undefined, call: RpcCall): boolean {
   return endpoint !== undefined && !isBehind(endpoint) && !isBroadcast(call);
 }
 
+function putBehindLast(a: Endpoint, b: Endpoint): number {
+  return Number(isBehind(a)) - Number(isBehind(b));
+}
+
 /** Equally useful endpoints stay in the order of preference. */
 function compareEndpoints(a: Endpoint, b: Endpoint): number {
   return (
-    Number(isBehind(a)) - Number(isBehind(b)) ||
+    putBehindLast(a, b) ||
     Number(a.health.isLate) - Number(b.health.isLate) ||
     Number(a.health.isSlow) - Number(b.health.isSlow) ||
     a.health.failures - b.health.failures
