@@ -82,6 +82,11 @@ export const REQUESTER_MODULES: GuardModules = {
     sources: ["rewards/*.ts", "links/plan-reward-claim.ts"],
     tests: ["rewards/*.test.ts", "links/plan-reward-claim.test.ts"],
   },
+  history: {
+    package: "sdk",
+    sources: ["internal/reading/probe-history.ts"],
+    tests: ["internal/reading/probe-history.test.ts"],
+  },
   directory: { package: "sdk", sources: ["directory/*.ts"], tests: ["directory/*.test.ts"] },
   payment: { package: "sdk", sources: ["requester/payment/*.ts"], tests: ["requester/{payment,request}/*.test.ts"] },
   sending: {
