@@ -47,7 +47,7 @@ export type BatchRequest = Omit<JobRequest, "draw" | "preferred" | "excluded" | 
   Pick<BatchParameters, "id" | "sampleRate" | "retry"> & {
     /** Each task's `args`, `stdin` and `files`. */
     readonly tasks: readonly Partial<MapTask>[];
-    /** Tasks in one job, which share its limits. Default: as many as fit by the local run, up to 100. */
+    /** Tasks in one job, which share its limits. Default: as many as fit by the preview, up to 100. */
     readonly perJob?: number | undefined;
     /**
      * Whether a few tasks run here first, so that a broken program costs nothing. That run also raises the memory and

@@ -169,7 +169,7 @@ export type RunOutput = {
   readonly from: Address;
   /** False if only one RPC endpoint vouches for the settlement. */
   readonly confirmed: boolean;
-  /** Whether a local run gave the same result. */
+  /** Whether a run on this machine gave the same result. */
   readonly verified: boolean;
   /** Whether a delivery was awaited and none came, so that the result was computed here. */
   readonly recomputed: boolean;
@@ -177,7 +177,7 @@ export type RunOutput = {
   readonly cost: bigint;
   /** Set if a job's events were pruned. `cost` is then an upper bound. */
   readonly pruned?: true;
-  /** Providers of any of its jobs that revealed something other than the local run's result. */
+  /** Providers of any of its jobs that revealed something other than this machine's result. */
   readonly dishonest: readonly Address[];
   readonly run: Run;
   /** Says so if it was paid for when its program or data was read differently, as by an earlier release. */
@@ -221,13 +221,13 @@ export type RunOptions = {
    */
   readonly waitForSpares?: boolean | undefined;
   /**
-   * Runs the settled job's program here, unless this call has, and compares. For a job that was started without a local
-   * run.
+   * Runs the settled job's program here, unless this call has, and compares. For a job that was started without a
+   * preview.
    */
   readonly verify?: boolean | undefined;
   /**
-   * How long to wait for a provider to deliver, before recomputing the result. Default: not at all if this call's local
-   * run has the result. Otherwise until the settlement is final, which providers wait for, and then a minute or two.
+   * How long to wait for a provider to deliver, before recomputing the result. Default: not at all if this call's
+   * preview has the result. Otherwise until the settlement is final, which providers wait for, and then a minute or two.
    */
   readonly deliveryTimeoutMs?: number | undefined;
 };
