@@ -28,7 +28,7 @@ import { createTrust } from "./trust.ts";
 import { readUsage } from "./usage.ts";
 
 /** The version reported to clients. */
-const VERSION = "0.5.0";
+const VERSION = "0.6.0";
 
 /** How often expired data is removed. */
 const COLLECT_EVERY_MS = 60_000;

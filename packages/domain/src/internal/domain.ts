@@ -64,7 +64,7 @@ import { createSubjects, type Subjects } from "./storage/subjects.ts";
 import { createUses } from "./storage/uses.ts";
 
 /** The version reported to clients. */
-const VERSION = "0.5.0";
+const VERSION = "0.6.0";
 /** How often open questions are checked while nothing happens. */
 const STEP_INTERVAL_MS = 500;
 /** How often roots and consents are checked for being due. */
