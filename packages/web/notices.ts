@@ -6,7 +6,7 @@ import { globSync } from "tinyglobby";
 import type { Plugin } from "vite";
 
 /** The app's *Licenses* page. */
-export const LICENSES_PAGE = "licences.md";
+export const LICENSES_PAGE: string = "licences.md";
 
 const packages = join(import.meta.dirname, "..");
 
