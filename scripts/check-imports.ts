@@ -77,9 +77,10 @@ function listEntryPoints(at: string, name: string): string[] {
 
 function createLegacyRule(at: string, name: string): IForbiddenRuleType {
   const legacy = `^packages/${name}/src/legacy/`;
-  const gateways = (LEGACY_GATEWAYS[name] ?? []).map((file) => `${legacy}${file}[.]ts$`);
+  const names = LEGACY_GATEWAYS[name] ?? [];
+  const gateways = names.map((file) => `${legacy}${file}[.]ts$`);
   return rule(
-    "legacy code is imported through its gateways: see docs/contribute/architecture.md",
+    `import legacy code through a gateway (${names.join(", ") || "none yet"}), or add one to LEGACY_GATEWAYS`,
     { path: `^packages/${name}/`, pathNot: [TESTS, legacy, ...listEntryPoints(at, name)] },
     { path: legacy, pathNot: [TESTS, ...gateways] },
   );

@@ -316,7 +316,7 @@ describe("scheduling", () => {
         { kind: "playwright", files: ["q.spec.ts"], shard: "1/1" },
       ],
     );
-    assert.throws(() => select("a/x.test.ts", "a/x.ts"), /"a\/x.ts" isn't a test file/);
+    assert.throws(() => select("a/x.test.ts", "a/x.ts"), /no test file at "a\/x.ts"/);
   });
 
   it("never runs conflicting steps together, whichever comes first", async () => {

@@ -47,7 +47,7 @@ export function findFileSteps(
   const tests = all.flatMap((step) => listStepFiles(step, files));
   const unknown = paths.find((path) => !tests.some((file) => isIn(file, path)));
   if (unknown !== undefined)
-    throw new Error(`"${unknown}" isn't a test file, or a folder with one. To run a step, write --only "<step>".`);
+    throw new Error(`There is no test file at "${unknown}". Check the path. To run a step, write --only "<step>".`);
 
   return all.flatMap((step) => {
     const wanted = listStepFiles(step, files).filter((file) => paths.some((path) => isIn(file, path)));
