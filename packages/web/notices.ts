@@ -8,6 +8,11 @@ import type { Plugin } from "vite";
 /** The app's *Licenses* page. */
 export const LICENSES_PAGE: string = "licences.md";
 
+const INTRODUCTION = `# Interpreters
+
+JavaScript runs on QuickJS, which is listed above as @jitl/quickjs-wasmfile-release-sync, with the sandbox's libraries.
+The folders python and python-pandas are Python 3.11.`;
+
 const packages = join(import.meta.dirname, "..");
 
 function readFiles(folder: string, pattern: string): readonly (readonly [string, string])[] {
@@ -31,6 +36,6 @@ function listNotices(): readonly string[] {
 export const interpreterNotices: Plugin = {
   name: "interpreter-notices",
   writeBundle({ dir = "" }) {
-    appendFileSync(join(dir, LICENSES_PAGE), `\n# Interpreters\n\n${listNotices().join("\n")}`);
+    appendFileSync(join(dir, LICENSES_PAGE), `\n${INTRODUCTION}\n\n${listNotices().join("\n")}`);
   },
 };
