@@ -20,7 +20,7 @@ export function describeMissingPackage(name: string): string {
 }
 
 export const UNCLOSED_HEADER =
-  "The script's header is ignored, so it doesn't choose a version. Begin each of its lines with #, and end it with # ///.";
+  "The script's header is ignored, so it doesn't choose a version. Begin each of its lines with #, even an empty one, and end it with # ///.";
 
 export function describeUnreadableHeader(part: string): string {
   return `The script's header wasn't fully checked, because ${part} can't be read. Write it as PEP 723 describes.`;
