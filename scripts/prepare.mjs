@@ -49,7 +49,8 @@ function node(...args) {
 
 /** Installs what the build reads, in the lockfile's versions: no test tools, no Hardhat and no second Node. */
 function installBuildTools() {
-  const folders = ["scripts", ...readdirSync(join(root, "packages")).map((name) => `packages/${name}`)];
+  const packages = readdirSync(join(root, "packages"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const folders = ["scripts", ...packages.map(({ name }) => `packages/${name}`)];
   const originals = new Map();
   for (const folder of folders) {
     const file = join(root, folder, "package.json");
