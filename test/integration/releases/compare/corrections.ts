@@ -33,7 +33,7 @@ const keptResult = (released: ReleasedOutcomes, since: Release): boolean =>
 const hasMappedFilter = ({ source }: Call): boolean =>
   typeof source.table?.mapping === "object" && source.table.mapping.where !== undefined;
 
-const NEWER_HEADER = /^# \/\/\/ script\n(#.*\n)*# .*(python = "[>=~]=3\.1[2-9]|(pandas|numpy)[>=~]=[2-9])/m;
+const NEWER_HEADER = /^# \/\/\/ script\r?\n(#.*\r?\n)*# .*(python = "[>=~]=3\.1[2-9]|(pandas|numpy)[>=~]=[2-9])/m;
 
 const STREAMS = /Stream\b|\bstream\b|readline|process\.stdin|__(dir|file)name|import\.meta/;
 
