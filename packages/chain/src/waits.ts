@@ -59,9 +59,11 @@ export async function findWaitedBlock(
   while (seconds > 0 && depth <= head.number) {
     const age = head.timestamp - (await getTimestamp(head.number - depth));
     if (age >= seconds) break;
-    // Aim a little further, since timestamps are whole seconds.
+
+    // Timestamps are whole seconds. So a near miss may only lack one block, and an estimate has to aim further.
+    const isNearMiss = depth === blocks && age === seconds - 1;
     const estimate = Math.ceil((depth * (seconds + 1)) / (Math.max(0, age) + 0.5));
-    depth = Math.max(depth + Math.ceil((depth + 1) / 8), estimate);
+    depth = isNearMiss ? depth + 1 : Math.max(depth + Math.ceil((depth + 1) / 8), estimate);
   }
   return head.number - depth;
 }
