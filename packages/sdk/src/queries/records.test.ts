@@ -7,71 +7,14 @@ import { fileURLToPath } from "node:url";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { build } from "esbuild";
 import { getAddress } from "viem";
+import { ANSWER_KEY, makeQueryRecord } from "../testing/query-record.ts";
 import { fileQueryStore } from "./storage/file-query-store.ts";
 import { fileSubjectStore } from "./storage/file-subject-store.ts";
-import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./storage/record.ts";
+import { decodeQueryRecord, encodeQueryRecord } from "./storage/record.ts";
 import { memoryQueryStore, type QueryStore } from "./storage/store.ts";
 import { memorySubjectStore, type SubjectState, type SubjectStore, subjectStateId } from "./storage/subject-store.ts";
 
-const SECRET = 0x5ec4e75ec4e75ec4e7n;
 const address = (index: number): `0x${string}` => getAddress(testAddress(index));
-
-function makeRecord(id: number, changes: Partial<QueryRecord> = {}): QueryRecord {
-  const [asker, provider, verifier, token] = [1, 2, 3, 4].map(address) as [never, never, never, never];
-  return {
-    version: 1,
-    queryId: testHash(id),
-    chainId: 31_337,
-    market: address(9),
-    asker,
-    provider,
-    providerUrl: "https://payroll.example",
-    dataset: testHash(7),
-    definition: { version: 1, name: "Payroll" },
-    statement: { kind: "attribute", asOf: 5 },
-    offer: {
-      circuit: "sealed-answer",
-      verifier,
-      verifierCodeHash: testHash(8),
-      token,
-      price: 2n ** 90n,
-      bond: 3n,
-      window: 600,
-    },
-    root: 2n ** 250n,
-    nonce: 1n,
-    subjectKey: [5n, 6n],
-    subjectNonce: 2n,
-    person: 3n,
-    k: SECRET,
-    key: {
-      key: { provider, asker, dataset: testHash(7), encryptionKey: testHash(6), expiry: 99 },
-      signature: `0x${"11".repeat(65)}`,
-    },
-    createdAt: 1_000 + id,
-    createdAtBlock: 7,
-    transactions: [{ purpose: "ask", hash: testHash(9), raw: "0x02", nonce: 3, from: asker, sentAt: 5 }],
-    quote: {
-      quote: {
-        asker,
-        provider,
-        query: BigInt(testHash(id)),
-        dataset: testHash(7),
-        root: 2n ** 250n,
-        verifier,
-        verifierCodeHash: testHash(8),
-        token,
-        price: 2n,
-        bond: 3n,
-        window: 600,
-        expiry: 77,
-      },
-      signature: `0x${"22".repeat(65)}`,
-    },
-    found: { cipher: 1n, nullifier: 2n, proof: [1n, 2n, 3n, 4n, 5n, 6n, 7n, 8n], transaction: testHash(11) },
-    ...changes,
-  };
-}
 
 const makeState = (): SubjectState => {
   const of = { chainId: 31_337, market: address(9), provider: address(2), subjectKey: [5n, 6n] as const };
@@ -122,11 +65,11 @@ for (const [name, open] of stores) {
   test(`the ${name} store returns records oldest first, and deletes them permanently`, async (t) => {
     const [queries, subjects] = await open(t);
     assert.equal(await queries.get(testHash(1)), undefined);
-    await queries.put(makeRecord(2));
-    await queries.put(makeRecord(1));
-    assert.deepEqual(await queries.get(testHash(1)), makeRecord(1));
+    await queries.put(makeQueryRecord(2));
+    await queries.put(makeQueryRecord(1));
+    assert.deepEqual(await queries.get(testHash(1)), makeQueryRecord(1));
     assert.equal(await subjects.get(makeState().stateId), undefined);
-    await queries.put(makeRecord(1, { refusedAt: 9 }));
+    await queries.put(makeQueryRecord(1, { refusedAt: 9 }));
     assert.deepEqual(
       (await queries.list()).map(({ queryId, refusedAt }) => [queryId, refusedAt]),
       [
@@ -144,10 +87,10 @@ for (const [name, open] of stores) {
 test("an encrypted record leaks nothing, is private to its owner, and can't be swapped", async (t) => {
   const directory = await folder(t);
   const store = fileQueryStore({ directory, passphrase: "correct horse" });
-  await store.put(makeRecord(1));
+  await store.put(makeQueryRecord(1));
   const path = join(directory, `${testHash(1)}.json`);
   const text = await readFile(path, "utf8");
-  assert.doesNotMatch(text, new RegExp(`${SECRET}|payroll|attribute`));
+  assert.doesNotMatch(text, new RegExp(`${ANSWER_KEY}|payroll|attribute`));
   assert.equal((await stat(path)).mode & 0o777, 0o600);
   assert.deepEqual(await readdir(directory), [`${testHash(1)}.json`], "no temporary file is left");
   await writeFile(join(directory, `${testHash(2)}.json`), text);
@@ -156,13 +99,13 @@ test("an encrypted record leaks nothing, is private to its owner, and can't be s
 });
 
 test("the error for a damaged record names its fields, but never their values", async () => {
-  const json = JSON.parse(encodeQueryRecord(makeRecord(1))) as Record<string, unknown>;
+  const json = JSON.parse(encodeQueryRecord(makeQueryRecord(1))) as Record<string, unknown>;
   const error = await assertCode(
-    () => decodeQueryRecord(JSON.stringify({ ...json, k: `${SECRET}x` })),
+    () => decodeQueryRecord(JSON.stringify({ ...json, k: `${ANSWER_KEY}x` })),
     "KEY_STORE_DAMAGED",
   );
   assert.match(error.message, /: k\./);
-  assert.doesNotMatch(error.message, new RegExp(String(SECRET)));
+  assert.doesNotMatch(error.message, new RegExp(String(ANSWER_KEY)));
   await assertCode(() => decodeQueryRecord("{"), "KEY_STORE_DAMAGED");
   await assertCode(() => decodeQueryRecord(JSON.stringify({ ...json, more: 1 })), "KEY_STORE_DAMAGED");
 });

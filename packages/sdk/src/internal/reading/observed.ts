@@ -7,14 +7,25 @@ import { pause, RetryableError } from "@quorate/core";
  */
 const observed = new WeakMap<object, Set<string>>();
 
-/** Remembers that a client has seen a fact on chain. */
-export function markObserved(context: object, fact: string): void {
-  observed.set(context, (observed.get(context) ?? new Set()).add(fact));
+/** A server's client lives for months, and only its recent facts can still be missing from a node. */
+const MAX_FACTS = 10_000;
+
+/**
+ * Remembers that a client has seen a fact on chain.
+ *
+ * @param observer An object that lives as long as the client.
+ */
+export function markObserved(observer: object, fact: string): void {
+  const facts = (observed.get(observer) ?? new Set<string>()).add(fact);
+  observed.set(observer, facts);
+
+  const [oldest = fact] = facts;
+  if (facts.size > MAX_FACTS) facts.delete(oldest);
 }
 
 /** Whether {@link markObserved} was called for this client and fact. */
-export function hasObserved(context: object, fact: string): boolean {
-  return observed.get(context)?.has(fact) === true;
+export function hasObserved(observer: object, fact: string): boolean {
+  return observed.get(observer)?.has(fact) === true;
 }
 
 /**
@@ -24,14 +35,14 @@ export function hasObserved(context: object, fact: string): boolean {
  * @param isShown Whether the state reflects the fact.
  */
 export async function readAfterObserved<T>(
-  context: { readonly client: { readonly chainId: number } },
+  observer: object,
   fact: string,
   read: () => Promise<T>,
   isShown: (state: T) => boolean,
-  options: { readonly pauseMs: number; readonly signal?: AbortSignal | undefined },
+  options: { readonly chainId: number; readonly pauseMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<T> {
-  const { lagMs } = getChainTimeouts(context.client.chainId);
-  const until = hasObserved(context, fact) ? performance.now() + lagMs : 0;
+  const { lagMs } = getChainTimeouts(options.chainId);
+  const until = hasObserved(observer, fact) ? performance.now() + lagMs : 0;
   for (;;) {
     try {
       const state = await read();

@@ -90,6 +90,8 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
 
   switch (status) {
     case QuestionStatus.Answered:
+      // Each step of a query has its own context, but they share the store.
+      markObserved(context.store, `answered ${queryId}`);
       return { ...quoted, stage: "answered" };
     case QuestionStatus.Expired:
       return { ...quoted, stage: "expired" };
@@ -148,7 +150,6 @@ export async function waitForQuery(
       if (view.stage !== last) options.onChange?.(view);
       last = view.stage;
 
-      if (view.stage === "answered") markObserved(context, `answered ${queryId}`);
       if (view.stage === "answered" || view.stage === "expired" || view.stage === "overdue") return view;
       if (view.stage === "quoted" || view.stage === "lapsed") throw notAsked(queryId);
       // The transaction may have been lost in a reorg, or dropped from the mempool.
@@ -172,14 +173,14 @@ export async function requireAnswered(context: AskerContext, record: QueryRecord
   const { queryId } = record;
   const { quote } = requireQuote(record);
   const { status, cipher } = await readAfterObserved(
-    context,
+    context.store,
     `answered ${queryId}`,
     async () => {
       const head = await getBlockHead(client);
       return await readQuestion(client, { ...quote, blockNumber: await getConfirmedBlock(context, record, head) });
     },
     (question) => question.status === QuestionStatus.Answered,
-    { pauseMs: context.pollIntervalMs },
+    { chainId: client.chainId, pauseMs: context.pollIntervalMs },
   );
 
   if (status === QuestionStatus.Answered) return cipher;

@@ -67,7 +67,7 @@ export async function fetchResult(
     `settled ${jobId}`,
     () => quorumRead(context.client, (reader) => getJob(reader, { jobId })),
     ({ value }) => value.phase !== "none" && value.phase !== "open",
-    { pauseMs: context.pollIntervalMs, signal },
+    { chainId: context.client.chainId, pauseMs: context.pollIntervalMs, signal },
   );
 
   if (job.phase === "none") assertNotCanceled(record);
