@@ -7,10 +7,8 @@ import { launchMarket } from "../../test/e2e/presets/market.ts";
 import { type Member, runJson } from "../../test/e2e/presets/member.ts";
 import { packOnce } from "../../test/integration/pack/packed.ts";
 
-/** Seconds. The first of each also pays for a deposit, and for loading the engine or the proving key. */
+/** Seconds. The first job also loads the engine, and the first check waits for its data provider to warm up. */
 export type PresetLatency = { readonly jobs: readonly number[]; readonly checks: readonly number[] };
-
-const ID_DOCUMENT = "--name Ada --birth-date 1990-05-17 --document X123456";
 
 const getSecondsSince = (startMs: number): number => Number(((performance.now() - startMs) / 1_000).toFixed(1));
 
@@ -32,6 +30,10 @@ export async function measurePresetLatency(preset: ChainProfile, count: number):
   for (let index = 0; index < count; index++) jobs.push(await timeJob(lender, index));
 
   const url = await startDataProvider(market.chain, employer, [lender]);
+  const rows = Array.from({ length: count }, (_, index) => `applicant-${index},950`);
+  employer.write("payroll.csv", ["employee,income", "E-1,950", ...rows].join("\n"));
+  await employer.run("data-provider import payroll.csv --yes");
+
   const checks: number[] = [];
   for (let index = 0; index < count; index++) checks.push(await timeCheck(lender, employer, url, index));
   return { jobs, checks };
@@ -47,11 +49,12 @@ async function timeJob(requester: Member, index: number): Promise<number> {
   return getSecondsSince(startMs);
 }
 
-/** From "I agree" on the consent page to the lender's answer. */
+/** From "I agree" on the consent page to the lender's answer. A first-time applicant also waits for a root. */
 async function timeCheck(lender: Member, employer: Member, url: string, index: number): Promise<number> {
-  const { code } = await runJson(employer, `data-provider register E-1 ${ID_DOCUMENT}`);
+  const person = `--name Ada --birth-date ${1970 + index}-05-17 --document X12345${index}`;
+  const { code } = await runJson(employer, `data-provider register applicant-${index} ${person}`);
   const check = lender.start(
-    `query check loan-${index} --url ${url} --attribute income --at-least 900 ${ID_DOCUMENT} --yes`,
+    `query check loan-${index} --url ${url} --attribute income --at-least 900 ${person} --yes`,
   );
   const [link] = await check.waitFor(/http:\S+\/consent\/\S{22}/);
 
@@ -62,6 +65,7 @@ async function timeCheck(lender: Member, employer: Member, url: string, index: n
   const startMs = performance.now();
   await browser.submit({ action: "agree" });
   await browser.followRefreshes();
+  assert.equal(browser.title, "Your consent was sent");
   await check.waitFor(/^True: /m);
   return getSecondsSince(startMs);
 }
