@@ -101,6 +101,7 @@ function buildCommand(work: Tests, report: string, seed: string | undefined, tim
         // Every core is busy, so collecting garbage on several threads only costs time.
         "--single-threaded-gc",
         `--import=${import.meta.resolve("../../test/bundled-sandbox.ts")}`,
+        `--import=${import.meta.resolve("../../test/isolated-timers.ts")}`,
         "--test",
         `--test-isolation=${work.isolation}`,
         "--test-concurrency=1",
