@@ -120,7 +120,10 @@ async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): 
 
 /** The Go example has no binary until someone builds it. */
 function listBuiltExamples(): readonly string[] {
-  return readdirSync(EXAMPLES).filter((name) => {
+  const folders = readdirSync(EXAMPLES, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const names = folders.map(({ name }) => name);
+
+  return names.filter((name) => {
     const isBuilt = existsSync(join(EXAMPLES, name, readProject(name).program));
     if (!isBuilt) console.log(`${name}: left out, because it isn't built`);
     return isBuilt;
