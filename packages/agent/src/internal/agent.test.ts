@@ -189,12 +189,13 @@ test("skips blocks while idle, but not while a bond that it can't explain is loc
   const stop = new AbortController();
   t.after(() => stop.abort(new Error("the test is over")));
   const clock = fakeClock();
-  const world = { height: 200, locked: 1n, read: 0 };
+  const world = { height: 200, locked: 1n, read: 0, readTo: 0 };
   const source = {
     ...fakeSource(() => world.height),
     logRange: () => 10,
     logsRange: async (from: number, to: number) => {
       world.read += to - from + 1;
+      world.readTo = Math.max(world.readTo, to);
       return [];
     },
   };
@@ -208,12 +209,12 @@ test("skips blocks while idle, but not while a bond that it can't explain is loc
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
-  /** The number of blocks scanned when a request wakes the agent after 1,000 new blocks. */
+  /** The number of blocks scanned after 1,000 new blocks and a request, which may come before the first idle poll. */
   const searched = async (): Promise<number> => {
     [world.read, world.height] = [0, world.height + 1_000];
     await agent.wouldTake(createRequest(1n), requirements, stop.signal);
     // An offer doesn't need the 15 blocks that aren't final.
-    await until(() => agent.status().head?.number === world.height - 15);
+    await until(() => world.readTo === world.height - 15);
     return world.read;
   };
   await until(() => agent.status().caughtUp);
@@ -221,6 +222,7 @@ test("skips blocks while idle, but not while a bond that it can't explain is loc
   world.locked = 0n;
   clock.advance(600_000);
   assert.equal(await searched(), 66);
+  assert.equal(agent.status().head?.number, world.height - 15);
   stop.abort(new Error("the test is over"));
   await running;
 });
