@@ -15,11 +15,11 @@ function runCi(check: string, ...args: string[]) {
 
   const env = { PATH: `${folder.path}${delimiter}${process.env.PATH}` };
   const { status, stdout, stderr } = spawnSync(join(root, ".ci/run"), args, { env, encoding: "utf8" });
-  return { status, total: stdout.trimEnd().split("\n").at(-1), stderr };
+  return { status, total: stdout.trimEnd().split("\n").at(-1), stdout, stderr };
 }
 
 test("runs the three commands, and adds up their totals", () => {
-  assert.deepEqual(runCi('echo "3 passed, 0 failed"'), {
+  assert.partialDeepStrictEqual(runCi('echo "3 passed, 0 failed"'), {
     status: 0,
     total: "23 passed, 0 failed",
     stderr: "test\ncheck\ntest:full -- --ci\n",
@@ -34,6 +34,11 @@ test("fails on a failed test, a bad exit code or a missing total, and still runs
   ] as const) {
     assert.partialDeepStrictEqual(runCi(check), { status: 1, total });
   }
+});
+
+test("names an early failure again at the end, where a truncated log still has it", () => {
+  const { stdout } = runCi('echo "✘ lint: Biome finds nothing"; echo "3 passed, 1 failed"; exit 1');
+  assert.match(stdout, /\nnpm run check failed\n✘ lint: Biome finds nothing\nTotal\n23 passed, 1 failed\n$/);
 });
 
 test("passes a shard on, and rejects other arguments before it runs anything", () => {
