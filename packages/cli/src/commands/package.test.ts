@@ -43,8 +43,10 @@ function write(name: string, files: Readonly<Record<string, string | object>>): 
   return path;
 }
 
+const exampleFolders = readdirSync(examples, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+
 // test/integration/cli/go-template.test.ts builds and runs the one example that comes without its program.
-for (const name of readdirSync(examples).filter((each) => !["depots", "tsconfig.json"].includes(each))) {
+for (const { name } of exampleFolders.filter((each) => each.name !== "depots")) {
   test(`the example ${name} gives its expected result on the providers' engine`, async () => {
     const path = join(examples, name);
     const result = await runPackage(await loadPackage(path, {}, folder));
