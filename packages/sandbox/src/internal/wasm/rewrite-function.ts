@@ -71,6 +71,7 @@ type ModuleInfo = {
 /** Instruments functions one at a time. */
 export class FunctionRewriter {
   readonly #module: ModuleInfo;
+  readonly #header = new ByteWriter();
   readonly #body: ByteWriter;
   /** The source offset written so far. Unchanged instructions are copied in bulk. */
   #written = 0;
@@ -129,7 +130,8 @@ export class FunctionRewriter {
     this.#rewriteInstructions(reader);
     this.#flow?.finish();
 
-    const header = new ByteWriter(16);
+    const header = this.#header;
+    header.reset();
     header.u32(groupCount + this.#temporaries.length);
     header.copy(reader.bytes, groupsStart, groupsEnd);
     for (const temporary of this.#temporaries) {
@@ -144,12 +146,13 @@ export class FunctionRewriter {
     );
     out.u32(needless.reduce((rest, { start, end }) => rest - (end - start), size));
     out.raw(header.view());
+    const code = body.view();
     let from = 0;
     for (const { start, end } of needless) {
-      out.copy(body.view(), from, start);
+      out.copy(code, from, start);
       from = end;
     }
-    out.copy(body.view(), from, body.length);
+    out.copy(code, from, code.length);
   }
 
   /** The index of a scratch local of this type. `which` selects among several. */
