@@ -59,7 +59,7 @@ test("a draw of seven names fits in a link and a QR code, with or without its li
 test("a link preserves a binary result", () => {
   const certificate = parseCertificate(
     market.certificate(
-      Uint8Array.from({ length: 256 }, (_, byte) => byte),
+      Uint8Array.from({ length: 20_000 }, (_, index) => index % 256),
       { title: "Bytes" },
     ),
   );

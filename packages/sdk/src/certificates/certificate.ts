@@ -65,13 +65,20 @@ const MAX_HASHES = 2 * MAX_FILES;
 /** In seconds. Each market sets its own window limits. */
 const ANY_WINDOW = { minWindow: 1, maxWindow: 2 ** 32 - 1 };
 
+/** Few enough to be the arguments of one call. */
+const BASE64_CHUNK_BYTES = 8_192;
+
 const hash = hexSchema(32);
 const bytes = z.codec(z.base64(), z.instanceof(Uint8Array<ArrayBufferLike>), {
-  decode: (text) => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0)),
+  decode: (text) => {
+    const letters = atob(text);
+    return new Uint8Array(letters.length).map((_, index) => letters.charCodeAt(index));
+  },
   encode: (value) => {
-    let text = "";
-    for (const byte of value) text += String.fromCharCode(byte);
-    return btoa(text);
+    let letters = "";
+    for (let offset = 0; offset < value.length; offset += BASE64_CHUNK_BYTES)
+      letters += String.fromCharCode(...value.subarray(offset, offset + BASE64_CHUNK_BYTES));
+    return btoa(letters);
   },
 });
 
