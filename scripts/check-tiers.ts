@@ -7,9 +7,12 @@ import { formatShard, listShards } from "./test/shards.ts";
 import { type Step, TIERS } from "./test/step.ts";
 import { listSteps } from "./test/steps.ts";
 
-/** CPU seconds. Each is a fifth above its aim: 600, and the 5,000 that two cores get through in 45 minutes. */
-const QUICK_BUDGET = 720;
-const CI_BUDGET = 6_000;
+/**
+ * CPU seconds on the hardware of docs/figures.md. Each is a fifth above its aim: 360, and the 3,000 that two cores at
+ * three fifths of that speed get through in 45 minutes.
+ */
+const QUICK_BUDGET = 432;
+const CI_BUDGET = 3_600;
 
 const TEST_FILE = /\.(test|spec)\.[cm]?[jt]sx?$|\.t\.sol$/;
 

@@ -74,11 +74,11 @@ jobs:
           done
 
   full:
-    name: npm run test:full (${{ matrix.shard }}/5)
+    name: npm run test:full (${{ matrix.shard }}/6)
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5]
+        shard: [1, 2, 3, 4, 5, 6]
     runs-on: ubuntu-24.04
     # The tier installs Debian's packages, and bubblewrap needs to create namespaces.
     container:
@@ -104,7 +104,7 @@ jobs:
           path: ~/.cache/quorate-build
           key: build-${{ matrix.shard }}-${{ hashFiles('circuits/**', 'contracts/**', 'test/contracts/**', 'scripts/circuits/**', 'package-lock.json') }}
           restore-keys: build-${{ matrix.shard }}-
-      - run: npm run test:full -- --shard ${{ matrix.shard }}/5
+      - run: npm run test:full -- --shard ${{ matrix.shard }}/6
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

@@ -7,8 +7,8 @@ import type { Step } from "./step.ts";
 /** `index` starts at 1. */
 export type Shard = { readonly index: number; readonly count: number };
 
-/** `.ci/run` and the matrix in .github/workflows/test.yml have the same number. */
-const CI_SHARD_COUNT = 5;
+/** The matrix in .github/workflows/test.yml has the same number. */
+const CI_SHARD_COUNT = 6;
 
 export const formatShard = ({ index, count }: Shard): string => `${index}/${count}`;
 

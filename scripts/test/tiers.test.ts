@@ -59,7 +59,7 @@ describe("shards", () => {
   });
 
   it("are picked by the commit's hash", () => {
-    const picked = ["a", "b", "c", "d", "e"].map((last) => getCommitShard(last.padStart(40, "f")));
+    const picked = ["6", "7", "8", "9", "a", "b"].map((last) => getCommitShard(last.padStart(40, "f")));
     assert.deepEqual(picked, listShards());
   });
 
@@ -149,12 +149,12 @@ describe("the check of the tiers", () => {
 
   it("accepts costs up to each budget, and none above", () => {
     const steps = [step("quick", "quick"), step("check", "check"), step("core", "core"), step("a"), step("b")];
-    const seconds = { quick: 720, check: 280, core: 2_000, a: 3_000, b: 2_999 };
+    const seconds = { quick: 432, check: 168, core: 1_000, a: 2_000, b: 1_999 };
 
     assert.deepEqual(checkBudgets(steps, toCosts(seconds)), []);
-    assert.deepEqual(getCauses(checkBudgets(steps, toCosts({ ...seconds, quick: 721 }))), [
-      "npm test costs 721 CPU seconds, over its budget of 720",
-      ".ci/run with shard 1/5 costs 6001 CPU seconds, over its budget of 6000",
+    assert.deepEqual(getCauses(checkBudgets(steps, toCosts({ ...seconds, quick: 433 }))), [
+      "npm test costs 433 CPU seconds, over its budget of 432",
+      ".ci/run with shard 1/6 costs 3601 CPU seconds, over its budget of 3600",
     ]);
   });
 });
