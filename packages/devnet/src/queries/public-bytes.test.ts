@@ -13,13 +13,22 @@ const input = (...parts: readonly `0x${string}`[]): PublicBytes => ({
 });
 const text = (value: string): PublicBytes => ({ where: "relay", bytes: new TextEncoder().encode(value) });
 
-test("finds a number as a word, even unaligned, and in decimal and hex", async () => {
+test("finds a number as a word, even in a nested call, and in decimal and hex", async () => {
   const canaries = [{ name: "income", value: 120_205n }];
   const forms = async (...all: readonly PublicBytes[]) => (await findLeaks(all, canaries)).map(({ form }) => form);
   assert.deepEqual(await forms(input(word(1n), word(120_205n))), ["word"]);
-  assert.deepEqual(await forms(input("0xff", word(120_205n))), ["word"]);
+  assert.deepEqual(await forms(input("0xa9059cbb", word(120_205n))), ["word"]);
   assert.deepEqual(await forms(text('{"income":120205}')), ["decimal"]);
   assert.deepEqual(await forms(text(`"${word(120_205n)}"`)), ["hex word"]);
+});
+
+test("finds a key at any offset, but no amount that is a small field and the start of the next", async () => {
+  const key = 2n ** 64n;
+  assert.equal((await findLeaks([input("0xff", word(key))], [{ name: "key", value: key }])).length, 1);
+
+  const hash = `0xd58d${"ab".repeat(30)}` as const;
+  const amounts = [0xd58dn, 0x01d58dn].map((value) => ({ name: "amount", value }));
+  assert.deepEqual(await findLeaks([input(word(0n), hash), input(word(1n), hash)], amounts), []);
 });
 
 test("ignores short numbers, and numbers inside longer ones", async () => {

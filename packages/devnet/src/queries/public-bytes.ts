@@ -63,8 +63,8 @@ export function splitIntoWords(all: readonly PublicBytes[]): ReadonlySet<bigint>
 }
 
 /**
- * Searches for canaries: numbers as 32-byte words at any offset, in decimal and in hex, and text as UTF-8, hex and
- * base64. Returns one leak per canary, location and encoding.
+ * Searches for canaries: numbers as 32-byte words, in decimal and in hex, and text as UTF-8, hex and base64. Returns
+ * one leak per canary, location and encoding.
  */
 export async function findLeaks(all: readonly PublicBytes[], canaries: readonly Canary[]): Promise<readonly Leak[]> {
   const leaks: Leak[] = [];
@@ -85,11 +85,23 @@ export async function findLeaks(all: readonly PublicBytes[], canaries: readonly 
   return leaks;
 }
 
-type Form = { readonly form: string; readonly needle: Buffer; readonly isDigits: boolean };
+type Form = {
+  readonly form: string;
+  readonly needle: Buffer;
+  readonly isDigits: boolean;
+  /** Its offset is a multiple of this. Default: 1. */
+  readonly alignment?: number;
+};
 
 /** Shorter texts occur by chance, so they aren't searched for. */
 const MIN_CHARACTERS = 5;
 const ANCHOR_BYTES = 4;
+/**
+ * Below this, a word is mostly zeros, and one field's padding and the next one's random start can spell it by chance.
+ * So it only counts where the ABI can put a word: after whole words and selectors.
+ */
+const MIN_UNALIGNED_WORD = 2n ** 64n;
+const SELECTOR_BYTES = 4;
 /** The length of the shortest number that is written in hex: 16 bytes. */
 const HEX_KEY_DIGITS = 32;
 
@@ -104,7 +116,8 @@ function listEncodings(value: bigint | string): readonly Form[] {
     ].filter(({ needle }) => needle.length >= MIN_CHARACTERS);
   }
   const digits = value.toString(16).padStart(64, "0");
-  const word = { form: "word", needle: Buffer.from(digits, "hex"), isDigits: false };
+  const alignment = value < MIN_UNALIGNED_WORD ? SELECTOR_BYTES : 1;
+  const word = { form: "word", needle: Buffer.from(digits, "hex"), isDigits: false, alignment };
   const hexWord = { form: "hex word", needle: Buffer.from(digits), isDigits: false };
   const decimal = { form: "decimal", needle: Buffer.from(value.toString()), isDigits: true };
   return decimal.needle.length >= MIN_CHARACTERS ? [word, hexWord, decimal] : [word, hexWord];
@@ -141,9 +154,11 @@ function hashAnchor(anchor: number): number {
   return Math.imul(anchor, 0x9e3779b1) >>> 16;
 }
 
-function occursAt(buffer: Buffer, { needle, isDigits }: Form, from: number): boolean {
+function occursAt(buffer: Buffer, { needle, isDigits, alignment = 1 }: Form, from: number): boolean {
+  if (from < 0 || from % alignment !== 0) return false;
+
   const to = from + needle.length;
-  return from >= 0 && needle.equals(buffer.subarray(from, to)) && !(isDigits && isPartOfNumber(buffer, from, to));
+  return needle.equals(buffer.subarray(from, to)) && !(isDigits && isPartOfNumber(buffer, from, to));
 }
 
 /** Five digits inside a hex key, a signature or a longer decimal can match an income by chance. */
