@@ -18,14 +18,15 @@ Five agree in a row, each as soon as the last consent is sent. Then 100 agree at
 Shows the seconds since "I agree", and processor time. Last, a monthly import changes every income while one more
 applicant keeps reloading the consent page: importStallS is the slowest page. Needs Linux.
 
-  --people N   other people on the payroll (default 50000)`;
+  --people N   other people on the payroll (default 50000)
+  --json       one line of JSON last`;
 
 type Applicant = { readonly id: string; readonly browser: FormBrowser };
 
 /** The pause between reloads, which keeps one visitor within the page's rate limit. */
 const RELOAD_MS = 250;
 
-const options = readBenchOptions(USAGE, { people: { type: "string" } });
+const options = readBenchOptions(USAGE, { people: { type: "string" }, json: { type: "boolean" } });
 const count = Number(options.people ?? pickSize(50_000, 1));
 if (!Number.isInteger(count) || count < 1) {
   console.error(`--people takes a positive whole number.\n\n${USAGE}`);
@@ -43,12 +44,19 @@ const network = join(market.folder, "network.json");
 const lender = await connect({ network, wallet: testWallet(), home: join(market.folder, "bench"), onWarning() {} });
 
 console.log(`${jobs.length} people. ${inRow.length} applicants in a row:`);
-console.table(await measureRow(await signInAll(inRow)));
+const row = await measureRow(await signInAll(inRow));
+console.table(row);
+
 console.log(`${atOnce.length} applicants at once:`);
-console.table(await measureRush(await signInAll(atOnce)));
+const rush = await measureRush(await signInAll(atOnce));
+console.table(rush);
 console.log("The lender had to come back for:", payroll.countRefusals());
+
 console.log("A monthly import:");
-console.table(await measureImport(await signInAll(others.slice(0, 1))));
+const monthlyImport = await measureImport(await signInAll(others.slice(0, 1)));
+console.table(monthlyImport);
+
+if (options.json) console.log(JSON.stringify({ consent: { row, rush, monthlyImport } }));
 
 async function signInAll(applicants: readonly Job[]): Promise<readonly Applicant[]> {
   const terms = { statement: { attribute: "annual income", atLeast: "100000 USD" }, maxPrice: "1" };

@@ -19,7 +19,8 @@ One in 50 people has a second job. Then one employer imports this month's file, 
 jobs. Shows the seconds of each step, and the server's processor time and peak memory, without its prover. Needs Linux.
 
   --people N    (default 500000)
-  --sources N   (default 500)`;
+  --sources N   (default 500)
+  --json        one line of JSON last`;
 
 const SECOND_JOB_EVERY = 50;
 const MAPPING = {
@@ -41,7 +42,11 @@ const MAPPING = {
   ],
 };
 
-const options = readBenchOptions(USAGE, { people: { type: "string" }, sources: { type: "string" } });
+const options = readBenchOptions(USAGE, {
+  people: { type: "string" },
+  sources: { type: "string" },
+  json: { type: "boolean" },
+});
 const sources = Number(options.sources ?? pickSize(500, 2));
 const staff = Number(options.people ?? pickSize(500_000, 4)) / sources;
 if (!Number.isInteger(sources) || sources < 2 || !Number.isInteger(staff) || staff < 1) {
@@ -62,7 +67,10 @@ const start = { seconds: round(payroll.startS), cpuS: round(getCpuSeconds(payrol
 const employerImport = await measure(() => payroll.import(listJobs(0, 1), { name: "employer-0", asOf: formatDay(0) }));
 await payroll.import(listJobs(1, 1), { name: "employer-1", asOf: formatDay(0) });
 const status = await measure(() => payroll.run("data-provider status"));
-console.table({ start, employerImport, status, check: await measure(check) });
+const steps = { start, employerImport, status, check: await measure(check) };
+
+console.table(steps);
+if (options.json) console.log(JSON.stringify({ sources: steps }));
 
 async function importLastMonth(access: StateAccess): Promise<void> {
   dataDir = access.dataDir;
