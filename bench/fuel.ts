@@ -1,6 +1,6 @@
 // `npm run bench -- fuel`: how closely fuel tracks time for each host call.
 import assert from "node:assert/strict";
-import { FailureCause, nameOf } from "@quorate/core";
+import { FailureCause, nameOf } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { type FuelCase, plainLoops, quickjsCases, wasiCases } from "./lib/fuel-cases.ts";
 import { isSmoke, readBenchOptions } from "./lib/options.ts";

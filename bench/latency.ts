@@ -1,7 +1,7 @@
 // `npm run bench -- latency`: where the time goes between `quorate job run` and its result.
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import { chainOf } from "@quorate/chain";
+import { chainOf } from "@quorate/chain/internal";
 import { root } from "../scripts/lib/workspace.ts";
 import { measureLatency } from "./lib/latency.ts";
 import { isSmoke, pickSize, readBenchOptions } from "./lib/options.ts";

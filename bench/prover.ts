@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type BuiltInputs, buildInputs } from "@quorate/proofs";
-import { circuitArtifacts, createProver } from "@quorate/proofs/node";
+import { circuitArtifacts, createProver } from "@quorate/proofs/internal/node";
 import { buildProofParameters, CARD, NOW, TERMS } from "../packages/proofs/src/testing/fixture.ts";
 import { isSmoke, pickSize, readBenchOptions } from "./lib/options.ts";
 import { readResidentKb } from "./lib/resident-memory.ts";

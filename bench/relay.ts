@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { blocksOf, systemClock, unixSeconds } from "@quorate/core";
+import { blocksOf, systemClock, unixSeconds } from "@quorate/core/internal";
 import { testDomain, testHash } from "@quorate/testkit";
 import { createRelayClient, signEnvelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { importRecords, type StateAccess } from "@quorate/domain";
+import { importRecords, type StateAccess } from "@quorate/domain/internal";
 import { connect } from "@quorate/sdk/node";
 import { testWallet } from "@quorate/sdk/testing";
 import { FormBrowser } from "../packages/domain/src/testing/form-browser.ts";

@@ -2,9 +2,9 @@
 // by hand. This script keeps the rest of the page current, and the type `ErrorCode`.
 import { globSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { contractErrors, queryContractErrors, tokenErrors } from "@quorate/sdk";
-import { orderContractErrors } from "@quorate/sdk/orders";
-import { domainErrors, relayErrors } from "@quorate/wire";
+import { contractErrors, queryContractErrors, tokenErrors } from "@quorate/sdk/internal";
+import { orderContractErrors } from "@quorate/sdk/internal/orders";
+import { domainErrors, relayErrors } from "@quorate/wire/internal";
 import ts from "typescript";
 import { code as asCode, joinBlocks, table } from "./docs/markdown.ts";
 import { checkMain, keepFiles } from "./lib/check.ts";

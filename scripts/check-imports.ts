@@ -46,6 +46,7 @@ const LEGACY_GATEWAYS: Readonly<Record<string, readonly string[]>> = {
 };
 /** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
+const SDK_IN_BROWSERS = "actions|certificates|draws|jobs|orders|requester|tasks";
 
 const TESTS = String.raw`\.test\.m?tsx?$|/(test|testing|fixtures)(/|\.m?tsx?$)|^packages/testkit/`;
 const NETWORK =
@@ -138,7 +139,9 @@ const listRules = (at: string): IForbiddenRuleType[] => [
   rule("imports go in a circle", {}, { circular: true }),
   rule(
     "runs in browsers too",
-    { path: `^packages/(${ISOMORPHIC})/src/index.ts$` },
+    {
+      path: [`^packages/(${ISOMORPHIC})/src/(index|internal).ts$`, `^packages/sdk/src/(${SDK_IN_BROWSERS})/index.ts$`],
+    },
     {
       path: "^(node:|fs|path|os|crypto|util|stream|net|https?|child_process|worker_threads|url|zlib)",
       reachable: true,

@@ -1,5 +1,5 @@
 // Generates the proofs that query market tests and benchmarks send on chain, so that they need no prover.
-import type { CircuitInputs } from "@quorate/proofs";
+import type { CircuitInputs } from "@quorate/proofs/internal";
 import { createProver } from "@quorate/proofs/node";
 import { keepFiles, prettyJson, readOptions } from "../scripts/lib/check.ts";
 import { scenarioQuestions } from "./integration/queries/support/scenario.ts";

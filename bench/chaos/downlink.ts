@@ -1,7 +1,7 @@
 // A machine's connection to the internet, whose bandwidth all its downloads share.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { Mutex, pause } from "@quorate/core";
+import { Mutex, pause } from "@quorate/core/internal";
 
 /** Connections take turns in pieces of this size. */
 const PIECE_BYTES = 8_192;

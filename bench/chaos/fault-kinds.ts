@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { backupState, restoreState } from "@quorate/service";
+import { backupState, restoreState } from "@quorate/service/internal";
 import type { FaultAction, FaultProxy, FaultRule } from "@quorate/testkit";
 import { siblingModule, startActor, waitForLine } from "../../packages/devnet/src/processes.ts";
 import { listParties, type Organization, type Party, type Site } from "./site.ts";

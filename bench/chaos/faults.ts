@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import { isQuorateError, QuorateError } from "@quorate/core";
 import { seededRandom } from "@quorate/testkit";
 import { reconcileMarket } from "../../packages/devnet/src/reconcile.ts";

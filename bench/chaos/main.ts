@@ -74,7 +74,7 @@ const conflict = (["seed", "jobs", "only", "chain", "full", "list"] as const).fi
 if (isSmoke && conflict !== undefined) refuse(`--smoke always runs the same plan, so leave out --${conflict}.`);
 
 const { chain } = options;
-const profile = chain === undefined ? undefined : (await import("@quorate/chain")).chainOf(chain);
+const profile = chain === undefined ? undefined : (await import("@quorate/chain/internal")).chainOf(chain);
 if (chain !== undefined && profile === undefined) refuse(`There is no chain "${chain}".`);
 if (chain !== undefined && scenario !== "faults") refuse("--chain is for the faults scenario. Try --only.");
 

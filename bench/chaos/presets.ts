@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { chainOf, chains } from "@quorate/chain";
+import { chainOf, chains } from "@quorate/chain/internal";
 import { root } from "../../scripts/lib/workspace.ts";
 import { packOnce } from "../../test/integration/pack/packed.ts";
 import { hasPassedAll } from "./test-report.ts";

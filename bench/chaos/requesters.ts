@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { getJob } from "@quorate/sdk/actions";
-import type { JobRequest } from "@quorate/sdk/node";
+import type { JobRequest } from "@quorate/sdk/internal/node";
 import { until } from "@quorate/testkit";
 import { startActor } from "../../packages/devnet/src/processes.ts";
 import { type connectToMarket, repeatIfRetryable } from "../lib/connect.ts";

@@ -1,5 +1,5 @@
 // What main.ts passes to the files in scenarios/.
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 
 /** The parsed command line. */
 export type ScenarioOptions = {

@@ -2,7 +2,7 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import type { Connection } from "@quorate/sdk/node";
 import { type FaultProxy, startFaultProxy } from "@quorate/testkit";
 import { createFaucet } from "../../packages/devnet/src/faucet.ts";

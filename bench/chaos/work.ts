@@ -1,11 +1,11 @@
 // The jobs and income checks of a chaos run. They go through the connection, and are judged by what the chain shows.
 import assert from "node:assert/strict";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { type Hex, type JobFacts, JobStatus, nameOf, pause, RetryableError, Verdict } from "@quorate/core";
+import { type Hex, type JobFacts, JobStatus, nameOf, pause, RetryableError, Verdict } from "@quorate/core/internal";
 import { checkReceipt } from "@quorate/receipt-check";
 import { getJob } from "@quorate/sdk/actions";
 import { checkCertificate } from "@quorate/sdk/certificates";
-import type { JobRequest } from "@quorate/sdk/node";
+import type { JobRequest } from "@quorate/sdk/internal/node";
 import { testPeople } from "@quorate/sdk/testing";
 import { until } from "@quorate/testkit";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Certificate, checkCertificate, encodeCertificate } from "@quorate/sdk";
-import { certificateLinkPart } from "@quorate/sdk/certificates";
+import { certificateLinkPart } from "@quorate/sdk/internal/certificates";
 import type { Browser, Page } from "playwright-core";
 import { generatePrivateKey } from "viem/accounts";
 import { openResultPage } from "../../packages/sdk/src/testing/result-page.ts";

@@ -1,8 +1,8 @@
 // A keeper that uses the real workflow, but tampers with what it sends.
 import { jobOrdersAbi } from "@quorate/abi";
-import { type Hex, hex, jobIdOf, sealAad, sealTo } from "@quorate/core";
+import { type Hex, hex, jobIdOf, sealAad, sealTo } from "@quorate/core/internal";
 import { ContractRefused } from "@quorate/sdk";
-import { type Keeper, type KeeperCall, keepOrder, type PlacedOrder } from "@quorate/sdk/orders";
+import { type Keeper, type KeeperCall, keepOrder, type PlacedOrder } from "@quorate/sdk/internal/orders";
 import { decodeFunctionData, encodeFunctionData } from "viem";
 import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
 import { withOrderErrors } from "../../packages/sdk/src/orders/order-errors.ts";

@@ -1,9 +1,9 @@
 // How benchmarks and chaos scenarios use the SDK: as its guide tells a backend to.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { type Connection, connect, RetryableError } from "@quorate/sdk/node";
-import { loadKeystore } from "@quorate/service";
+import { loadKeystore } from "@quorate/service/internal";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 
 const RETRY_MS = 2_000;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runJob } from "@quorate/sdk/jobs";
 import { connect } from "@quorate/sdk/node";
-import { loadKeystore } from "@quorate/service";
+import { loadKeystore } from "@quorate/service/internal";
 import { createSigningClient } from "../../packages/devnet/src/keys.ts";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";

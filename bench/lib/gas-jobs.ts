@@ -9,8 +9,8 @@ import {
   packSetSignature,
   typedDomain,
   ZERO_HASH,
-} from "@quorate/core";
-import { resolveJobOptions } from "@quorate/sdk/jobs";
+} from "@quorate/core/internal";
+import { resolveJobOptions } from "@quorate/sdk/internal/jobs";
 import { type ContractTransactionResponse, getBytes, id, Wallet } from "ethers";
 import { actorKey, mined, mutable, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 

@@ -1,6 +1,6 @@
 // Worst-case settlements of the largest panels on Hardhat's in-process network: no provider has a standing or
 // quarantine entry yet, and every reveal was stored in advance.
-import { getMinQuorum, type Hex, Outcome, openingOf } from "@quorate/core";
+import { getMinQuorum, type Hex, Outcome, openingOf } from "@quorate/core/internal";
 import { id } from "ethers";
 import { mined, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 

@@ -1,6 +1,6 @@
 // The program that chaos runs and benchmarks pay for.
 import type { Package } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 
 /** Computes a sum in as many steps as its argument says. */
 const source = `export default ({ args }) => {

@@ -7,9 +7,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Hex, jobIdOf } from "@quorate/core";
+import { type Hex, jobIdOf } from "@quorate/core/internal";
 import { freePorts } from "@quorate/testkit";
-import { createRelayClient, REQUESTS_TOPIC } from "@quorate/wire";
+import { createRelayClient, REQUESTS_TOPIC } from "@quorate/wire/internal";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { pickSize } from "./options.ts";
 

@@ -1,5 +1,5 @@
 // One program over a thousand tasks, spread over the five organizations of a local market.
-import type { BatchProgress } from "@quorate/sdk/jobs";
+import type { BatchProgress } from "@quorate/sdk/internal/jobs";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { connectToMarket, repeatIfRetryable } from "./connect.ts";
 import { withHonestMarket } from "./honest-market.ts";

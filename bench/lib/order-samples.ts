@@ -1,7 +1,13 @@
 // A small program for orders, and a way to choose an order's first keeper.
-import type { Address, Hex, Package } from "@quorate/core";
+import type { Address, Hex, Package } from "@quorate/core/internal";
+import {
+  getOrderId,
+  type Order,
+  type OrderProgram,
+  toOrderProgram,
+  withAbiHelpers,
+} from "@quorate/sdk/internal/orders";
 import { packageScript } from "@quorate/sdk/jobs";
-import { getOrderId, type Order, type OrderProgram, toOrderProgram, withAbiHelpers } from "@quorate/sdk/orders";
 import { encodeAbiParameters } from "viem";
 
 const script = `import { readInput, writeResult } from "./quorate-abi.js";

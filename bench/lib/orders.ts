@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { type Address, type Hex, pause, Verdict } from "@quorate/core";
+import { type Address, type Hex, pause, Verdict } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import {
   depositOrderFunds,
@@ -14,7 +14,7 @@ import {
   type PlacedOrder,
   publishOrderProgram,
   toPlacedOrder,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
 import { freePorts } from "@quorate/testkit";
 import { createRelayClient } from "@quorate/wire";
 import { type Abi, createWalletClient, encodeDeployData, encodeFunctionData, http, parseEventLogs, sha256 } from "viem";

@@ -1,6 +1,6 @@
 // Times whole commands of the installed package, on a market with a public chain's defaults and free RPC plans.
 import assert from "node:assert/strict";
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import { FormBrowser } from "../../packages/domain/src/testing/form-browser.ts";
 import { startDataProvider } from "../../test/e2e/presets/data-provider.ts";
 import { launchMarket } from "../../test/e2e/presets/market.ts";

@@ -4,8 +4,8 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Mutex, type Package } from "@quorate/core";
-import { markTypedSeed } from "@quorate/programs";
+import { Mutex, type Package } from "@quorate/core/internal";
+import { markTypedSeed } from "@quorate/programs/internal";
 import { programs as demoPrograms } from "../../packages/devnet/src/programs/index.ts";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { pickCases, pickSize } from "./options.ts";
@@ -33,7 +33,7 @@ export type ProgramsParts = {
   /** From the sandbox: the ratio of metered to unmetered time, or undefined if it can't be measured. */
   readonly meteringRatio: (pkg: Package) => Promise<number | undefined>;
   /** The sandbox, started as in an installation. */
-  readonly sandbox: typeof import("@quorate/sandbox/node");
+  readonly sandbox: typeof import("@quorate/sandbox/internal/node");
 };
 
 export type ProgramsFigures = {

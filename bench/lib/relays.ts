@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
-import { connectPostgres } from "@quorate/cluster";
-import { type Hex, pause, systemClock, unixSeconds } from "@quorate/core";
+import { connectPostgres } from "@quorate/cluster/internal";
+import { type Hex, pause, systemClock, unixSeconds } from "@quorate/core/internal";
 import { startTcpLink, testDomain, testHash } from "@quorate/testkit";
-import { encodeEnvelope, type MessagePage, signEnvelope } from "@quorate/wire";
+import { encodeEnvelope, type MessagePage, signEnvelope } from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
 import { pickSize } from "./options.ts";
 

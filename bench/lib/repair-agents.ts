@@ -6,9 +6,9 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { runAgent, type SandboxPort } from "@quorate/agent";
-import { ReportCode, utf8 } from "@quorate/core";
-import { runPackage, supports } from "@quorate/sandbox";
+import { runAgent, type SandboxPort } from "@quorate/agent/internal";
+import { ReportCode, utf8 } from "@quorate/core/internal";
+import { runPackage, supports } from "@quorate/sandbox/internal";
 import type { LocalAgentConfig, LocalMarket } from "../../packages/devnet/src/market.ts";
 
 /** What the two cheapest providers do to a job. With `withheld`, no provider's delivery reaches a relay. */

@@ -1,12 +1,12 @@
 // Calls runJob in a child process. Prints a JSON line for each event, and kills itself at the requested step.
 import { writeSync } from "node:fs";
 import { join } from "node:path";
-import type { Hex } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import type { Hex } from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { createJobClient, runJob } from "@quorate/sdk/jobs";
 import { fileKeyStore, fileRunStore } from "@quorate/sdk/node";
 import { parseTrustPolicy } from "@quorate/sdk/steps";
-import { keyAccountFrom } from "@quorate/service";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
 import { createSigningClient } from "../../packages/devnet/src/keys.ts";

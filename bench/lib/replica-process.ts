@@ -1,9 +1,9 @@
 // One backend in `npm run bench -- replicas`.
 import assert from "node:assert/strict";
 import { json } from "node:stream/consumers";
-import { markSignaturesPrivate, pause } from "@quorate/core";
+import { markSignaturesPrivate, pause } from "@quorate/core/internal";
 import { postgresStore } from "@quorate/postgres";
-import { parseReceipt, queryOfReceipt } from "@quorate/proofs";
+import { parseReceipt, queryOfReceipt } from "@quorate/proofs/internal";
 import { connect, RetryableError } from "@quorate/sdk/node";
 import { testPeople } from "@quorate/sdk/testing";
 import type { Hex } from "viem";

@@ -1,8 +1,8 @@
 // One job alone, and many at once, on a local market.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { Hex } from "@quorate/core";
-import { makePackage, type ReceivedOffer } from "@quorate/sdk/steps";
+import type { Hex } from "@quorate/core/internal";
+import { makePackage, type ReceivedOffer } from "@quorate/sdk/internal/steps";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { computeExpected, sumPackage } from "./job.ts";
 import { isSmoke, pickSize } from "./options.ts";

@@ -1,7 +1,7 @@
 // Ways to steer a draw with the real program and honest providers.
 
 import type { MarketClient } from "@quorate/sdk";
-import { type DrawSeedParameters, drawSeed, fixDraw, readDraw, toFixedDraw } from "@quorate/sdk/draws";
+import { type DrawSeedParameters, drawSeed, fixDraw, readDraw, toFixedDraw } from "@quorate/sdk/internal/draws";
 import { realDraw, type UnfairJob, unfair } from "../../test/integration/sdk/unfair-jobs.ts";
 
 /** The accounts of an organizer, and where the market's beacon is served. */

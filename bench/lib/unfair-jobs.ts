@@ -14,9 +14,9 @@ import {
   termsOf,
   typedDomain,
   utf8,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Certificate, CertificateShows, MarketClient } from "@quorate/sdk";
-import { buildRequest, type PreparedPackage } from "@quorate/sdk/steps";
+import { buildRequest, type PreparedPackage } from "@quorate/sdk/internal/steps";
 import { encodeFunctionData, type Hex, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { showPackage } from "../../packages/sdk/src/certificates/show-package.ts";

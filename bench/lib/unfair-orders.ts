@@ -1,9 +1,15 @@
 // "Two of three" orders with two honest agents and one unfair party. Each kind checks that its fault took place.
 import assert from "node:assert/strict";
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { type Address, FatalError, type Hex, Role } from "@quorate/core";
+import { type Address, FatalError, type Hex, Role } from "@quorate/core/internal";
 import { getStanding } from "@quorate/sdk/actions";
-import { getOrderLogs, type KeeperCall, keepOrder, type OrderTerms, type PlacedOrder } from "@quorate/sdk/orders";
+import {
+  getOrderLogs,
+  type KeeperCall,
+  keepOrder,
+  type OrderTerms,
+  type PlacedOrder,
+} from "@quorate/sdk/internal/orders";
 import { until } from "@quorate/testkit";
 import { decodeFunctionData, getAbiItem, toFunctionSelector } from "viem";
 import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";

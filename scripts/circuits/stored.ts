@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
-import { writeFileAtomicSync } from "@quorate/core/node";
+import { writeFileAtomicSync } from "@quorate/core/internal/node";
 import { root } from "../lib/workspace.ts";
 
 const stored = join(root, "circuits", "keys");

@@ -1,6 +1,6 @@
 // What each route of the relay and the data provider does. Paths, schemas and errors come from the tables that the
 // servers use, and the compiler demands an entry for every route.
-import * as wire from "@quorate/wire";
+import * as wire from "@quorate/wire/internal";
 import * as z from "zod";
 import { readStructComments } from "./contracts.ts";
 import type { Api, Operation } from "./http.ts";

@@ -1,5 +1,5 @@
 // The table of presets in docs/reference/chains.md.
-import { chains, getTiming, tokensOf } from "@quorate/chain";
+import { chains, getTiming, tokensOf } from "@quorate/chain/internal";
 import { code, table } from "./markdown.ts";
 
 /** Each built-in chain's waits and tokens. */

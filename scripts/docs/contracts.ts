@@ -1,8 +1,8 @@
 // docs/reference/contracts.md: the contracts' interfaces with their NatSpec, from the compiler's syntax tree.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { contractErrors, queryContractErrors } from "@quorate/sdk";
-import { orderContractErrors } from "@quorate/sdk/orders";
+import { contractErrors, queryContractErrors } from "@quorate/sdk/internal";
+import { orderContractErrors } from "@quorate/sdk/internal/orders";
 import solc from "solc";
 import { root } from "../lib/workspace.ts";
 import { banner, code, findCommonRows, hasRow, inline, joinBlocks, type Row, table } from "./markdown.ts";

@@ -1,6 +1,6 @@
 // An HTTP API as an OpenAPI document and as a page.
 import { STATUS_CODES } from "node:http";
-import { type Route, relayErrorBodySchema } from "@quorate/wire";
+import { type Route, relayErrorBodySchema } from "@quorate/wire/internal";
 import { readManifest, root } from "../lib/workspace.ts";
 import { banner, code, joinBlocks, type Row, slugify, table } from "./markdown.ts";
 import { formatType, type JsonSchema, listMembers, type Member, toJsonSchema } from "./schema.ts";

@@ -1,7 +1,7 @@
 // docs/reference/settings.md: every member of the settings files, from the schemas that parse them.
-import { agentConfigSchema, policySchema } from "@quorate/agent";
-import { domainConfigSchema } from "@quorate/domain";
-import { relayConfigSchema } from "@quorate/relay";
+import { agentConfigSchema, policySchema } from "@quorate/agent/internal";
+import { domainConfigSchema } from "@quorate/domain/internal";
+import { relayConfigSchema } from "@quorate/relay/internal";
 import { getSharedSettings, networkSchema } from "../../packages/sdk/src/client/network.ts";
 import { networkSchema as webNetworkSchema } from "../../packages/web/src/config.ts";
 import { banner, code, joinBlocks, type Row, slugify, table } from "./markdown.ts";

@@ -1,5 +1,5 @@
 // Program IDs and content hashes of orders as the TypeScript packages compute them, for the Solidity tests.
-import { contentHashOf, derivePackageKeys, encodePackage, type Package, utf8 } from "@quorate/core";
+import { contentHashOf, derivePackageKeys, encodePackage, type Package, utf8 } from "@quorate/core/internal";
 import { getAddress, keccak256, slice, toHex } from "viem";
 import { listProgramFiles, toOrderProgram, withOrderInput } from "../../packages/sdk/src/orders/program.ts";
 import { deriveJobKeys, publicSecret } from "../../packages/sdk/src/requester/storage/derive-job-keys.ts";

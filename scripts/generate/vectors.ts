@@ -2,7 +2,7 @@
 // test/integration/contracts. A new case is written with its inputs alone.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import * as core from "@quorate/core";
+import * as core from "@quorate/core/internal";
 import { hexToBytes } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { prettyJson } from "../lib/check.ts";

@@ -61,8 +61,8 @@ function place(work: string, text: string, name: string, inside: string): string
   if (name === "devnet") return text;
   if (startsPreviewThread(name, inside)) return pointAtScripts(text);
   if (name === "sandbox") return placeInSandbox(work, text, inside);
-  const url = `import.meta.resolve("@quorate/${name}").replace(/index(\\.\\w+)$/, ${JSON.stringify(`${inside}$1`)})`;
-  return text.replaceAll("import.meta.url", url);
+  const source = pathToFileURL(join(root, "packages", name, "src", `${inside}.ts`));
+  return text.replaceAll("import.meta.url", JSON.stringify(source.href));
 }
 
 /**
@@ -141,10 +141,10 @@ export async function bundledDevnet(): Promise<typeof import("@quorate/devnet")>
 }
 
 /** Loads the sandbox from the bundle, so that its processes start as fast as in an installation. */
-export async function bundledSandbox(): Promise<typeof import("@quorate/sandbox/node")> {
+export async function bundledSandbox(): Promise<typeof import("@quorate/sandbox/internal/node")> {
   return (await import(
     pathToFileURL(join(await currentPrograms(), "sandbox.js")).href
-  )) as typeof import("@quorate/sandbox/node");
+  )) as typeof import("@quorate/sandbox/internal/node");
 }
 
 /** Loads the SDK from the bundle, so that its local runs start as fast as in an installation. */

@@ -2,14 +2,12 @@
 
 /** The RPC client itself, and the local market, which only talks to the chain that it started. */
 const EXEMPT = /^packages\/(chain\/src\/(rpc|sources)|devnet|testkit)\//;
-/** An export of 0.4.0, which only combines its caller's transports. */
-const RELEASED = "packages/sdk/src/legacy/failover.ts";
 const TRANSPORTS = /\b(http|fallback|webSocket|nodeTransport|getHttpRpcClient)\b|\* as/;
-const IMPORT = /^import (?!type )([^;]*?) from "(?:viem|wagmi|@wagmi\/core|@quorate\/chain)(?:\/utils)?";/gm;
+const IMPORT = /^import (?!type )([^;]*?) from "(?:viem|wagmi|@wagmi\/core|@quorate\/chain)(?:\/utils|\/internal)?";/gm;
 
 /** Findings where product code could build an RPC transport from a URL. */
 export function checkTransports(path: string, code: string): readonly string[] {
-  if (EXEMPT.test(path) || path === RELEASED) return [];
+  if (EXEMPT.test(path)) return [];
 
   return [...code.matchAll(IMPORT)]
     .flatMap(([, names = ""]) => TRANSPORTS.exec(names)?.[0] ?? [])

@@ -2,7 +2,7 @@
 // and prints its figures.
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { writeFileAtomicSync } from "@quorate/core/node";
+import { writeFileAtomicSync } from "@quorate/core/internal/node";
 import { isMain, readOptions, reportFindings } from "../lib/check.ts";
 import { digestOf } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";

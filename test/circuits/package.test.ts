@@ -22,7 +22,7 @@ import {
   subjectFromSecret,
   subjectIdOf,
   verifySignature,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { mainOf, readConfig } from "../../scripts/circuits/config.ts";
 import { hash } from "./support/reference.ts";
 import { Circuit } from "./support/witness.ts";

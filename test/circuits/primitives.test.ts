@@ -26,7 +26,7 @@ import {
   subjectRefOf,
   toJson,
   verifySignature,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { seededRandom } from "@quorate/testkit";
 import { buildEddsa } from "circomlibjs";
 import { hash as reference, runProgram } from "./support/reference.ts";

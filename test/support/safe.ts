@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import type { SafeBatch, SafeBatchTransaction } from "@quorate/sdk";
+import type { SafeBatch, SafeBatchTransaction } from "@quorate/sdk/internal/actions";
 import {
   type Abi,
   type Address,

@@ -1,10 +1,10 @@
 // A worker whose programs mostly wait, so that eight fit on a small machine. Arguments: database, folder, milliseconds
 // per run.
-import { runTasks } from "@quorate/agent";
-import { runWorker } from "@quorate/cluster";
-import { pause } from "@quorate/core";
-import { supports } from "@quorate/sandbox";
-import { createLogger } from "@quorate/service";
+import { runTasks } from "@quorate/agent/internal";
+import { runWorker } from "@quorate/cluster/internal";
+import { pause } from "@quorate/core/internal";
+import { supports } from "@quorate/sandbox/internal";
+import { createLogger } from "@quorate/service/internal";
 import { bundledSandbox } from "../../../scripts/lib/programs.ts";
 
 const [url = "", cacheDir = "", runMs] = process.argv.slice(2);

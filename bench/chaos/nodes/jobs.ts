@@ -1,6 +1,6 @@
 // Agents run whole jobs through realistic RPC endpoints, on a local chain that imitates a real one.
 import { rmSync } from "node:fs";
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import { type LimitedNode, seededRandom, startLimitedNode } from "@quorate/testkit";
 import { withChainRules } from "../../../test/integration/chain/chain-rules.ts";
 import { type Site, startSite } from "../site.ts";

@@ -2,7 +2,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ChainProfile, chainOf, chains, keepsUp } from "@quorate/chain";
+import { type ChainProfile, chainOf, chains, keepsUp } from "@quorate/chain/internal";
 import { QuorateError } from "@quorate/core";
 import type { ScenarioOptions } from "../scenario.ts";
 import { type Endpoint, endpoints } from "./endpoints.ts";

@@ -1,6 +1,6 @@
 // A local chain that imitates a real one, for rehearsing a deployment at no cost. See docs/operate/deploy.md.
 import { once } from "node:events";
-import { chainOf, chains, tokensOf } from "@quorate/chain";
+import { chainOf, chains, tokensOf } from "@quorate/chain/internal";
 import { startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, http, isAddress } from "viem";
 import { readOptions } from "../../../scripts/lib/check.ts";

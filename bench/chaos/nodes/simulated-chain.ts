@@ -1,5 +1,5 @@
 // A chain that grows in real time, with verifiable header hashes and a deposit in some blocks.
-import { type ChainProfile, headerHash, type RpcHeader } from "@quorate/chain";
+import { type ChainProfile, headerHash, type RpcHeader } from "@quorate/chain/internal";
 import { type AskNode, seededRandom } from "@quorate/testkit";
 import type { Address, Hex } from "viem";
 import { jobLog, markets } from "../../../packages/web/app/market/testing.ts";

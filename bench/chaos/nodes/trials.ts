@@ -8,7 +8,7 @@ import {
   memoryStore,
   rpcTransport,
   viemBlockSource,
-} from "@quorate/chain";
+} from "@quorate/chain/internal";
 import { QuorateError } from "@quorate/core";
 import { type LimitedNode, type NodeRules, seededRandom, startLimitedNode } from "@quorate/testkit";
 import { createPublicClient } from "viem";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import { makePackage } from "@quorate/sdk/steps";
 import { type LimitedNode, until } from "@quorate/testkit";
 import { repeatIfRetryable } from "../../lib/connect.ts";

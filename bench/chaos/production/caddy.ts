@@ -1,7 +1,7 @@
 // TLS for the servers that don't come with Compose. Only the parties trust its authority, and not the system.
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import { freePorts } from "@quorate/testkit";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
 import type { User } from "../../../test/e2e/support/user.ts";

@@ -1,6 +1,6 @@
 // What goes wrong on the chain.
 import assert from "node:assert/strict";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { until } from "@quorate/testkit";
 import { type Address, type Hex, isAddressEqual, parseGwei } from "viem";
 import { BLOCK_GAS, type Geth } from "./geth.ts";

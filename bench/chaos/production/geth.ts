@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
 import { freePorts, until } from "@quorate/testkit";
 import {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import type { Page } from "playwright-core";
 import type { Hex } from "viem";
 import { generatePrivateKey } from "viem/accounts";

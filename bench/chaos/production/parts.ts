@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { testTokenAbi } from "@quorate/abi";
 import { testTokenArtifact } from "@quorate/abi/artifacts";
-import { type ChainProfile, chainOf } from "@quorate/chain";
-import { Mutex } from "@quorate/core";
+import { type ChainProfile, chainOf } from "@quorate/chain/internal";
+import { Mutex } from "@quorate/core/internal";
 import { startPostgres } from "@quorate/testkit";
 import { type Address, parseEther, parseUnits } from "viem";
 import { type CertifiedIssuer, startCertifiedIssuer } from "../../../packages/domain/src/testing/certified-issuer.ts";

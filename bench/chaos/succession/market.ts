@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import { type ChainProfile, chainOf } from "@quorate/chain";
+import { type ChainProfile, chainOf } from "@quorate/chain/internal";
 import { freePorts } from "@quorate/testkit";
 import { type Address, getAddress, parseEther, parseGwei } from "viem";
 import { createParty, type Party } from "../../../test/e2e/launch/guide.ts";

@@ -1,6 +1,6 @@
 // What became of the providers' bonds, according to the chain.
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { World } from "./world.ts";
 

@@ -1,6 +1,6 @@
 // A chain that can skip days, behind endpoints that prune. Hardhat runs it, since anvil would mine every skipped block.
 import assert from "node:assert/strict";
-import { Mutex } from "@quorate/core";
+import { Mutex } from "@quorate/core/internal";
 import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
 import { type AskNode, type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { createHardhatRuntimeEnvironment } from "hardhat/hre";

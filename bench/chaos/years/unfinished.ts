@@ -1,7 +1,7 @@
 // Work that members leave behind when they go away.
 import assert from "node:assert/strict";
 import { jobMarketAbi as abi, queryMarketAbi } from "@quorate/abi";
-import { commitmentOf, Outcome, openingOf, termsOf } from "@quorate/core";
+import { commitmentOf, Outcome, openingOf, termsOf } from "@quorate/core/internal";
 import { createWalletClient, type Hex, http, isAddressEqual, keccak256, stringToHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { type Member, PRESET } from "../succession/market.ts";

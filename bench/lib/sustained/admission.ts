@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
-import { cidOf, isQuorateError, RAW_CODEC } from "@quorate/core";
-import { parseRelayConfig } from "@quorate/relay";
-import { parseEnvelope } from "@quorate/wire";
+import { cidOf, isQuorateError, RAW_CODEC } from "@quorate/core/internal";
+import { parseRelayConfig } from "@quorate/relay/internal";
+import { parseEnvelope } from "@quorate/wire/internal";
 import { bytesToHex, type Hex } from "viem";
 import { readRelaySettings } from "../../../packages/cli/src/server/relay-settings.ts";
 import { openBlocks } from "../../../packages/relay/src/blocks.ts";

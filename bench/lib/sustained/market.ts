@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { chainOf } from "@quorate/chain";
+import { chainOf } from "@quorate/chain/internal";
 import type { MarketDomain } from "@quorate/core";
 import { freePorts } from "@quorate/testkit";
 import type { Address, Hex } from "viem";

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { cidOf, RAW_CODEC } from "@quorate/core";
+import { cidOf, RAW_CODEC } from "@quorate/core/internal";
 import { getBlockPath } from "../../../packages/relay/src/block-files.ts";
 import { type Admission, openAdmission } from "./admission.ts";
 import type { Footprint } from "./footprint.ts";

@@ -1,4 +1,4 @@
-import { pauseUnlessAborted } from "@quorate/core";
+import { pauseUnlessAborted } from "@quorate/core/internal";
 import { type ChainProfile, chainOf, getTiming, withBlockTime } from "./chains.ts";
 import { isLocalChain } from "./local-chains.ts";
 import type { BlockSource, ChainWarning } from "./types.ts";
@@ -147,9 +147,3 @@ export class BlockTimer {
     [this.blockMs, this.#earlier] = [getAverageMs(earlier, head), head];
   }
 }
-
-/** @deprecated Use {@link resolvePollingProfile}. */
-export const rhythmOf: typeof resolvePollingProfile = resolvePollingProfile;
-
-/** @deprecated Use {@link getPollIntervalMs}. */
-export const pollMsOf: typeof getPollIntervalMs = getPollIntervalMs;

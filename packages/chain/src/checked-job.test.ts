@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { foldJobEvent, hashTerms, type JobFacts, Outcome, ZERO_HASH } from "@quorate/core";
+import { foldJobEvent, hashTerms, type JobFacts, Outcome, ZERO_HASH } from "@quorate/core/internal";
 import { buildPlaces, buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { type CheckedJob, foldCheckedJob, matchesCheckedJob, readCheckedJob } from "./checked-job.ts";
 

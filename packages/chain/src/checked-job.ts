@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { hashTerms, type JobFacts, Outcome, type Promotion, type Terms, ZERO_HASH } from "@quorate/core";
+import { hashTerms, type JobFacts, Outcome, type Promotion, type Terms, ZERO_HASH } from "@quorate/core/internal";
 import type { Address, Hex, PublicClient } from "viem";
 
 /** A job as the contract stored it at one block, which is all that remains once its events are pruned. */

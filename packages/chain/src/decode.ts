@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, isJobEventName, type JobEvent } from "@quorate/core";
+import { FatalError, isJobEventName, type JobEvent } from "@quorate/core/internal";
 import { type Abi, type ContractEventName, type DecodeEventLogReturnType, decodeEventLog, type Hex } from "viem";
 import type { FollowedBlock, RawLog } from "./types.ts";
 

@@ -52,6 +52,3 @@ export function areFeesSufficient(
   const priority = max(min(suggested, maxPriorityFee), leastPriorityFee);
   return previous.priorityFee >= priority && previous.maxFee >= baseFee + baseFee / 4n + priority;
 }
-
-/** @deprecated Use {@link areFeesSufficient}. */
-export const isEnough: typeof areFeesSufficient = areFeesSufficient;

@@ -84,15 +84,3 @@ function createQuorumClient<C extends Client>(
   readers.set(client, (readers.get(client) ?? new Map()).set(agreement, reader));
   return reader;
 }
-
-/** @deprecated Use {@link quorumRead}. */
-export const askNodes: typeof quorumRead = quorumRead;
-
-/** @deprecated Use {@link quorumReadWith}. */
-export const askNodesOf: typeof quorumReadWith = quorumReadWith;
-
-/** @deprecated Use {@link QuorumReadResult}. */
-export type SureReading<T> = QuorumReadResult<T>;
-
-/** @deprecated Use {@link findQuorateError}. */
-export const quorateErrorIn: typeof findQuorateError = findQuorateError;

@@ -1,4 +1,4 @@
-import { canonicalJson } from "@quorate/core";
+import { canonicalJson } from "@quorate/core/internal";
 import { createTransport, type Hex, type Transport } from "viem";
 import { NodesDisagreeError, NodesSilentError } from "./errors.ts";
 import { revertData } from "./rpc-errors.ts";
@@ -179,9 +179,3 @@ function atBlock(rpcRequest: RpcRequest, height: number): RpcRequest {
   params[blockParameter[rpcRequest.method] as number] = `0x${height.toString(16)}` satisfies Hex;
   return { ...rpcRequest, params };
 }
-
-/** @deprecated Use {@link quorumTransport}. */
-export const agreeing: typeof quorumTransport = quorumTransport;
-
-/** @deprecated Use {@link RpcQuorumOptions}. */
-export type AgreeingOptions = RpcQuorumOptions;

@@ -112,9 +112,3 @@ export function revertData(error: unknown): Hex | undefined {
   const isRevert = /revert|execution error|invalid opcode|out of gas|vm exception/i.test(errorText(error));
   return revertDataIn(error) ?? (isRevert ? "0x" : undefined);
 }
-
-/** @deprecated Use {@link classifyBroadcastError}. */
-export const judgeBroadcast: typeof classifyBroadcastError = classifyBroadcastError;
-
-/** @deprecated Use {@link parseMinPriorityFee}. */
-export const leastTipIn: typeof parseMinPriorityFee = parseMinPriorityFee;

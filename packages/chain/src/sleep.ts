@@ -1,10 +1,5 @@
-import { pauseUnlessAborted } from "@quorate/core";
-
 /** A timer that resolves early, without an error, when the signal aborts. */
 export type Sleep = (ms: number, signal: AbortSignal) => Promise<void>;
-
-/** @deprecated Use `pauseUnlessAborted` of `@quorate/core`. */
-export const sleep: Sleep = pauseUnlessAborted;
 
 /**
  * Runs `work` with a timeout, even if it ignores its signal.

@@ -1,4 +1,4 @@
-import type { ServerHealth } from "@quorate/core";
+import type { ServerHealth } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 
 /** The header fields that the follower needs. */

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { Policy } from "@quorate/agent";
+import type { Policy } from "@quorate/agent/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { findKey, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "./account/key-files.ts";
 import { createToken } from "./chain/token.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { loadKeystore } from "@quorate/service";
+import { loadKeystore } from "@quorate/service/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { keyFile } from "./account/key-files.ts";
 import type { Context } from "./framework/context.ts";

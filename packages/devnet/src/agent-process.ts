@@ -5,9 +5,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runAgent } from "@quorate/agent";
-import { supports } from "@quorate/sandbox";
+import { supports } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
-import { createLogger, runService } from "@quorate/service";
+import { createLogger, runService } from "@quorate/service/internal";
 import { corruptSandbox } from "./corrupt-sandbox.ts";
 import type { LocalAgentConfig } from "./market.ts";
 

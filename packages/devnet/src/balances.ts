@@ -1,5 +1,5 @@
 import { testTokenAbi } from "@quorate/abi";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { erc20Abi, type PublicClient, zeroAddress } from "viem";
 
 /**

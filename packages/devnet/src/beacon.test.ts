@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
-import { testBeacon } from "@quorate/sdk/draws";
+import { testBeacon } from "@quorate/sdk/internal/draws";
 import { serveTestBeacon } from "./beacon.ts";
 
 test("a round is published once the real clock or the chain's clock reaches it", async (t) => {

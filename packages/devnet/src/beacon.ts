@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import { bls12_381 } from "@noble/curves/bls12-381.js";
-import { testBeacon } from "@quorate/sdk/draws";
+import { testBeacon } from "@quorate/sdk/internal/draws";
 import { numberToBytes, pad, sha256, stringToBytes } from "viem";
 
 /** Public on purpose: checkers accept this beacon only on a local chain. */

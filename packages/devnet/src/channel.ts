@@ -1,4 +1,4 @@
-import { isQuorateError, untilAborted } from "@quorate/core";
+import { isQuorateError, untilAborted } from "@quorate/core/internal";
 
 /** The event that a process sends when a command fails. */
 export type FailedEvent = { readonly type: "failed"; readonly code: string; readonly message: string };

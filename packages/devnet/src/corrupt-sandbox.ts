@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import type { SandboxPort } from "@quorate/agent";
-import { writeFileAtomicSync } from "@quorate/core/node";
+import type { SandboxPort } from "@quorate/agent/internal";
+import { writeFileAtomicSync } from "@quorate/core/internal/node";
 
 /**
  * Wraps a real sandbox so that its first results are wrong, like a broken or bribed machine. The agent itself is

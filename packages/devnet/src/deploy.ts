@@ -14,8 +14,8 @@ import {
   sealedAnswerVerifierArtifact,
   testTokenArtifact,
 } from "@quorate/abi/artifacts";
-import { type Address, FatalError } from "@quorate/core";
-import { deployDrawRegistry } from "@quorate/sdk/draws";
+import { type Address, FatalError } from "@quorate/core/internal";
+import { deployDrawRegistry } from "@quorate/sdk/internal/draws";
 import { deployResultRegistry } from "@quorate/sdk/internal/links";
 import { createPublicClient, createWalletClient, http, type PublicClient } from "viem";
 import developmentVerifiersModule from "./ignition/modules/development-verifiers.ts";

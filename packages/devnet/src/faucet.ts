@@ -1,5 +1,5 @@
 import { testTokenAbi } from "@quorate/abi";
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core/internal";
 import { BaseError, encodeFunctionData, type Hex, type PublicClient, parseEther, RpcRequestError, toHex } from "viem";
 
 /** Hands out ether and test tokens on a local chain. */

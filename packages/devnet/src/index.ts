@@ -7,15 +7,6 @@ export { type Deployment, deployMarket, localWindows } from "./deploy.ts";
 export { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
 export { createFaucet, type Faucet, type Funding } from "./faucet.ts";
 export {
-  type Mishap,
-  moneyOf,
-  type RequesterTells,
-  runStories,
-  type StoriesSummary,
-  type Story,
-  stories,
-} from "./legacy/deprecated.ts";
-export {
   type LocalAgentConfig,
   type LocalMarket,
   type LocalMarketOptions,

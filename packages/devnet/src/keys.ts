@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
-import { createKeystore, type KeyAccount, keyAccountFrom } from "@quorate/service";
+import { createKeystore, type KeyAccount, keyAccountFrom } from "@quorate/service/internal";
 import { createWalletClient, defineChain, http, type PublicClient, type WalletClient } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 

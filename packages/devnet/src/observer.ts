@@ -10,8 +10,8 @@ import {
   nameOf,
   roleOfPlace,
   Verdict,
-} from "@quorate/core";
-import { type BondFate, getBondFate, getJobEscrow } from "@quorate/sdk/jobs";
+} from "@quorate/core/internal";
+import { type BondFate, getBondFate, getJobEscrow } from "@quorate/sdk/internal/jobs";
 import { type PublicClient, parseEventLogs } from "viem";
 
 /** One transaction that touched a job. */

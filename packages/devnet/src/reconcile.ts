@@ -1,7 +1,7 @@
 // Reconciles a market's token balance with what it owes.
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { type Address, type Hex, termsOf } from "@quorate/core";
-import { getJobEscrow } from "@quorate/sdk/jobs";
+import { type Address, type Hex, termsOf } from "@quorate/core/internal";
+import { getJobEscrow } from "@quorate/sdk/internal/jobs";
 import { erc20Abi, getAddress, type Log, type PublicClient, parseEventLogs } from "viem";
 
 /** A job market or query market, and the token to reconcile. */

@@ -1,10 +1,10 @@
 /** Runs a relay and the test beacon as a separate process. Arguments: its JSON settings file, and the chain's URL. */
 import { readFileSync } from "node:fs";
-import { untilAborted } from "@quorate/core";
-import { parseRelayConfig, startRelay } from "@quorate/relay";
+import { untilAborted } from "@quorate/core/internal";
+import { parseRelayConfig, startRelay } from "@quorate/relay/internal";
 import { confirmAgents } from "@quorate/sdk/internal";
 import { isPaidResult } from "@quorate/sdk/internal/links";
-import { createLogger, runService } from "@quorate/service";
+import { createLogger, runService } from "@quorate/service/internal";
 import { createPublicClient, http } from "viem";
 import { serveTestBeacon } from "./beacon.ts";
 

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { silentLogger, systemClock } from "@quorate/core";
+import { silentLogger, systemClock } from "@quorate/core/internal";
 import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
 import { parseTrustPolicy, type Requester, type RequesterKeyStore } from "@quorate/sdk/steps";
-import { loadKeystore } from "@quorate/service";
+import { loadKeystore } from "@quorate/service/internal";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
 import { createSigningClient } from "./keys.ts";

@@ -1,4 +1,4 @@
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import type { FailedEvent } from "./channel.ts";
 import type { Scenario } from "./demo/scenarios.ts";
 

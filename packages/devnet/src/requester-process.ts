@@ -5,11 +5,11 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Hex, sealAad, sealTo, untilAborted } from "@quorate/core";
-import { type JobClient, type RunEvent, runJob } from "@quorate/sdk/jobs";
+import { type Hex, sealAad, sealTo, untilAborted } from "@quorate/core/internal";
+import { type JobClient, type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
+import { type JobRecord, makePackage, type RequesterKeyStore, type Selection } from "@quorate/sdk/internal/steps";
 import { fileKeyStore } from "@quorate/sdk/node";
-import { type JobRecord, makePackage, type RequesterKeyStore, type Selection } from "@quorate/sdk/steps";
-import { createLogger, runService } from "@quorate/service";
+import { createLogger, runService } from "@quorate/service/internal";
 import { bytesToHex, hexToBytes } from "viem";
 import { toFailedEvent } from "./channel.ts";
 import { type Scenario, WALL_TIME_MS } from "./demo/scenarios.ts";

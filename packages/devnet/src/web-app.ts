@@ -83,7 +83,7 @@ export async function startWebApp(
 
 async function explainMissingApp(): Promise<string | undefined> {
   try {
-    const { siteFolder } = await import("@quorate/web");
+    const { siteFolder } = await import("@quorate/web/internal");
     return existsSync(join(siteFolder, "index.html"))
       ? undefined
       : `${siteFolder} has no built app. Install quorate again`;

@@ -1,8 +1,8 @@
 /** Serves the web app as a separate process. Argument: a JSON file with its port and configuration. */
 import { readFileSync } from "node:fs";
-import { untilAborted } from "@quorate/core";
-import { createLogger, runService } from "@quorate/service";
-import { parseSiteConfig, startWeb } from "@quorate/web";
+import { untilAborted } from "@quorate/core/internal";
+import { createLogger, runService } from "@quorate/service/internal";
+import { parseSiteConfig, startWeb } from "@quorate/web/internal";
 
 const { port, config } = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as {
   readonly port: number;

@@ -1,6 +1,6 @@
 // Locks as leases with fencing tokens. Only the database's clock counts, and only for when a lock may be taken over.
 import { randomUUID } from "node:crypto";
-import { RetryableError, type Store } from "@quorate/core";
+import { RetryableError, type Store } from "@quorate/core/internal";
 import type { Database } from "./database.ts";
 
 type Lease = { readonly key: string; readonly token: string; readonly onLost: ((error: Error) => void) | undefined };

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { FatalError, type Store } from "@quorate/core";
+import { FatalError, type Store } from "@quorate/core/internal";
 import * as z from "zod";
 import { openDatabase } from "./database.ts";
 import { postgresSetting } from "./driver/url.ts";

@@ -67,6 +67,3 @@ export function markTypedSeed(
 function isCheckable(source: string): boolean {
   return parseSeedSource(source) !== undefined || readDrawSource(source) !== undefined;
 }
-
-/** @deprecated Use {@link getUnverifiedSeedSource}. */
-export const numberFromElsewhere: typeof getUnverifiedSeedSource = getUnverifiedSeedSource;

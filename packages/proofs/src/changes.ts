@@ -5,7 +5,7 @@ import {
   type IdentityDocument,
   type IdentityField,
   NOBODY,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { NO_END, type RecordData, valuesOf } from "./record.ts";
 
 /** Describes for the subject what changed between two records with the same start. Empty if nothing did. */
@@ -57,6 +57,3 @@ export function describeIdentityChanges(
     .filter((part) => before[part] !== now[part])
     .map((part) => `${parts[part]} was ${before[part]} and is ${now[part]} now`);
 }
-
-/** @deprecated Use {@link describeIdentityChanges}. */
-export const papersChanges: typeof describeIdentityChanges = describeIdentityChanges;

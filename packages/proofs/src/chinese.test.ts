@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compareIdentities } from "@quorate/receipt-check/questions";
+import { compareIdentities } from "@quorate/receipt-check/internal/questions";
 import { romanizeChinese } from "./chinese.ts";
 
 test("romanizes a Chinese name as passports do", () => {

@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import { fieldElement, parseWith, unixTime } from "@quorate/receipt-check/internal";
-import { dateOf, toJson } from "@quorate/receipt-check/questions";
+import { dateOf, toJson } from "@quorate/receipt-check/internal/questions";
 import * as z from "zod";
 import { type BlindQuestion, consentMessage, type Question, queryOfQuestion } from "./query.ts";
 import { type SubjectSignature, verifySignature } from "./subject.ts";

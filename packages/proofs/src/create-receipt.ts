@@ -1,11 +1,11 @@
-import { FatalError, type Hex, type Quote } from "@quorate/core";
+import { FatalError, type Hex, type Quote } from "@quorate/core/internal";
 import {
   encodeStatement,
   openCipher,
   type ProofWords,
   type Receipt,
   subjectRefOf,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { isAddressEqual } from "viem";
 import { type Question, queryOfQuestion } from "./query.ts";
 import { subjectIdOf } from "./subject.ts";

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { attributeOf, definitionHash, parseDatasetDefinition, schemaOf } from "@quorate/receipt-check/questions";
+import {
+  attributeOf,
+  definitionHash,
+  parseDatasetDefinition,
+  schemaOf,
+} from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import { keccak256, toBytes } from "viem";
 import { CARD, DATASET, INCOME } from "./testing/fixture.ts";

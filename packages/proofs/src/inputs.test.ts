@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { FIELD_MODULUS, openCipher, toJson } from "@quorate/receipt-check/questions";
+import { FIELD_MODULUS, openCipher, toJson } from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import { consentToJson, parseConsent, verifyConsent } from "./consent.ts";
 import { assertFieldElements, type BuildInputsParameters, buildInputs } from "./inputs.ts";

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { Signals } from "@quorate/receipt-check/questions";
+import type { Signals } from "@quorate/receipt-check/internal/questions";
 import {
   assertField,
   type Circuit,
@@ -11,7 +11,7 @@ import {
   evaluateStatement,
   type Statement,
   statementInputs,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { type Consent, verifyConsent } from "./consent.ts";
 import { nullifierOf, type Question, queryOfQuestion } from "./query.ts";
 import { leafOf, type RecordData, topicOf, valuesOf } from "./record.ts";

@@ -8,7 +8,7 @@ import {
   SCORECARD_FIELDS,
   type Statement,
   VALUE_LIMIT,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 
 /** Encoded values from `low` to `high`, inclusive. */
 export type Interval = { readonly low: bigint; readonly high: bigint };

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { parseStatement, parseVerificationKey, type Statement } from "@quorate/receipt-check/questions";
+import { parseStatement, parseVerificationKey, type Statement } from "@quorate/receipt-check/internal/questions";
 import { assertParser } from "@quorate/testkit";
 import {
   consentRequestToJson,
@@ -8,7 +8,7 @@ import {
   parseConsentRequest,
   parseDatasetDefinition,
   parseReceipt,
-} from "./index.ts";
+} from "./internal.ts";
 import { parseRecord } from "./record.ts";
 import {
   ASKER,

@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cipherOf, contextOf, FIELD_MODULUS, hash, keyHashOf, openCipher } from "@quorate/receipt-check/questions";
+import {
+  cipherOf,
+  contextOf,
+  FIELD_MODULUS,
+  hash,
+  keyHashOf,
+  openCipher,
+} from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import { keccak256, toBytes } from "viem";
 import {

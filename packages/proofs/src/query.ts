@@ -11,7 +11,7 @@ import {
   SECRET_BITS,
   type Statement,
   subjectRefOf,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { isPublicKey, type PublicKey, subjectIdOf } from "./subject.ts";
 
 /** The domain separator of consents: the first 31 bytes of `keccak256("quorate/consent/v1")`. */

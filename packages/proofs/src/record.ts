@@ -11,7 +11,7 @@ import {
   schemaOf,
   scorecardDefinitionSchema,
   VALUE_LIMIT,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import * as z from "zod";
 
 /** A record's validity period and answer budget. */

@@ -1,6 +1,6 @@
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { FatalError, utf8 } from "@quorate/core";
+import { FatalError, utf8 } from "@quorate/core/internal";
 
 /** Crockford's Base32, which avoids lookalike characters. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import type { Circuit } from "@quorate/receipt-check/questions";
+import type { Circuit } from "@quorate/receipt-check/internal/questions";
 import {
   developmentVerifiers,
   parseReceipt,
@@ -11,7 +11,7 @@ import {
   verificationKeyOf,
   verifyProof,
   verifyReceipt,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import type { Address, Hex } from "viem";
 

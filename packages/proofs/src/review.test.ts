@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { datasetIdOf } from "@quorate/core";
+import { datasetIdOf } from "@quorate/core/internal";
 import {
   type AttributeStatement,
   definitionHash,
   evaluateStatement,
   type Statement,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { assertCode, seededRandom } from "@quorate/testkit";
 import { verifyConsent } from "./consent.ts";
 import type { AnsweredQuestion } from "./internal/combine-answers.ts";

@@ -1,6 +1,6 @@
-import { datasetIdOf, FatalError, isQuorateError, type MarketDomain, type QuestionKey } from "@quorate/core";
+import { datasetIdOf, FatalError, isQuorateError, type MarketDomain, type QuestionKey } from "@quorate/core/internal";
 import { address, decimalBelow, fieldElement, hash32, parseWith, unixTime } from "@quorate/receipt-check/internal";
-import type { KnownVerifiers } from "@quorate/receipt-check/questions";
+import type { KnownVerifiers } from "@quorate/receipt-check/internal/questions";
 import {
   attributeOf,
   checkStatement,
@@ -18,7 +18,7 @@ import {
   schemaOf,
   statementSchema,
   toJson,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import { recordChanges } from "./changes.ts";

@@ -1,4 +1,4 @@
-import * as questions from "@quorate/receipt-check/questions";
+import * as questions from "@quorate/receipt-check/internal/questions";
 import * as z from "zod";
 
 // These schemas have zod's methods, so that programs can compose them. The ones in `@quorate/receipt-check` don't.

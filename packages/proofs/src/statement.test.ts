@@ -12,7 +12,7 @@ import {
   type ScorecardStatement,
   type Statement,
   schemaOf,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
 import { AT_LEAST, CARD, INCOME, income, NOW } from "./testing/fixture.ts";

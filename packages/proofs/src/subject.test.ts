@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { markSignaturesPrivate } from "@quorate/core";
-import { FIELD_MODULUS } from "@quorate/receipt-check/questions";
+import { markSignaturesPrivate } from "@quorate/core/internal";
+import { FIELD_MODULUS } from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import {

@@ -10,8 +10,8 @@ import {
   subjectKeyDomain,
   subjectKeyTypes,
   utf8,
-} from "@quorate/core";
-import { FIELD_MODULUS, hash } from "@quorate/receipt-check/questions";
+} from "@quorate/core/internal";
+import { FIELD_MODULUS, hash } from "@quorate/receipt-check/internal/questions";
 import { type Address, getAddress, type Hex, hexToBytes } from "viem";
 
 /** A point of Baby Jubjub. */
@@ -194,6 +194,3 @@ function fromBigEndian(bytes: Uint8Array): bigint {
 function toLittleEndian(value: bigint): Uint8Array {
   return Uint8Array.from({ length: 32 }, (_, n) => Number((value >> BigInt(8 * n)) & 0xffn));
 }
-
-/** @deprecated Use {@link deriveAdditionalSubjectSecret}. */
-export const furtherSubjectSecret: typeof deriveAdditionalSubjectSecret = deriveAdditionalSubjectSecret;

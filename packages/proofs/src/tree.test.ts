@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { FIELD_MODULUS, hash } from "@quorate/receipt-check/questions";
+import { FIELD_MODULUS, hash } from "@quorate/receipt-check/internal/questions";
 import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
 import { createTree, loadTree, pathRoot } from "./tree.ts";

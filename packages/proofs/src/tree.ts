@@ -1,6 +1,6 @@
 import { sha256 } from "@noble/hashes/sha2.js";
-import { concatBytes, equalBytes, FatalError, utf8 } from "@quorate/core";
-import { assertField, FIELD_MODULUS, hash } from "@quorate/receipt-check/questions";
+import { concatBytes, equalBytes, FatalError, utf8 } from "@quorate/core/internal";
+import { assertField, FIELD_MODULUS, hash } from "@quorate/receipt-check/internal/questions";
 
 /** Children per node. */
 export const TREE_ARITY = 8;

@@ -1,4 +1,4 @@
-import { FatalError, isSameUnit, localDay, numberReadings, readDay, readNumber } from "@quorate/core";
+import { FatalError, isSameUnit, localDay, numberReadings, readDay, readNumber } from "@quorate/core/internal";
 import { asOfDay } from "./as-of-day.ts";
 import type { AttributeDefinition, DatasetDefinition } from "./dataset.ts";
 import { parseStatement, type ScorecardStatement, type Statement } from "./statement.ts";

@@ -1,4 +1,4 @@
-import { FatalError, installPolyfills, isQuorateError, RetryableError } from "@quorate/core";
+import { FatalError, installPolyfills, isQuorateError, RetryableError } from "@quorate/core/internal";
 
 /** Defines what a custom element checks and how it renders the result. */
 export type CheckElementParts<Options, Checked> = {

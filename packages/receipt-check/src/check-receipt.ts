@@ -1,5 +1,5 @@
-import { findQuorateError, lightRpcTransport, quorumReadWith, withTimeout } from "@quorate/chain";
-import { FatalError, isQuorateError, withJson } from "@quorate/core";
+import { findQuorateError, lightRpcTransport, quorumReadWith, withTimeout } from "@quorate/chain/internal";
+import { FatalError, isQuorateError, withJson } from "@quorate/core/internal";
 import { type Address, type Client, createClient, isAddressEqual } from "viem";
 import type { StatementInput } from "./build-statement.ts";
 import { describeStatement } from "./describe.ts";

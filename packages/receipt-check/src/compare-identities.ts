@@ -170,15 +170,3 @@ function getConsonants(word: string): string {
     .replace(/[AEIOUWVYH]/g, "")
     .replace(/(.)\1+/gu, "$1");
 }
-
-/** @deprecated Use {@link compareIdentities}. */
-export const comparePapers: typeof compareIdentities = compareIdentities;
-
-/** @deprecated Use {@link IdentityField}. */
-export type PapersPart = IdentityField;
-
-/** @deprecated Use {@link CompareIdentitiesOptions}. */
-export type ComparePapersOptions = CompareIdentitiesOptions;
-
-/** @deprecated Use {@link normalizeDocumentNumber}. */
-export const documentNumberOf: typeof normalizeDocumentNumber = normalizeDocumentNumber;

@@ -1,4 +1,4 @@
-import { canonicalJson, FatalError, utf8 } from "@quorate/core";
+import { canonicalJson, FatalError, utf8 } from "@quorate/core/internal";
 import { type Hex, keccak256 } from "viem";
 import * as z from "zod/mini";
 import { parseWith } from "./internal/json.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { fromLinkPart } from "@quorate/core";
+import { fromLinkPart } from "@quorate/core/internal";
 import { assertCode } from "@quorate/testkit";
 import { drawChallenge } from "./challenge.ts";
 import { checkReturnAddress, parseReceiptRequest, receiptLink, returnedReceipt, returnWithReceipt } from "./links.ts";

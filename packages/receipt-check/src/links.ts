@@ -1,6 +1,6 @@
 // A site links people to a hosted web app, which sends them back to the site. The data travels in the URL fragment,
 // which no server sees.
-import { FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core";
+import { FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core/internal";
 import * as z from "zod/mini";
 import { checkChallengeDestination } from "./challenge.ts";
 import type { ExpectedStatement } from "./internal/accepts.ts";
@@ -143,9 +143,3 @@ export function returned(address: string, mark: string): { readonly value: unkno
     return { value: undefined };
   }
 }
-
-/** @deprecated Use {@link ReceiptRequest}. */
-export type ReceiptWish = ReceiptRequest;
-
-/** @deprecated Use {@link parseReceiptRequest}. */
-export const parseReceiptWish: typeof parseReceiptRequest = parseReceiptRequest;

@@ -1,4 +1,4 @@
-import { canonicalJson, FatalError, utf8 } from "@quorate/core";
+import { canonicalJson, FatalError, utf8 } from "@quorate/core/internal";
 import { keccak256 } from "viem";
 
 /** The details on a person's identity document. */
@@ -85,9 +85,3 @@ function refuse(why: string): never {
     `The ID details ${why}. Copy the name, birth date and number exactly as they're written.`,
   );
 }
-
-/** @deprecated Use {@link IdentityDocument}. */
-export type Papers = IdentityDocument;
-
-/** @deprecated Use {@link normalizeIdentity}. */
-export const normalPapers: typeof normalizeIdentity = normalizeIdentity;

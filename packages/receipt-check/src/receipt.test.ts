@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bn254 } from "@noble/curves/bn254.js";
-import { QuestionStatus } from "@quorate/core";
+import { QuestionStatus } from "@quorate/core/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { drawChallenge } from "./challenge.ts";

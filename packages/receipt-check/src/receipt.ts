@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, QuestionStatus, withJson } from "@quorate/core";
+import { FatalError, isQuorateError, QuestionStatus, withJson } from "@quorate/core/internal";
 import { type Address, type Client, type Hex, isAddressEqual, isHex, keccak256 } from "viem";
 import { getChainId, getCode } from "viem/actions";
 import * as z from "zod/mini";

@@ -1,4 +1,4 @@
-import { canonicalJson, openNote, readJson, sealNote } from "@quorate/core";
+import { canonicalJson, openNote, readJson, sealNote } from "@quorate/core/internal";
 import { normalizeDocumentNumber } from "./compare-identities.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
@@ -34,9 +34,3 @@ export async function openIdentity(sealed: string, seen: IdentityDocument): Prom
 function toPassphrase({ birthDate, documentNumber }: IdentityDocument): string {
   return `${birthDate}/${normalizeDocumentNumber(documentNumber)}`;
 }
-
-/** @deprecated Use {@link sealIdentity}. */
-export const sealPapers: typeof sealIdentity = sealIdentity;
-
-/** @deprecated Use {@link openIdentity}. */
-export const openPapers: typeof openIdentity = openIdentity;

@@ -99,6 +99,3 @@ export function parseVerificationKey(json: unknown): VerificationPoints {
   if (isUsableKey(points)) return points;
   throw new FatalError("VERIFICATION_KEY_INVALID", "The verification key has a point that isn't on its curve.");
 }
-
-/** @deprecated Use {@link isNonMalleable}. */
-export const isCipherFirm: typeof isNonMalleable = isNonMalleable;

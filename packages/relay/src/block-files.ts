@@ -3,9 +3,9 @@ import { mkdir, open, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import type { Readable } from "node:stream";
-import type { Blobs } from "@quorate/cluster";
-import { Mutex, verifyBlockAsync } from "@quorate/core";
-import { syncDirectory, writeFileAtomic } from "@quorate/core/node";
+import type { Blobs } from "@quorate/cluster/internal";
+import { Mutex, verifyBlockAsync } from "@quorate/core/internal";
+import { syncDirectory, writeFileAtomic } from "@quorate/core/internal/node";
 
 /** Block contents by CID. */
 export type BlockBytes = Blobs & {

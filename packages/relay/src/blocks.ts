@@ -1,6 +1,6 @@
 import type { Readable } from "node:stream";
-import { type Hex, MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core";
-import { type BlockState, relayError } from "@quorate/wire";
+import { type Hex, MAX_BLOCK_BYTES, verifyBlockAsync } from "@quorate/core/internal";
+import { type BlockState, relayError } from "@quorate/wire/internal";
 import {
   admitBlock,
   admitLink,

@@ -1,7 +1,7 @@
 import { existsSync, rmSync, statfsSync } from "node:fs";
 import { open, rm, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
-import { isDiskFull, type Logger } from "@quorate/core";
+import { isDiskFull, type Logger } from "@quorate/core/internal";
 import type { Priority } from "./admission/capacity.ts";
 
 /** Expired items of each kind that are removed before yielding. */

@@ -1,5 +1,5 @@
-import { addressSetting, FatalError, type Hex, type MarketDomain } from "@quorate/core";
-import { line, MAX_MESSAGE_LIFETIME_S } from "@quorate/wire";
+import { addressSetting, FatalError, type Hex, type MarketDomain } from "@quorate/core/internal";
+import { line, MAX_MESSAGE_LIFETIME_S } from "@quorate/wire/internal";
 import { type Address, getAddress } from "viem";
 import * as z from "zod";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { type Block, FatalError, type Hex, RetryableError } from "@quorate/core";
+import { type Block, FatalError, type Hex, RetryableError } from "@quorate/core/internal";
 import { recordingLogger, testHash } from "@quorate/testkit";
 import type { Uploader } from "./admission/blocks.ts";
 import { type BlockStore, openBlocks } from "./blocks.ts";

@@ -1,7 +1,7 @@
 // How long a relay keeps the blocks behind short links, and which of them its operator has removed.
-import { cidOfRawHash, type Hex, isQuorateError, isRawCid, type Logger, pause } from "@quorate/core";
-import { createRateLimiter } from "@quorate/service";
-import { parseLinkBlock, relayError } from "@quorate/wire";
+import { cidOfRawHash, type Hex, isQuorateError, isRawCid, type Logger, pause } from "@quorate/core/internal";
+import { createRateLimiter } from "@quorate/service/internal";
+import { parseLinkBlock, relayError } from "@quorate/wire/internal";
 import { sha256 } from "viem";
 import type { Uploader } from "./admission/blocks.ts";
 import type { BlockStore, Placement } from "./blocks.ts";

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Hex, jobIdOf } from "@quorate/core";
+import { type Hex, jobIdOf } from "@quorate/core/internal";
 import {
   type Cursor,
   type Envelope,
@@ -8,7 +8,7 @@ import {
   MAX_PAGE_BYTES,
   MAX_PAGE_MESSAGES,
   type PostedMessage,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { sql } from "kysely";
 import type { Quotas } from "./admission/capacity.ts";
 import { admit, type Candidate, isOfTopicOrSender, listUsageKeys, SCOPES } from "./admission/messages.ts";

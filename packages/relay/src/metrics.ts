@@ -1,4 +1,4 @@
-import { createMetrics } from "@quorate/service";
+import { createMetrics } from "@quorate/service/internal";
 import type { QuotaUsage } from "./usage.ts";
 
 /** A relay's Prometheus metrics. */

@@ -1,4 +1,4 @@
-import type { Address, Hex, MarketDomain } from "@quorate/core";
+import type { Address, Hex, MarketDomain } from "@quorate/core/internal";
 import {
   encodePresence,
   encodeProfile,
@@ -13,7 +13,7 @@ import {
   type TermsStatement,
   verifyPresence,
   verifyTerms,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { type Compilable, sql } from "kysely";
 import { getAddress } from "viem";
 import { admitProfile } from "./admission/profiles.ts";

@@ -10,8 +10,8 @@ import {
   systemClock,
   unixSeconds,
   untilAborted,
-} from "@quorate/core";
-import { createRateLimiter, createSourceResolver, listenHttp } from "@quorate/service";
+} from "@quorate/core/internal";
+import { createRateLimiter, createSourceResolver, listenHttp } from "@quorate/service/internal";
 import type { Priority } from "./admission/capacity.ts";
 import { openBlocks } from "./blocks.ts";
 import { type Collected, openCollector, readDiskRoom } from "./collector.ts";

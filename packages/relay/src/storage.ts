@@ -1,9 +1,9 @@
 // A relay's storage: its own folder, or PostgreSQL shared with other relay processes.
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type Link, openBlobs, readUsableLink, type SharedBlobs, type StorageLayout } from "@quorate/cluster";
+import { type Link, openBlobs, readUsableLink, type SharedBlobs, type StorageLayout } from "@quorate/cluster/internal";
 import { FatalError, type Logger } from "@quorate/core";
-import { openDatabase, StateDatabase } from "@quorate/service";
+import { openDatabase, StateDatabase } from "@quorate/service/internal";
 import { type BlockBytes, blockFiles, isIntact, listRecordedBlocks, sweep } from "./block-files.ts";
 import { openWithReserve } from "./collector.ts";
 import type { Database } from "./store/database.ts";

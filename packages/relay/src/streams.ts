@@ -1,6 +1,6 @@
-import type { Hex } from "@quorate/core";
-import { createConcurrencyLimiter } from "@quorate/service";
-import { relayError } from "@quorate/wire";
+import type { Hex } from "@quorate/core/internal";
+import { createConcurrencyLimiter } from "@quorate/service/internal";
+import { relayError } from "@quorate/wire/internal";
 import type { RelayLimits } from "./config.ts";
 
 /** One reader's interest in a topic. */

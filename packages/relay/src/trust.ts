@@ -1,6 +1,6 @@
 // Whom a relay trusts: the accounts that its operator lists or its market admits, and the agents in their profiles.
-import type { Address } from "@quorate/core";
-import { MAX_PRESENCE_LIFETIME_S } from "@quorate/wire";
+import type { Address } from "@quorate/core/internal";
+import { MAX_PRESENCE_LIFETIME_S } from "@quorate/wire/internal";
 import type { Compilable } from "kysely";
 import type { Database } from "./store/database.ts";
 

@@ -1,6 +1,6 @@
 // How close each quota is to refusing new work, for a relay's operator and its clients.
-import { getSourceShare } from "@quorate/service";
-import { REQUESTS_TOPIC } from "@quorate/wire";
+import { getSourceShare } from "@quorate/service/internal";
+import { REQUESTS_TOPIC } from "@quorate/wire/internal";
 import { SCOPES as BLOCKS, getSourceKey } from "./admission/blocks.ts";
 import {
   EXPECTED_SENDER_HEADROOM,

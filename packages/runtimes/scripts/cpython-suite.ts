@@ -10,9 +10,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { isMainThread, Worker } from "node:worker_threads";
-import { fuelFor } from "@quorate/core";
-import { newestEngine, runPackage } from "@quorate/sandbox";
-import { ENGINE_STACK_KIB } from "@quorate/sandbox/node";
+import { fuelFor } from "@quorate/core/internal";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
+import { ENGINE_STACK_KIB } from "@quorate/sandbox/internal/node";
 import { interpretedBy, loadRuntime } from "../src/index.ts";
 
 type Outcome = {

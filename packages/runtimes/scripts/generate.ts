@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
-import { shareFile } from "@quorate/core";
+import { shareFile } from "@quorate/core/internal";
 import type { Runtime } from "../src/runtime.ts";
 
 const folder = new URL("../runtimes/", import.meta.url);

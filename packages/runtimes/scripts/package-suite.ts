@@ -7,8 +7,8 @@
  */
 import { globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { fuelFor } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { fuelFor } from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
 import { interpretedBy, loadRuntime } from "../src/index.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8, utf8 } from "@quorate/core";
+import { fromUtf8, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { chooseRuntime, describeVersions, explainScriptError, languages, runtimeOf } from "./index.ts";
+import { chooseRuntime, describeVersions, explainScriptError, languages, runtimeOf } from "./internal.ts";
 import { PYTHONS } from "./python/versions.ts";
 import { loadScript, packageScript, toHeader } from "./testing/python-package.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readProgramResult, utf8 } from "@quorate/core";
-import { newestEngine, runPackage } from "@quorate/sandbox";
-import { interpretedBy, loadRuntime, runtimeOf } from "./index.ts";
+import { readProgramResult, utf8 } from "@quorate/core/internal";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
+import { interpretedBy, loadRuntime, runtimeOf } from "./internal.ts";
 
 const limits = { fuel: 20_000_000_000, memoryBytes: 2 ** 28, outputBytes: 2 ** 20, wallTimeMs: 60_000 };
 const inFolder = { "data/a.txt": "1", "data/2026/b.txt": "2", "data/data/a.txt": "3", "a.txt": "4", "root.txt": "5" };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
-import { findScriptWarnings, interpretedBy, runtimeOf } from "./index.ts";
+import { utf8 } from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
+import { findScriptWarnings, interpretedBy, runtimeOf } from "./internal.ts";
 
 const limits = { fuel: 1, memoryBytes: 2 ** 28, outputBytes: 1, wallTimeMs: 1 };
 

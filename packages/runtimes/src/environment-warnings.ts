@@ -1,4 +1,4 @@
-import { ownFiles, type Package } from "@quorate/core";
+import { ownFiles, type Package } from "@quorate/core/internal";
 import { runtimeOf, runtimes } from "./catalog.ts";
 import { readOwnCode } from "./own-code.ts";
 

@@ -2,7 +2,7 @@
 // Python 3.13 has the kernel compiled in.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { interpretedBy, loadRuntime } from "./index.ts";
 

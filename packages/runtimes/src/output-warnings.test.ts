@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findOutputWarnings } from "./index.ts";
+import { findOutputWarnings } from "./internal.ts";
 import { packageScript } from "./testing/python-package.ts";
 
 test("reports a repeated RuntimeWarning once", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
-import { chooseRuntime, findScriptWarnings, interpretedBy, type Runtime } from "./index.ts";
+import { utf8 } from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
+import { chooseRuntime, findScriptWarnings, interpretedBy, type Runtime } from "./internal.ts";
 import { toHeader } from "./testing/python-package.ts";
 
 const limits = { fuel: 1, memoryBytes: 2 ** 28, outputBytes: 1, wallTimeMs: 1 };

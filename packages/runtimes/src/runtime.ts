@@ -1,4 +1,4 @@
-import type { RunLimits, SharedFile } from "@quorate/core";
+import type { RunLimits, SharedFile } from "@quorate/core/internal";
 
 /** A runtime's file, as jobs reference it. */
 export type RuntimeFile = SharedFile & {

@@ -9,6 +9,3 @@ import { findSqlWarnings } from "./sql/warnings.ts";
 export function findScriptWarnings(pkg: Package): readonly string[] {
   return [...findPythonWarnings(pkg), ...findEnvironmentWarnings(pkg), ...findSqlWarnings(pkg)];
 }
-
-/** @deprecated Use {@link findScriptWarnings}. */
-export const cautionsOf: typeof findScriptWarnings = findScriptWarnings;

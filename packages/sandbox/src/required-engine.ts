@@ -1,4 +1,4 @@
-import { isSafeFileName, type Package, stripComments } from "@quorate/core";
+import { isSafeFileName, type Package, stripComments } from "@quorate/core/internal";
 import { EXTENDED_ENGINES } from "./internal/engines.ts";
 
 /** Strings that can be part of a use: a module's name, or a key as in `fs["createReadStream"]`. */

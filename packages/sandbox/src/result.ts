@@ -1,4 +1,4 @@
-import type { FailureCause, ReportCode, RunLimits } from "@quorate/core";
+import type { FailureCause, ReportCode, RunLimits } from "@quorate/core/internal";
 
 /**
  * A run's resource usage. All but the times and `peakProcessBytes` is counted by the engine, and is deterministic.

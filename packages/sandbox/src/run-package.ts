@@ -1,4 +1,4 @@
-import { FailureCause, type Package, ReportCode } from "@quorate/core";
+import { FailureCause, type Package, ReportCode } from "@quorate/core/internal";
 import { type EngineInput, type EngineResult, hostFailure, NO_USAGE } from "./internal/engine.ts";
 import { withHeadroom } from "./internal/headroom.ts";
 import { runEngine } from "./internal/run-engine.ts";

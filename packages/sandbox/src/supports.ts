@@ -1,4 +1,4 @@
-import type { Requirements } from "@quorate/core";
+import type { Requirements } from "@quorate/core/internal";
 import { isKnownEngine } from "./internal/engines.ts";
 
 /**

@@ -1,4 +1,4 @@
-// For the command line. Any release may change these.
+// For Quorate's own packages. Any release may change these.
 
 export { openDirectoryStore } from "./connect/directory-store.ts";
 export { readMarketFile } from "./connect/joined-market.ts";
@@ -13,11 +13,7 @@ export {
   readRoster,
   type VotedRoster,
 } from "./directory/contract.ts";
-export {
-  isAuthentic,
-  isCreator,
-  signDeployment,
-} from "./directory/deployment.ts";
+export { isAuthentic, isCreator, signDeployment } from "./directory/deployment.ts";
 export {
   type Deployment,
   type Directory,

@@ -1,6 +1,7 @@
-// Like `internal.ts`, for what needs Node's modules.
+// For Quorate's own packages. Any release may change these.
 
 export { fileCheckStore } from "./checks/file-check-store.ts";
+export type { StartCheckParameters } from "./checks/types.ts";
 export {
   type AccountFolder,
   getJobProtection,
@@ -8,25 +9,33 @@ export {
   listAccountFolders,
 } from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
+export type { Token } from "./connect/amounts.ts";
 export { bindConnection } from "./connect/connect.ts";
-export type { FrontEnd, FrontEndCalls, LoadedWork, WithFrontEnd } from "./connect/front-end.ts";
+export type { FrontEnd, LoadedWork, WithFrontEnd } from "./connect/front-end.ts";
+export type { BatchRequest, JobRequest } from "./connect/job-request.ts";
 export { toSendingStore } from "./connect/sending-store.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
 export { openTrackRecordFile } from "./connect/track-record-file.ts";
+export { withDrawnSeed } from "./draws/seed-placeholders.ts";
 export { download } from "./internal/download.ts";
 export { CHANGED_READING } from "./jobs/find/find-batch.ts";
 export { getKeptPackage, matchRuns } from "./jobs/find/match-runs.ts";
 export { checkProjectRun, NOT_CHECKED } from "./jobs/project-check.ts";
 export { getIdentities } from "./jobs/to-draft.ts";
 export { adviseProject, findMissingFile } from "./legacy/loader/index.ts";
-export { openConnection } from "./legacy/open-connection.ts";
 export { loadReleasedPackages } from "./legacy/released-packages.ts";
 export { cacheFolder } from "./load/cache-folder.ts";
 export { hashSource } from "./load/hash-source.ts";
+export { readInstalledFile } from "./load/installed-file.ts";
 export { loadFallback } from "./load/load-fallback.ts";
+export { previewIsolated } from "./load/preview.ts";
 export { toPackagePath } from "./load/project/package-path.ts";
 export { expandData, nameInPackage, parseNamedFile, readInput } from "./load/read-files.ts";
 export { findRunWarnings, withFileLines } from "./load/run-warnings.ts";
 export { mayBeSecret } from "./load/secrets.ts";
-export { describeAmbiguity } from "./load/table-ambiguities.ts";
+export { type AmbiguityOptions, describeAmbiguity, resolveAmbiguities } from "./load/table-ambiguities.ts";
+export type { AskAboutTable, ConfirmMapping, FileReport, OptionSpelling } from "./load/types.ts";
 export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";
+export * from "./node.ts";
+export { type FileQueryStoreOptions, fileQueryStore } from "./queries/storage/file-query-store.ts";
+export type { FileKeyStore, JobSummary } from "./requester/storage/file-key-store.ts";

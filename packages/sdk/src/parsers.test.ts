@@ -1,5 +1,5 @@
 import { test } from "node:test";
-import { subjectFromSecret } from "@quorate/proofs";
+import { subjectFromSecret } from "@quorate/proofs/internal";
 import { assertParser, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { parseConsentFile, parseSubjectCard } from "./queries/subject/handover.ts";
 import { parseTrustPolicy } from "./trust/policy.ts";

@@ -1,4 +1,4 @@
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import type { ColumnChoice } from "./columns.ts";
 import { toRanges } from "./internal/rows/line-numbers.ts";
 import type { ReadOptions, TableDoubt } from "./types.ts";

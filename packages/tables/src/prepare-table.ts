@@ -5,7 +5,7 @@ import {
   splitNames,
   takesCandidates,
   totalLineAsData,
-} from "@quorate/programs";
+} from "@quorate/programs/internal";
 import { prepareBallots } from "./ballots/prepare-ballots.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
 import { wantedShape } from "./internal/columns/choose-columns.ts";

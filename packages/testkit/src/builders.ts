@@ -14,7 +14,7 @@ import {
   termsOf,
   utf8,
   ZERO_ADDRESS,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 
 /** The market for tests without a chain. */
 export const testDomain: MarketDomain = { chainId: 31337, market: testAddress(0x4d41524b4554) };

@@ -1,4 +1,4 @@
-import type { Clock } from "@quorate/core";
+import type { Clock } from "@quorate/core/internal";
 
 /** A manually controlled clock. */
 export type FakeClock = Clock & {

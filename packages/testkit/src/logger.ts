@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from "@quorate/core";
+import type { LogFields, Logger } from "@quorate/core/internal";
 
 /** One event that was logged. */
 export type LogEntry = {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkRequest, encodePackage, FatalError } from "@quorate/core";
+import { checkRequest, encodePackage, FatalError } from "@quorate/core/internal";
 import { assertCode, buildPackage, buildRequest, fakeClock, recordingLogger, seededRandom, until } from "./index.ts";
 
 test("assertCode fails when nothing fails, something else fails, or the code differs", async () => {

@@ -1,4 +1,4 @@
-import { installPolyfills } from "@quorate/core";
+import { installPolyfills } from "@quorate/core/internal";
 import { wantedLanguage } from "./shell/language.ts";
 
 /** The translated apps, by the path of their catalog. */

@@ -10,7 +10,7 @@ import {
   originSetting,
   projectIdSetting,
   urlSetting,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import * as z from "zod";
 
 /** Checks only enough to recognize a verification key. The verifier parses the rest. */

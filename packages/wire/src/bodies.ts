@@ -1,5 +1,5 @@
-import type { Address, Hex, Opening, ReportCode, Request, Requirements } from "@quorate/core";
-import { MAX_PLACES, ReportCode as reportCodes, requestTypes, requirementsSchema } from "@quorate/core";
+import type { Address, Hex, Opening, ReportCode, Request, Requirements } from "@quorate/core/internal";
+import { MAX_PLACES, ReportCode as reportCodes, requestTypes, requirementsSchema } from "@quorate/core/internal";
 import * as z from "zod";
 import { address, base64, bytes32, cid, ecdsaSignature, line, uint } from "./internal/primitives.ts";
 import { struct } from "./internal/struct.ts";

@@ -7,7 +7,7 @@ import {
   readJson,
   signXEdDsa,
   verifyXEdDsa,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { isAddressEqual, keccak256, stringToBytes } from "viem";
 import * as z from "zod";
 import { requestSchema } from "./bodies.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { canonicalJson } from "@quorate/core";
+import { canonicalJson } from "@quorate/core/internal";
 import { assertCode, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { TypedDataEncoder, verifyTypedData } from "ethers";
 import fc from "fast-check";

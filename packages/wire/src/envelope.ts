@@ -9,7 +9,7 @@ import {
   recoverSigner,
   typedDigest,
   typedDomain,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
 import * as z from "zod";
 import { bodySchemas, type EnvelopeBodies, type EnvelopeKind } from "./bodies.ts";

@@ -10,7 +10,7 @@ import {
   sealAad,
   sealTo,
   utf8,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { isAddressEqual, keccak256 } from "viem";
 import { type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
 import { MAX_HANDOVER_BYTES } from "./bodies.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { encodeLinkBlock, type LinkHeader, parseLinkBlock } from "./link-block.ts";
 

@@ -1,5 +1,5 @@
 // The blocks behind a short link. Their first line is plain, so that a relay can tell how long to keep them.
-import { concatBytes, fromUtf8, type Hex, type Request, readJson, utf8 } from "@quorate/core";
+import { concatBytes, fromUtf8, type Hex, type Request, readJson, utf8 } from "@quorate/core/internal";
 import * as z from "zod";
 import { requestSchema } from "./bodies.ts";
 

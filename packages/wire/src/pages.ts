@@ -1,4 +1,4 @@
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import * as z from "zod";
 import { address, bytes32, line, uint } from "./internal/primitives.ts";
 import { MAX_PAGE_MESSAGES, MAX_PAGE_PROFILES } from "./limits.ts";

@@ -1,4 +1,4 @@
-import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
+import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import * as z from "zod";
 import { exchangeBytes, parseJson } from "./client/transport.ts";

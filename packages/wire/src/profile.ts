@@ -1,4 +1,11 @@
-import { type Address, canonicalJson, type Hex, type MarketDomain, profileTypes, typedDomain } from "@quorate/core";
+import {
+  type Address,
+  canonicalJson,
+  type Hex,
+  type MarketDomain,
+  profileTypes,
+  typedDomain,
+} from "@quorate/core/internal";
 import { hashTypedData, keccak256, stringToBytes } from "viem";
 import * as z from "zod";
 import { type EnvelopeSigner, isSignedBy } from "./envelope.ts";

@@ -1,4 +1,4 @@
-import type { Hex, PanelRule } from "@quorate/core";
+import type { Hex, PanelRule } from "@quorate/core/internal";
 import * as z from "zod";
 import { panelRuleSchema } from "./internal/panel-rule.ts";
 import { bytes32, line, uint } from "./internal/primitives.ts";

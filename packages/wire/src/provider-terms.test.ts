@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ProviderTerms } from "@quorate/core";
+import type { ProviderTerms } from "@quorate/core/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { parseWire } from "./errors.ts";

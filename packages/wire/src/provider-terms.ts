@@ -1,4 +1,4 @@
-import type { Address, Hex, MarketDomain, ProviderTerms } from "@quorate/core";
+import type { Address, Hex, MarketDomain, ProviderTerms } from "@quorate/core/internal";
 import * as z from "zod";
 import type { EnvelopeSigner } from "./envelope.ts";
 import { parseWire, relayError } from "./errors.ts";

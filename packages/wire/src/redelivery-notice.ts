@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { CANCELLATIONS_TOPIC } from "./cancellation.ts";
 import type { Envelope, EnvelopeDraft } from "./envelope.ts";
 

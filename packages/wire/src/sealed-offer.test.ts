@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { generateEncryptionKeyPair, openSealed, sealAad, sealTo } from "@quorate/core";
+import { generateEncryptionKeyPair, openSealed, sealAad, sealTo } from "@quorate/core/internal";
 import { assertCode, buildOffer, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { getAddress } from "viem";
 import type { Envelope } from "./envelope.ts";

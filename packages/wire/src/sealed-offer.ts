@@ -11,7 +11,7 @@ import {
   readJson,
   sealAad,
   sealTo,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import * as z from "zod";
 import type { OfferBody } from "./bodies.ts";

@@ -1,5 +1,5 @@
 // Says who uploads a block, so that a relay can count it toward the room of the senders that it trusts.
-import { type Address, envelopeTypes, type Hex, type MarketDomain, typedDomain } from "@quorate/core";
+import { type Address, envelopeTypes, type Hex, type MarketDomain, typedDomain } from "@quorate/core/internal";
 import { hashTypedData, keccak256, stringToBytes, zeroHash } from "viem";
 import * as z from "zod";
 import { type EnvelopeSigner, isSignedBy } from "./envelope.ts";

@@ -1,5 +1,5 @@
 // Actors with keys, and signatures by them.
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import { keccak256, stringToHex } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
 import type { Signature } from "../model/types.ts";

@@ -13,7 +13,7 @@ import {
   type Request,
   signedCommitmentDigest,
   type Terms,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { keccak256, numberToHex, stringToHex } from "viem";
 import {
   Flag,

@@ -15,7 +15,7 @@ import {
   type SignedOffer,
   signedCommitmentDigest,
   type Terms,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   commitmentAt,
   committedPlaces,

@@ -1,5 +1,5 @@
 // Facts of a job, its status, and what they come to: rows S0 to S4, R0 to R4 and M1 to M12 of lifecycle.md.
-import type { Hex, PlacedCommitment, Request, Terms } from "@quorate/core";
+import type { Hex, PlacedCommitment, Request, Terms } from "@quorate/core/internal";
 import { Verdict } from "./standing.ts";
 import { type Address, ZERO_HASH } from "./types.ts";
 

@@ -1,5 +1,12 @@
 // The query market: docs/protocol/queries.md, with the order of checks that IQueryMarket promises.
-import { type Address, datasetIdOf, type Hex, type MarketDomain, type Quote, quoteDigest } from "@quorate/core";
+import {
+  type Address,
+  datasetIdOf,
+  type Hex,
+  type MarketDomain,
+  type Quote,
+  quoteDigest,
+} from "@quorate/core/internal";
 import {
   burn,
   copyLedger,

@@ -1,8 +1,8 @@
 // The model's inputs and outputs. Addresses and hashes are lowercase, times are Unix seconds, and amounts are base
 // units.
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 
-export type { Address, Hex } from "@quorate/core";
+export type { Address, Hex } from "@quorate/core/internal";
 
 /** A signature with metadata, so that the model needs no elliptic curve math. */
 export type Signature = {

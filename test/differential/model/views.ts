@@ -1,6 +1,6 @@
 // The expected return words of both markets' views. The model also decides which views are queried: those for every
 // account, job, question and root that it knows.
-import { chainCommitments, hashTerms } from "@quorate/core";
+import { chainCommitments, hashTerms } from "@quorate/core/internal";
 import { committedPlaces, getPhase, type Job, revealAt, revealEnd, Status, statusAt } from "./job.ts";
 import { bitmap } from "./job-market.ts";
 import { getAccount, getAmount } from "./ledger.ts";

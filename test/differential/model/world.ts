@@ -1,5 +1,5 @@
 // Both markets and their environment, with the transition function: (world, call, time) → world, result, events.
-import type { Hex, Opening, PlacedCommitment, Quote, Request, Terms } from "@quorate/core";
+import type { Hex, Opening, PlacedCommitment, Quote, Request, Terms } from "@quorate/core/internal";
 import type { Job } from "./job.ts";
 import * as jobMarket from "./job-market.ts";
 import { assertConserved, deposit, type Ledger, withdraw } from "./ledger.ts";

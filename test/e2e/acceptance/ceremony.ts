@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { brotliCompressSync } from "node:zlib";
 import { scorecardVerifierArtifact } from "@quorate/abi/artifacts";
-import { CIRCUITS } from "@quorate/proofs";
+import { CIRCUITS } from "@quorate/proofs/internal";
 import { groth16 } from "snarkjs";
 import { createPublicClient, http } from "viem";
 import { compileCircuit, endWorkers } from "../../../scripts/circuits/compile.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import { until } from "@quorate/testkit";
 import { getCondaProgram } from "../../../scripts/test/conda.ts";
 import type { Running, User } from "../support/user.ts";

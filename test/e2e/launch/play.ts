@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
-import { chainOf } from "@quorate/chain";
+import { chainOf } from "@quorate/chain/internal";
 import { freePorts } from "@quorate/testkit";
 import { type Address, erc20Abi, parseEther } from "viem";
 import { root } from "../../../scripts/lib/workspace.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { drawRegistryAbi } from "@quorate/abi";
-import { DRAW_REGISTRY } from "@quorate/sdk";
+import { DRAW_REGISTRY } from "@quorate/sdk/internal/draws";
 import { concat, keccak256, numberToHex, pad } from "viem";
 import type { Anvil } from "../../integration/chain/anvil.ts";
 import type { Scope } from "./chain.ts";

@@ -1,8 +1,8 @@
 // A stand-in for a public chain: its ID, block time and stablecoin, behind endpoints with free plans' limits.
 
 import assert from "node:assert/strict";
-import { type ChainProfile, type KnownToken, tokensOf } from "@quorate/chain";
-import { Mutex, pause } from "@quorate/core";
+import { type ChainProfile, type KnownToken, tokensOf } from "@quorate/chain/internal";
+import { Mutex, pause } from "@quorate/core/internal";
 import { type LimitedNode, postJson, startLimitedNode } from "@quorate/testkit";
 import { type Address, createWalletClient, http, numberToHex, parseEther, parseGwei } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

@@ -1,8 +1,8 @@
 // Launches a market of three providers with the installed package, as docs/operate describes.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ChainProfile } from "@quorate/chain";
-import { parseTrustPolicy } from "@quorate/sdk";
+import type { ChainProfile } from "@quorate/chain/internal";
+import { parseTrustPolicy } from "@quorate/sdk/steps";
 import { freePorts } from "@quorate/testkit";
 import type { Address } from "viem";
 import { writeTrust } from "../../../packages/cli/src/state/trust-file.ts";

@@ -1,7 +1,7 @@
 // Two contracts' orders, and where their money ends up.
 import assert from "node:assert/strict";
 import { jobOrdersAbi } from "@quorate/abi";
-import type { KnownToken } from "@quorate/chain";
+import type { KnownToken } from "@quorate/chain/internal";
 import { until } from "@quorate/testkit";
 import { type Address, erc20Abi, type Hex, numberToHex, parseUnits, zeroHash } from "viem";
 import { type Anvil, devKeys } from "../../integration/chain/anvil.ts";

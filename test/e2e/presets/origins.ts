@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { testTokenAbi } from "@quorate/abi";
 import { testTokenArtifact } from "@quorate/abi/artifacts";
-import { type EventsRecipe, encodeCertificate, fetchOrigins } from "@quorate/sdk";
+import { type EventsRecipe, encodeCertificate, fetchOrigins } from "@quorate/sdk/internal";
 import { runJob } from "@quorate/sdk/jobs";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { until } from "@quorate/testkit";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chainOf } from "@quorate/chain";
+import { chainOf } from "@quorate/chain/internal";
 import { checkEarnings, runAsNewcomer, runBackend } from "./defaults.ts";
 import { runDraw } from "./draw.ts";
 import { runAnnouncedJob, runBatch } from "./jobs.ts";

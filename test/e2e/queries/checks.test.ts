@@ -1,9 +1,9 @@
 // Checks on the local market: real relays, data providers and proofs.
 import assert from "node:assert/strict";
 import { after, before, describe, type TestContext, test } from "node:test";
-import { systemClock } from "@quorate/core";
+import { systemClock } from "@quorate/core/internal";
 import { postgresStore } from "@quorate/postgres";
-import { consentRequestToJson, developmentVerifiers, personOf } from "@quorate/proofs";
+import { consentRequestToJson, developmentVerifiers, personOf } from "@quorate/proofs/internal";
 import { checkReceipt } from "@quorate/receipt-check";
 import {
   cancelCheck,
@@ -18,12 +18,11 @@ import {
   startCheck,
   type TestPersonName,
 } from "@quorate/sdk/internal/checks";
-import { fileCheckStore } from "@quorate/sdk/internal/node";
-import { type ConnectOptions, connect, type StartCheckParameters } from "@quorate/sdk/node";
-import { createSubject, memorySubjectStore, toConsentFile } from "@quorate/sdk/queries";
+import { type ConnectOptions, connect, fileCheckStore, type StartCheckParameters } from "@quorate/sdk/internal/node";
+import { createSubject, memorySubjectStore, toConsentFile } from "@quorate/sdk/internal/queries";
 import { mockChecks, testPeople } from "@quorate/sdk/testing";
 import { assertCode, startPostgres } from "@quorate/testkit";
-import { handOver, handoverSecret, listHandovers } from "@quorate/wire";
+import { handOver, handoverSecret, listHandovers } from "@quorate/wire/internal";
 import { createTestClient, erc20Abi, http, numberToHex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { FormBrowser } from "../../../packages/domain/src/testing/form-browser.ts";

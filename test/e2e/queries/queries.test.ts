@@ -15,12 +15,12 @@ import {
   scorecardVerifierArtifact,
   sealedAnswerVerifierArtifact,
 } from "@quorate/abi/artifacts";
-import type { Hex } from "@quorate/core";
-import { getAccount } from "@quorate/sdk";
-import { getAgentReserve, getAuthorization, readDataset } from "@quorate/sdk/actions";
-import { createKeystore } from "@quorate/service";
+import type { Hex } from "@quorate/core/internal";
+import { getAccount } from "@quorate/sdk/actions";
+import { getAgentReserve, getAuthorization, readDataset } from "@quorate/sdk/internal/actions";
+import { createKeystore } from "@quorate/service/internal";
 import { until } from "@quorate/testkit";
-import { createDomainClient } from "@quorate/wire";
+import { createDomainClient } from "@quorate/wire/internal";
 import { type Abi, type Address, parseEther } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 import { type Chain, startChain } from "../../integration/sdk/fixture.ts";

@@ -1,8 +1,8 @@
 // Two of a distributor's providers, who settle a job with a root that the list doesn't give.
 import { rewardDistributorAbi } from "@quorate/abi";
-import { openingOf, termsOf, type Vote } from "@quorate/core";
-import { revealJob } from "@quorate/sdk";
+import { openingOf, termsOf, type Vote } from "@quorate/core/internal";
 import { sendCall } from "@quorate/sdk/actions";
+import { revealJob } from "@quorate/sdk/internal/actions";
 import { type Address, concat, encodeFunctionData, type Hex, hexToBytes, keccak256, parseEther, toHex } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { collect, connectChain, jobOptions, requesterOf, smallPackage } from "../../integration/sdk/fixture.ts";

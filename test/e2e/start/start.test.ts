@@ -6,7 +6,7 @@ import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
-import { stories } from "@quorate/devnet";
+import { scenarios } from "@quorate/devnet";
 import { freePorts, startPostgres, until } from "@quorate/testkit";
 import { installCommand } from "../support/installed.ts";
 
@@ -82,9 +82,9 @@ test("the last line is one JSON object with every scenario, each with its own jo
   assert.deepEqual(Object.keys(summary), ["jobs", "orders", "conservation", "queries", "leaks"]);
   assert.deepEqual(
     summary.jobs.map(({ name }) => name),
-    stories.map(({ name }) => name),
+    scenarios.map(({ name }) => name),
   );
-  assert.equal(new Set(summary.jobs.map(({ jobId }) => jobId)).size, stories.length);
+  assert.equal(new Set(summary.jobs.map(({ jobId }) => jobId)).size, scenarios.length);
   for (const job of summary.jobs) {
     assert.match(job.jobId, /^0x[0-9a-f]{64}$/);
     assert.match(job.resultHash, /^0x[0-9a-f]{64}$/);

@@ -1,7 +1,7 @@
 import { testTokenAbi } from "@quorate/abi";
 import { testTokenArtifact } from "@quorate/abi/artifacts";
-import { utf8 } from "@quorate/core";
-import type { EventsRecipe, FetchedOrigin, MarketClient } from "@quorate/sdk";
+import { utf8 } from "@quorate/core/internal";
+import type { EventsRecipe, FetchedOrigin, MarketClient } from "@quorate/sdk/internal";
 import type { Abi, Account, Address, Hex, TransactionReceipt, WalletClient } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 

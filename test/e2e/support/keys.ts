@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { createKeystore } from "@quorate/service";
+import { createKeystore } from "@quorate/service/internal";
 import type { Address, Hex } from "viem";
 import { readConfig, rememberKey } from "../../../packages/cli/src/state/config.ts";
 

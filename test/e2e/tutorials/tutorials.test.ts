@@ -1,7 +1,7 @@
 // The commands of the README and the tutorials, read from those pages, with the installed package.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseReceipt } from "@quorate/receipt-check";
+import { parseReceipt } from "@quorate/receipt-check/internal";
 import { FormBrowser } from "../../../packages/domain/src/testing/form-browser.ts";
 import { assertCommandsRan } from "../acceptance/commands.ts";
 import { installAndStartMarket } from "../acceptance/install.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Page } from "@playwright/test";
-import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs";
-import type { CheckedReceipt, CheckReceiptInput } from "@quorate/receipt-check";
+import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs/internal";
+import type { CheckedReceipt, CheckReceiptInput } from "@quorate/receipt-check/internal";
 import { build } from "esbuild";
 import { chooseFile } from "./support/files.ts";
 import { expect, test } from "./support/fixtures.ts";
@@ -170,7 +170,7 @@ async function checkEmbedded(
   papers: IdentityDocument,
   receipt: string,
 ): Promise<void> {
-  const entry = fileURLToPath(import.meta.resolve("@quorate/web/receipt-check"));
+  const entry = fileURLToPath(import.meta.resolve("@quorate/receipt-check"));
   const bundle = await build({
     entryPoints: [entry],
     bundle: true,

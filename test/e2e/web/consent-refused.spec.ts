@@ -1,5 +1,5 @@
-import { returnedConsent } from "@quorate/sdk/queries";
-import { createRelayClient, handedOver, handOver } from "@quorate/wire";
+import { returnedConsent } from "@quorate/sdk/internal/queries";
+import { createRelayClient, handedOver, handOver } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";

@@ -1,6 +1,8 @@
 import { writeFileSync } from "node:fs";
-import { encodeCertificate, type FetchedOrigin, fetchOrigins, hashRules, makePackage } from "@quorate/sdk";
+import { encodeCertificate, type FetchedOrigin, fetchOrigins } from "@quorate/sdk";
+import { hashRules } from "@quorate/sdk/certificates";
 import { loadProgram } from "@quorate/sdk/node";
+import { makePackage } from "@quorate/sdk/steps";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { changeOneLine, deployHeldToken } from "../support/holders.ts";
 import { chooseFile } from "./support/files.ts";

@@ -1,6 +1,6 @@
 import type { Locator } from "@playwright/test";
 import { jobMarketAbi } from "@quorate/abi";
-import { getFunds } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import { parseUnits } from "viem";
 import { DECIMALS, dollars } from "../../../packages/devnet/src/organizations.ts";
 import { estimateOpeningGas } from "../../../packages/web/app/features/request/terms/opening-gas.ts";

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { fuelFor } from "@quorate/core";
-import { engines } from "@quorate/sandbox";
-import { getAccount, makePackage, type PreparedPackage } from "@quorate/sdk";
+import { fuelFor } from "@quorate/core/internal";
+import { engines } from "@quorate/sandbox/internal";
+import { getAccount } from "@quorate/sdk/actions";
+import { makePackage, type PreparedPackage } from "@quorate/sdk/steps";
 import { readTable } from "@quorate/tables";
 import { type Address, erc20Abi, parseUnits } from "viem";
 import { privateKeyToAddress } from "viem/accounts";

@@ -1,6 +1,6 @@
 import type { Page } from "@playwright/test";
-import { registerSubject } from "@quorate/domain";
-import type { IdentityDocument } from "@quorate/proofs";
+import { registerSubject } from "@quorate/domain/internal";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import { testPeople } from "@quorate/sdk/testing";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import { type Lender, startLender } from "./support/lender.ts";

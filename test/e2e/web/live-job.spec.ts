@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { termsOf, utf8 } from "@quorate/core";
-import { declineSeat } from "@quorate/sdk";
+import { termsOf, utf8 } from "@quorate/core/internal";
+import { declineSeat } from "@quorate/sdk/internal/actions";
 import { createTestClient, hexToBytes, http } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { dollars } from "../../../packages/devnet/src/organizations.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { depositOrderFunds, getOrderBalance, placeOrder, publishOrderProgram } from "@quorate/sdk/orders";
+import { depositOrderFunds, getOrderBalance, placeOrder, publishOrderProgram } from "@quorate/sdk/internal/orders";
 import { type Address, formatUnits } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { encodeNumber, squares } from "../../../bench/lib/order-samples.ts";

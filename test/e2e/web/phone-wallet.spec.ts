@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { BrowserContext, Page } from "@playwright/test";
 import { jobMarketAbi } from "@quorate/abi";
-import { generateRecoveryKey } from "@quorate/proofs";
+import { generateRecoveryKey } from "@quorate/proofs/internal";
 import { parseEther } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { fillBatch } from "./support/batch-form.ts";

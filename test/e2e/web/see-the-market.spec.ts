@@ -1,4 +1,4 @@
-import { createRelayClient, signProfile } from "@quorate/wire";
+import { createRelayClient, signProfile } from "@quorate/wire/internal";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";

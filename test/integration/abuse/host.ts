@@ -6,11 +6,11 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodePackage, FailureCause, type Package, ReportCode } from "@quorate/core";
+import { decodePackage, FailureCause, type Package, ReportCode } from "@quorate/core/internal";
 import { type RunResult, runPackage } from "@quorate/sandbox";
 import type { HostileProgram, Outside } from "./programs.ts";
 
-export type Sandbox = Pick<typeof import("@quorate/sandbox/node"), "availableIsolations" | "runIsolated">;
+export type Sandbox = Pick<typeof import("@quorate/sandbox/internal/node"), "availableIsolations" | "runIsolated">;
 
 export type Host = AsyncDisposable & {
   readonly outside: Outside;

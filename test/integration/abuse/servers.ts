@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startRelay } from "@quorate/relay";
-import { startHealthServer } from "@quorate/service";
+import { startHealthServer } from "@quorate/service/internal";
 import { testDomain } from "@quorate/testkit";
 import { defaultDomainLimits } from "../../../packages/domain/src/internal/config.ts";
 import { createDomainApp, listen } from "../../../packages/domain/src/internal/serving/http.ts";

@@ -4,10 +4,10 @@ import { type ClientRequest, type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { blocksOf, type Hex, systemClock, unixSeconds } from "@quorate/core";
-import type { RelayConfigInput } from "@quorate/relay";
+import { blocksOf, type Hex, systemClock, unixSeconds } from "@quorate/core/internal";
+import type { RelayConfigInput } from "@quorate/relay/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
-import { encodeEnvelope, signEnvelope } from "@quorate/wire";
+import { encodeEnvelope, signEnvelope } from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
 import type { Servers } from "./servers.ts";
 

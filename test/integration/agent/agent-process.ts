@@ -5,10 +5,10 @@
  */
 import { readFileSync } from "node:fs";
 import { runAgent } from "@quorate/agent";
-import type { Hex, Logger } from "@quorate/core";
-import { supports } from "@quorate/sandbox";
+import type { Hex, Logger } from "@quorate/core/internal";
+import { supports } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
-import { keyAccountFrom } from "@quorate/service";
+import { keyAccountFrom } from "@quorate/service/internal";
 
 const [file = ""] = process.argv.slice(2);
 const stop = new AbortController();

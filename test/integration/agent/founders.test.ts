@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { utf8, Verdict } from "@quorate/core";
+import { utf8, Verdict } from "@quorate/core/internal";
 import { getFirstPanelPolicy } from "../../../packages/cli/src/provider/panel.ts";
 import { startLocalAgent, testSandbox } from "./in-process.ts";
 import { TestMarket } from "./market.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { policySchema } from "@quorate/agent";
-import { Flag } from "@quorate/core";
-import { suggestMaxPrice, suggestNoResultFee, suggestSettlementFee } from "@quorate/sdk/jobs";
-import { convertGasCost } from "@quorate/service";
+import { policySchema } from "@quorate/agent/internal";
+import { Flag } from "@quorate/core/internal";
+import { suggestMaxPrice, suggestNoResultFee, suggestSettlementFee } from "@quorate/sdk/internal/jobs";
+import { convertGasCost } from "@quorate/service/internal";
 import { until } from "@quorate/testkit";
 import { numberToHex, parseGwei } from "viem";
 import { getPublicTerms } from "../../../packages/agent/src/internal/runtime/presence.ts";

@@ -1,13 +1,13 @@
 /** In-process agents that fill the other seats of a panel. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Agent, createAgent, createChainReader, policySchema, type SandboxPort } from "@quorate/agent";
+import { type Agent, createAgent, createChainReader, policySchema, type SandboxPort } from "@quorate/agent/internal";
 import { viemBlockSource } from "@quorate/chain";
-import { type Logger, silentLogger, systemClock } from "@quorate/core";
-import { runPackage, supports } from "@quorate/sandbox";
-import { createOutbox, openDatabase } from "@quorate/service";
+import { type Logger, silentLogger, systemClock } from "@quorate/core/internal";
+import { runPackage, supports } from "@quorate/sandbox/internal";
+import { createOutbox, openDatabase } from "@quorate/service/internal";
 import { postJson } from "@quorate/testkit";
-import { createRelayClient, type EnvelopeKind } from "@quorate/wire";
+import { createRelayClient, type EnvelopeKind } from "@quorate/wire/internal";
 import { createPublicClient, http, keccak256, stringToBytes } from "viem";
 import type { TestMarket, TestProvider } from "./market.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { createChainReader } from "@quorate/agent";
-import { Flag, JobStatus, Outcome, utf8, Verdict } from "@quorate/core";
+import { createChainReader } from "@quorate/agent/internal";
+import { Flag, JobStatus, Outcome, utf8, Verdict } from "@quorate/core/internal";
 import { recordingLogger, until } from "@quorate/testkit";
-import type { EnvelopeKind } from "@quorate/wire";
+import type { EnvelopeKind } from "@quorate/wire/internal";
 import { startLocalAgent } from "./in-process.ts";
 import { longWindows, patiently, TestMarket } from "./market.ts";
 

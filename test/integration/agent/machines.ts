@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { getAgentStorage } from "@quorate/agent";
-import { moveToPostgres, readLink } from "@quorate/cluster";
-import type { Hex } from "@quorate/core";
+import { getAgentStorage } from "@quorate/agent/internal";
+import { moveToPostgres, readLink } from "@quorate/cluster/internal";
+import type { Hex } from "@quorate/core/internal";
 import { startTcpLink, type TcpLink, until } from "@quorate/testkit";
 import { currentPrograms } from "../../../scripts/lib/programs.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { jobMarketAbi, testTokenAbi } from "@quorate/abi";
 import { jobMarketArtifact, testTokenArtifact } from "@quorate/abi/artifacts";
-import { type Duty, dutyOrder, factEvents } from "@quorate/agent";
+import { type Duty, dutyOrder, factEvents } from "@quorate/agent/internal";
 import {
   type Address,
   commitmentOf,
@@ -39,11 +39,18 @@ import {
   sealTo,
   statusAt,
   typedDomain,
-} from "@quorate/core";
-import { type RelayConfigInput, type RunningRelay, startRelay } from "@quorate/relay";
-import { newestEngine } from "@quorate/sandbox";
+} from "@quorate/core/internal";
+import { type RelayConfigInput, type RunningRelay, startRelay } from "@quorate/relay/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { buildPackage, buildRequest, until } from "@quorate/testkit";
-import { createRelayClient, openOffer, REQUESTS_TOPIC, type RelayClient, sealOffer, signEnvelope } from "@quorate/wire";
+import {
+  createRelayClient,
+  openOffer,
+  REQUESTS_TOPIC,
+  type RelayClient,
+  sealOffer,
+  signEnvelope,
+} from "@quorate/wire/internal";
 import { createWalletClient, http, numberToHex, type PrivateKeyAccount, parseEther, parseEventLogs } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { type Anvil, localChain, startAnvil } from "../chain/anvil.ts";

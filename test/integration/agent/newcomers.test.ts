@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
-import { policySchema, readOwnRecord, runAgent } from "@quorate/agent";
-import { type Address, Verdict } from "@quorate/core";
-import { type KnownProvider, listProviders, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import { policySchema, readOwnRecord, runAgent } from "@quorate/agent/internal";
+import { type Address, Verdict } from "@quorate/core/internal";
 import { getKnownAccounts, verifyRecord } from "@quorate/sdk/internal";
-import { createJobClient, type JobClient, memoryRunStore, type RunProposal, runJob } from "@quorate/sdk/jobs";
-import type { KeyAccount } from "@quorate/service";
+import { createJobClient, type JobClient, memoryRunStore, type RunProposal, runJob } from "@quorate/sdk/internal/jobs";
+import { type KnownProvider, listProviders, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
+import type { KeyAccount } from "@quorate/service/internal";
 import { assertCode, buildPackage, until } from "@quorate/testkit";
 import { createWalletClient, http, keccak256 } from "viem";
 import { getFirstPanelPolicy } from "../../../packages/cli/src/provider/panel.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jobOrdersArtifact } from "@quorate/abi/artifacts";
-import { type Agent, runAgent } from "@quorate/agent";
+import { type Agent, runAgent } from "@quorate/agent/internal";
 import {
   type Address,
   generatePackageKey,
@@ -14,9 +14,10 @@ import {
   type Logger,
   type Offer,
   silentLogger,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { startRelay } from "@quorate/relay";
-import { depositTokens, type MarketClient } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
+import { depositTokens } from "@quorate/sdk/actions";
 import {
   depositOrderFunds,
   getOrderBalance,
@@ -30,8 +31,8 @@ import {
   type PlacedOrder,
   placeOrder,
   publishOrderProgram,
-} from "@quorate/sdk/orders";
-import { createKeystore, keyAccountFrom } from "@quorate/service";
+} from "@quorate/sdk/internal/orders";
+import { createKeystore, keyAccountFrom } from "@quorate/service/internal";
 import { until } from "@quorate/testkit";
 import { createWalletClient, encodeDeployData, http, type PrivateKeyAccount, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

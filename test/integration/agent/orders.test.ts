@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Hex, shareFile, utf8 } from "@quorate/core";
+import { type Hex, shareFile, utf8 } from "@quorate/core/internal";
 import {
   getOrderLogs,
   getOrderStake,
@@ -11,7 +11,7 @@ import {
   type PlacedOrder,
   publishOrderProgram,
   toOrderProgram,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
 import { until } from "@quorate/testkit";
 import { type Cheat, cheat } from "../../../bench/lib/cheating-keeper.ts";
 import { getSquaresPackage, getSumOfSquares } from "../../../bench/lib/order-samples.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { judgePanel, type Policy } from "@quorate/agent";
-import { type Address, termsOf } from "@quorate/core";
-import { getProviderHistory, judgeOffer, parseTrustPolicy, selectOffers } from "@quorate/sdk";
-import { resolveJobOptions } from "@quorate/sdk/jobs";
+import { judgePanel, type Policy } from "@quorate/agent/internal";
+import { type Address, termsOf } from "@quorate/core/internal";
+import { resolveJobOptions } from "@quorate/sdk/internal/jobs";
+import { getProviderHistory, judgeOffer, parseTrustPolicy, selectOffers } from "@quorate/sdk/internal/steps";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import { getPanelRule } from "../../../packages/agent/src/internal/planning/judge-panel.ts";
 import { buildPolicy } from "../../../packages/agent/src/testing/ports.ts";

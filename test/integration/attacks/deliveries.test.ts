@@ -1,8 +1,9 @@
 // One of several relays fabricates endless senders and deliveries. That may cost work, but never the result.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { type Address, blocksOf, type Hex, openingOf, termsOf, utf8, type Vote } from "@quorate/core";
-import { type Requester, revealJob } from "@quorate/sdk";
+import { type Address, blocksOf, type Hex, openingOf, termsOf, utf8, type Vote } from "@quorate/core/internal";
+import { revealJob } from "@quorate/sdk/internal/actions";
+import type { Requester } from "@quorate/sdk/steps";
 import type { Envelope } from "@quorate/wire";
 import { hexToBytes, numberToHex } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";

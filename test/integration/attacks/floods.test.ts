@@ -9,8 +9,8 @@ import {
   type Request,
   requirementsOf,
   silentLogger,
-} from "@quorate/core";
-import { selectOffers } from "@quorate/sdk";
+} from "@quorate/core/internal";
+import { selectOffers } from "@quorate/sdk/steps";
 import {
   buildManifest,
   buildRequest,

@@ -15,9 +15,9 @@ import {
   typedDomain,
   Verdict,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash, until } from "@quorate/testkit";
-import { type EnvelopeBodies, type EnvelopeDraft, type EnvelopeKind, signEnvelope } from "@quorate/wire";
+import { type EnvelopeBodies, type EnvelopeDraft, type EnvelopeKind, signEnvelope } from "@quorate/wire/internal";
 import { startLocalAgent, testSandbox } from "../agent/in-process.ts";
 import { TestMarket } from "../agent/market.ts";
 

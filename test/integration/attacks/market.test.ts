@@ -12,7 +12,7 @@ import {
   openingOf,
   type Request,
   Verdict,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { Wallet as EthersWallet, type Wallet } from "ethers";
 import type { ContractAccount, TestToken } from "../../../types/ethers-contracts/index.js";

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, test } from "node:test";
-import { createVoteGuard, emptyState, type VoteRecord } from "@quorate/agent";
+import { createVoteGuard, emptyState, type VoteRecord } from "@quorate/agent/internal";
 import {
   commitmentOf,
   createSemaphore,
@@ -16,8 +16,8 @@ import {
   requirementsOf,
   silentLogger,
   systemClock,
-} from "@quorate/core";
-import type { JobRecord } from "@quorate/sdk";
+} from "@quorate/core/internal";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { assertCode, buildManifest, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { hexToBytes } from "viem";

@@ -10,9 +10,9 @@ import {
   Outcome,
   typedDomain,
   Verdict,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash, until } from "@quorate/testkit";
-import { type EnvelopeBodies, type EnvelopeDraft, type EnvelopeKind, signEnvelope } from "@quorate/wire";
+import { type EnvelopeBodies, type EnvelopeDraft, type EnvelopeKind, signEnvelope } from "@quorate/wire/internal";
 import { startLocalAgent } from "../agent/in-process.ts";
 import { TestMarket } from "../agent/market.ts";
 

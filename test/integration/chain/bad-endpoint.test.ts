@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import { inspect } from "node:util";
-import { createChainReader } from "@quorate/agent";
+import { createChainReader } from "@quorate/agent/internal";
 import {
   createFollower,
   lightRpcTransport,
@@ -12,10 +12,10 @@ import {
   rpcEndpoints,
   rpcTransport,
   viemBlockSource,
-} from "@quorate/chain";
-import { pause } from "@quorate/core";
+} from "@quorate/chain/internal";
+import { pause } from "@quorate/core/internal";
 import { createChainClient } from "@quorate/sdk/internal";
-import { createOutbox } from "@quorate/service";
+import { createOutbox } from "@quorate/service/internal";
 import { seededRandom, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, type PublicClient } from "viem";
 import { privateKeyToAccount } from "viem/accounts";

@@ -1,5 +1,5 @@
 // A proxy that applies a real chain's transaction rules to a local chain.
-import type { ChainProfile } from "@quorate/chain";
+import type { ChainProfile } from "@quorate/chain/internal";
 import type { AskNode } from "@quorate/testkit";
 import { type Hex, parseTransaction } from "viem";
 

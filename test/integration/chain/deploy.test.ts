@@ -8,16 +8,10 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { jobOrdersAbi } from "@quorate/abi";
 import { scorecardVerifierArtifact, sealedAnswerVerifierArtifact } from "@quorate/abi/artifacts";
-import { type ChainProfile, chainOf, tokensOf } from "@quorate/chain";
-import {
-  approveToken,
-  DRAW_REGISTRY,
-  depositTokens,
-  getAccount,
-  type MarketClient,
-  signPermit,
-  withdraw,
-} from "@quorate/sdk";
+import { type ChainProfile, chainOf, tokensOf } from "@quorate/chain/internal";
+import type { MarketClient } from "@quorate/sdk";
+import { approveToken, depositTokens, getAccount, signPermit, withdraw } from "@quorate/sdk/internal/actions";
+import { DRAW_REGISTRY } from "@quorate/sdk/internal/draws";
 import { RESULT_REGISTRY } from "@quorate/sdk/internal/links";
 import { assertCode, startLimitedNode, testAddress } from "@quorate/testkit";
 import {

@@ -12,7 +12,7 @@ import {
   memoryStore,
   type RpcHeader,
   viemBlockSource,
-} from "@quorate/chain";
+} from "@quorate/chain/internal";
 import { sqliteStore } from "@quorate/chain/sqlite";
 import { isQuorateError } from "@quorate/core";
 import { emptyLogs, type FaultProxy, seededRandom, startFaultProxy } from "@quorate/testkit";

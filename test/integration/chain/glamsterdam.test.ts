@@ -22,8 +22,9 @@ import {
   resultHashOf,
   termsOf,
   typedDomain,
-} from "@quorate/core";
-import { deployContract, type MarketClient } from "@quorate/sdk";
+} from "@quorate/core/internal";
+import type { MarketClient } from "@quorate/sdk";
+import { deployContract } from "@quorate/sdk/internal/actions";
 import { directoryCalls, getDocumentId, readJsonDocument } from "@quorate/sdk/internal/directory";
 import {
   depositOrderFunds,
@@ -34,8 +35,8 @@ import {
   placeOrder,
   publishOrderProgram,
   withOrderInput,
-} from "@quorate/sdk/orders";
-import { createOutbox } from "@quorate/service";
+} from "@quorate/sdk/internal/orders";
+import { createOutbox } from "@quorate/service/internal";
 import { buildRequest, startRpcNode, testAddress, testHash, until } from "@quorate/testkit";
 import { createHardhatRuntimeEnvironment } from "hardhat/hre";
 import {

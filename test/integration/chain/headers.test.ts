@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type RpcClient, viemBlockSource } from "@quorate/chain";
+import { type RpcClient, viemBlockSource } from "@quorate/chain/internal";
 import { network } from "hardhat";
 
 for (const hardfork of ["prague", "osaka", "amsterdam"]) {

@@ -1,5 +1,5 @@
 // Puts the tokens of HeldTokens.sol on a local chain.
-import type { KnownToken } from "@quorate/chain";
+import type { KnownToken } from "@quorate/chain/internal";
 import { type Address, createTestClient, type Hex, http, parseAbi, publicActions, walletActions } from "viem";
 import { readSources, runCompiler } from "../../../scripts/verify/solidity.ts";
 import { madeOnce } from "../../made-once.ts";

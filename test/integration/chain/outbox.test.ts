@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { type ChainProfile, chainOf } from "@quorate/chain";
+import { type ChainProfile, chainOf } from "@quorate/chain/internal";
 import { isQuorateError } from "@quorate/core";
 import {
   createOutbox,
@@ -15,7 +15,7 @@ import {
   openDatabase,
   readGasCosts,
   type StateDatabase,
-} from "@quorate/service";
+} from "@quorate/service/internal";
 import { type FaultProxy, postJson, startFaultProxy, startLimitedNode } from "@quorate/testkit";
 import { type Address, createPublicClient, type Hex, http, type PublicClient, parseGwei } from "viem";
 import { generatePrivateKey, type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";

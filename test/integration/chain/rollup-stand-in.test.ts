@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketArtifact } from "@quorate/abi/artifacts";
-import { chainOf, readOpStackFee } from "@quorate/chain";
-import { emptyAccount, fundAccount } from "@quorate/sdk";
+import { chainOf, readOpStackFee } from "@quorate/chain/internal";
 import { awaitVisible } from "@quorate/sdk/internal";
+import { emptyAccount, fundAccount } from "@quorate/sdk/internal/actions";
 import { testAddress } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, type Hex, http, parseEther, parseGwei } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

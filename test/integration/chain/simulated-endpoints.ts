@@ -1,7 +1,7 @@
 // A small chain behind three RPC endpoints and a stubbed `fetch`, in simulated time. One endpoint can turn bad.
 import type { TestContext } from "node:test";
-import { bloomOf } from "@quorate/chain";
-import { pause } from "@quorate/core";
+import { bloomOf } from "@quorate/chain/internal";
+import { pause } from "@quorate/core/internal";
 import { type Random, testAddress, testHash } from "@quorate/testkit";
 import { type Hex, keccak256, numberToHex, pad, parseTransaction } from "viem";
 import { skipWaits } from "../../../packages/sdk/src/testing/skip-waits.ts";

@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { scorecardVerifierArtifact } from "@quorate/abi/artifacts";
-import { chains } from "@quorate/chain";
+import { chains } from "@quorate/chain/internal";
 import {
   developmentVerifiers,
   type ProofWords,
   parseVerificationKey,
   type Signals,
   verificationKeyOf,
-} from "@quorate/proofs";
-import { createProver, proveSample } from "@quorate/proofs/node";
+} from "@quorate/proofs/internal";
+import { createProver, proveSample } from "@quorate/proofs/internal/node";
 import { keccak256 } from "viem";
 import { buildCreationCode, buildVerifierCode } from "../../../packages/cli/src/ceremony/verifier-code.ts";
 import { chooseKeys } from "../../../packages/cli/src/network/ceremony.ts";

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { createProver, runSetupStep } from "@quorate/proofs/node";
+import { createProver, runSetupStep } from "@quorate/proofs/internal/node";
 import { curves, powersOfTau } from "snarkjs";
 import { endWorkers } from "../../../scripts/circuits/compile.ts";
 import { writeSmallArtifacts } from "./small.ts";

@@ -5,8 +5,14 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { type CircuitInputs, FIELD_MODULUS, type ProofWords, type Signals, verifyProof } from "@quorate/proofs";
-import { circuitArtifacts, createProver, type Prover, proveSample } from "@quorate/proofs/node";
+import {
+  type CircuitInputs,
+  FIELD_MODULUS,
+  type ProofWords,
+  type Signals,
+  verifyProof,
+} from "@quorate/proofs/internal";
+import { circuitArtifacts, createProver, type Prover, proveSample } from "@quorate/proofs/internal/node";
 import { assertCode, until } from "@quorate/testkit";
 import { createProverWith } from "../../../packages/proofs/src/prover/prover.ts";
 import { endWorkers } from "../../../scripts/circuits/compile.ts";

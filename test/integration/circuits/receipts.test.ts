@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { datasetIdOf, type Quote } from "@quorate/core";
+import { datasetIdOf, type Quote } from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   buildInputs,
@@ -28,17 +28,17 @@ import {
   subjectIdOf,
   type VerifyReceiptParameters,
   verifyReceipt,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { createProver } from "@quorate/proofs/node";
+import { type AcceptedReceipts, type CheckedReceipt, checkReceipt } from "@quorate/receipt-check";
 import {
   createAsker,
   type OpenAnswerOptions,
   type OpenedAnswer,
   type QueryRecord,
   type QueryStore,
-} from "@quorate/sdk/queries";
+} from "@quorate/sdk/internal/queries";
 import { assertCode, startRpcNode } from "@quorate/testkit";
-import { type AcceptedReceipts, type CheckedReceipt, checkReceipt } from "@quorate/web/receipt-check";
 import {
   type Address,
   type Client,

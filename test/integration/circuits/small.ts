@@ -1,7 +1,7 @@
 // A tiny circuit with four public signals, like the query circuits, so that its keys and proofs are fast.
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CIRCUITS } from "@quorate/proofs";
+import { CIRCUITS } from "@quorate/proofs/internal";
 import { compileCircuit, makeDevelopmentKeys, sha256 } from "../../../scripts/circuits/compile.ts";
 import { type Instance, mainOf, readConfig } from "../../../scripts/circuits/config.ts";
 

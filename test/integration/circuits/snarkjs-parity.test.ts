@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, type TestContext, test } from "node:test";
-import { FIELD_MODULUS } from "@quorate/proofs";
+import { FIELD_MODULUS } from "@quorate/proofs/internal";
 import { WitnessCalculatorBuilder } from "circom_runtime";
 import * as snarkjsModule from "snarkjs";
 import { type Field, loadCurve } from "../../../packages/proofs/src/prover/curve.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { type CliOptions, fails, ok, quorate, startCommand } from "../../e2e/cli/quorate.ts";
 import { PRICE } from "../sdk/fixture.ts";
 import { startCliMarket } from "./scripted-market.ts";

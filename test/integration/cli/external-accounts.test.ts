@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, type TestContext, test } from "node:test";
-import { hasPrivateSignatures } from "@quorate/core";
-import { getAccount, getAgentReserve, getAuthorization } from "@quorate/sdk";
+import { hasPrivateSignatures } from "@quorate/core/internal";
+import { getAccount, getAgentReserve, getAuthorization } from "@quorate/sdk/internal/actions";
 import { startFaultProxy, testAddress, until } from "@quorate/testkit";
 import { type Address, getContractAddress, verifyMessage } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

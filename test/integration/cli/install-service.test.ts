@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, st
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { createKeystore } from "@quorate/service";
+import { createKeystore } from "@quorate/service/internal";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { encodeLinkFile } from "@quorate/sdk/internal/links";
 import { testAddress } from "@quorate/testkit";
-import { encodeLinkBlock } from "@quorate/wire";
+import { encodeLinkBlock } from "@quorate/wire/internal";
 import { sha256 } from "viem";
 import { generateLinkKey } from "../../../packages/sdk/src/links/link.ts";
 import { encodeRewardAnnouncement } from "../../../packages/sdk/src/links/reward-announcement.ts";

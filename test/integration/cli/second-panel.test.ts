@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type Address, utf8 } from "@quorate/core";
+import { type Address, utf8 } from "@quorate/core/internal";
 import { fails, ok, quorate, runHere, startCommand } from "../../e2e/cli/quorate.ts";
 import { step } from "../../support/fixtures.ts";
 import { PASSPHRASE, startCliMarket } from "./scripted-market.ts";

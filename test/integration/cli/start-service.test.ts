@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
-import { createKeystore, loadKeystore } from "@quorate/service";
+import { createKeystore, loadKeystore } from "@quorate/service/internal";
 import { keyFile, listKeyNames, readKeyAddress } from "../../../packages/cli/src/account/key-files.ts";
 import { type Context, createContext } from "../../../packages/cli/src/framework/context.ts";
 import { checkRoleOptions } from "../../../packages/cli/src/launch/roles.ts";

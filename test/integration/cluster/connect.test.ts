@@ -5,7 +5,7 @@ import { dirname, join, relative } from "node:path";
 import { it } from "node:test";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import { promisify } from "node:util";
-import { connectPostgres, databaseError, embedVariables, openPool } from "@quorate/cluster";
+import { connectPostgres, databaseError, embedVariables, openPool } from "@quorate/cluster/internal";
 import { startPostgres, until } from "@quorate/testkit";
 import { newFolder, sql, withEnvironment } from "./servers.ts";
 

@@ -5,8 +5,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, it, type TestContext } from "node:test";
-import { moveToPostgres, readLink, runWorker } from "@quorate/cluster";
-import { silentLogger as logger } from "@quorate/core";
+import { moveToPostgres, readLink, runWorker } from "@quorate/cluster/internal";
+import { silentLogger as logger } from "@quorate/core/internal";
 import { freePorts, startTcpLink, until } from "@quorate/testkit";
 import { newDatabase, newFolder } from "./servers.ts";
 

@@ -1,9 +1,9 @@
 // A service with a standby, a health port and workers. It commits each line of its input, and prints what happens.
 import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { connectWorkers, readLink, whileLeading } from "@quorate/cluster";
-import { silentLogger, untilAborted } from "@quorate/core";
-import { createMetrics, runService } from "@quorate/service";
+import { connectWorkers, readLink, whileLeading } from "@quorate/cluster/internal";
+import { silentLogger, untilAborted } from "@quorate/core/internal";
+import { createMetrics, runService } from "@quorate/service/internal";
 
 const [path = "", port] = process.argv.slice(2);
 const health = { port: Number(port), info: { name: "test" } };

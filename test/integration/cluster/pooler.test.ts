@@ -11,9 +11,9 @@ import {
   readLink,
   runWorker,
   whileLeading,
-} from "@quorate/cluster";
-import { silentLogger as logger } from "@quorate/core";
-import { getRelayStorage, startRelay } from "@quorate/relay";
+} from "@quorate/cluster/internal";
+import { silentLogger as logger } from "@quorate/core/internal";
+import { getRelayStorage, startRelay } from "@quorate/relay/internal";
 import { testAddress, until } from "@quorate/testkit";
 import { startPooler } from "./pooler.ts";
 import { newDatabase, newFolder, sql } from "./servers.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connectPostgres } from "@quorate/cluster";
+import { connectPostgres } from "@quorate/cluster/internal";
 import { freePorts, until } from "@quorate/testkit";
 
 /** Starts PgBouncer in front of a database. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { connectWorkers, listWorkers, runWorker, type Tasks, type Workers } from "@quorate/cluster";
-import { silentLogger as logger, untilAborted } from "@quorate/core";
+import { connectWorkers, listWorkers, runWorker, type Tasks, type Workers } from "@quorate/cluster/internal";
+import { silentLogger as logger, untilAborted } from "@quorate/core/internal";
 import { startTcpLink } from "@quorate/testkit";
 import { dropConnections, newDatabase, sql } from "./servers.ts";
 

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { connectPostgres, type Link, readLink } from "@quorate/cluster";
+import { connectPostgres, type Link, readLink } from "@quorate/cluster/internal";
 import { type RunningRelay, type StartRelayOptions, startRelay } from "@quorate/relay";
 import { fakeClock, testDomain, until } from "@quorate/testkit";
 import { getSchemaName } from "../../../packages/relay/src/store/postgres-schema.ts";

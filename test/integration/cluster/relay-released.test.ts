@@ -7,9 +7,16 @@ import { hash } from "node:crypto";
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it, type TestContext } from "node:test";
-import { type Bucket, connectPostgres, moveToPostgres, moveToSqlite, openBlobs, readLink } from "@quorate/cluster";
-import { getRelayStorage, relayHoldings } from "@quorate/relay";
-import { backupState, openDatabase, restoreState } from "@quorate/service";
+import {
+  type Bucket,
+  connectPostgres,
+  moveToPostgres,
+  moveToSqlite,
+  openBlobs,
+  readLink,
+} from "@quorate/cluster/internal";
+import { getRelayStorage } from "@quorate/relay/internal";
+import { backupState, openDatabase, restoreState } from "@quorate/service/internal";
 import { fakeClock, testHash } from "@quorate/testkit";
 import { message, post } from "../../../packages/relay/src/testing/world.ts";
 import { unpackReleasedData } from "../../support/released.ts";
@@ -119,13 +126,13 @@ describe("a released relay's data in SQLite", { timeout: 300_000 }, () => {
       // A move merges the lanes of each quota counter into one row.
       const hasLanes = name !== "sqlite-1" && name !== "sqlite-3";
       const [merged] = hasLanes ? queryFile(folder, "SELECT count(*) - count(DISTINCT key) FROM usage") : [0];
-      const moved = (await moveToPostgres(relayHoldings(folder), { url, name: "relay" })) ?? assert.fail();
+      const moved = (await moveToPostgres(getRelayStorage(folder), { url, name: "relay" })) ?? assert.fail();
       assertNoLocalData(folder);
       const [backup, other] = [newFolder(), newFolder()];
       await backupState(folder, backup);
       await restoreState(backup, other);
       await assertAnswers(t, other, name);
-      assert.deepEqual(await moveToSqlite(relayHoldings(folder)), { ...moved, rows: moved.rows - Number(merged) });
+      assert.deepEqual(await moveToSqlite(getRelayStorage(folder)), { ...moved, rows: moved.rows - Number(merged) });
       await assertWhole(t, folder, name);
       assert.deepEqual(await sql(url, "SELECT FROM pg_namespace WHERE nspname LIKE 'quorate_relay%'"), []);
       await assert.rejects(start(t, other), { code: "STATE_MOVED" });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { moveToPostgres, readLink } from "@quorate/cluster";
-import { type Hex, silentLogger } from "@quorate/core";
-import { defaultLimits, getRelayStorage } from "@quorate/relay";
+import { moveToPostgres, readLink } from "@quorate/cluster/internal";
+import { type Hex, silentLogger } from "@quorate/core/internal";
+import { defaultLimits, getRelayStorage } from "@quorate/relay/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { openMessages } from "../../../packages/relay/src/messages.ts";
 import { openPostgresDatabase } from "../../../packages/relay/src/store/postgres.ts";

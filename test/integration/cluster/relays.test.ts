@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { describe, it, type TestContext } from "node:test";
-import { type Bucket, connectPostgres, moveToPostgres, moveToSqlite } from "@quorate/cluster";
-import { blocksOf } from "@quorate/core";
-import { getRelayStorage, type RelayLimits } from "@quorate/relay";
+import { type Bucket, connectPostgres, moveToPostgres, moveToSqlite } from "@quorate/cluster/internal";
+import { blocksOf } from "@quorate/core/internal";
+import { getRelayStorage, type RelayLimits } from "@quorate/relay/internal";
 import { fakeClock, recordingLogger, startTcpLink, testHash, until } from "@quorate/testkit";
-import { encodeEnvelope, MAX_WAIT_MS } from "@quorate/wire";
+import { encodeEnvelope, MAX_WAIT_MS } from "@quorate/wire/internal";
 import {
   type Answer,
   call,

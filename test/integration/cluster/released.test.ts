@@ -6,10 +6,16 @@ import { globSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, it } from "node:test";
-import { getAgentStorage } from "@quorate/agent";
-import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/cluster";
-import { createEnrollmentCodes, domainStatus, eraseSubject, getDomainStorage, replaceAgentKey } from "@quorate/domain";
-import { keyAccountFrom, loadKeystore } from "@quorate/service";
+import { getAgentStorage } from "@quorate/agent/internal";
+import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/cluster/internal";
+import {
+  createEnrollmentCodes,
+  domainStatus,
+  eraseSubject,
+  getDomainStorage,
+  replaceAgentKey,
+} from "@quorate/domain/internal";
+import { keyAccountFrom, loadKeystore } from "@quorate/service/internal";
 import { dumpSqlite, testHash } from "@quorate/testkit";
 import { type StoredRelease, unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder } from "./servers.ts";

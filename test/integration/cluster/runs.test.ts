@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Agent, getAgentStorage, runAgent, runTasks } from "@quorate/agent";
-import { moveToPostgres, runWorker } from "@quorate/cluster";
-import { silentLogger as logger, ReportCode, requirementsOf, Verdict } from "@quorate/core";
-import { keyAccountFrom } from "@quorate/service";
+import { type Agent, getAgentStorage, runAgent, runTasks } from "@quorate/agent/internal";
+import { moveToPostgres, runWorker } from "@quorate/cluster/internal";
+import { silentLogger as logger, ReportCode, requirementsOf, Verdict } from "@quorate/core/internal";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { buildPackage, until } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { startLocalAgent, testSandbox } from "../agent/in-process.ts";

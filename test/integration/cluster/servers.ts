@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
-import { connectPostgres } from "@quorate/cluster";
+import { connectPostgres } from "@quorate/cluster/internal";
 import { startPostgres } from "@quorate/testkit";
 import { startBucket, type TestBucket } from "./bucket.ts";
 

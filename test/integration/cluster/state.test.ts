@@ -10,9 +10,9 @@ import {
   type StorageLayout,
   shareDatabase,
   whileLeading,
-} from "@quorate/cluster";
-import { silentLogger as logger, untilAborted } from "@quorate/core";
-import { inTransaction, openDatabase, type StateDatabase } from "@quorate/service";
+} from "@quorate/cluster/internal";
+import { silentLogger as logger, untilAborted } from "@quorate/core/internal";
+import { inTransaction, openDatabase, type StateDatabase } from "@quorate/service/internal";
 import { dumpSqlite, seededRandom, until } from "@quorate/testkit";
 import { dropConnections, newDatabase, newFolder, sql } from "./servers.ts";
 

@@ -1,7 +1,7 @@
 // Deposits and withdrawals: Ignition deployment, permits, contract accounts and exact escrow.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
-import { type Address, escrowOf, type Hex, OfferFault, Outcome } from "@quorate/core";
+import { type Address, escrowOf, type Hex, OfferFault, Outcome } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { Signature, Wallet } from "ethers";
 import { network } from "hardhat";

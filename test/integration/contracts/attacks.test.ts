@@ -26,7 +26,7 @@ import {
   Verdict,
   type Vote,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { getBytes, keccak256, type Wallet } from "ethers";
 import { getRevertError, marketEvents, mined, plain, TestMarket } from "./support/market.ts";

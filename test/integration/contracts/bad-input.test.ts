@@ -15,7 +15,7 @@ import {
   Role,
   type SignedOffer,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { Wallet } from "ethers";
 import { actorKey, getRevertError, marketEvents, mined, plain, TestMarket } from "./support/market.ts";

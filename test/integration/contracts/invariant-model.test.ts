@@ -13,7 +13,7 @@ import {
   unknownStanding,
   type Verdict,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Contract } from "ethers";
 import { network } from "hardhat";
 

@@ -16,7 +16,7 @@ import {
   promotionDeadline,
   statusAt,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import type { ContractTransactionResponse } from "ethers";
 import fc from "fast-check";

@@ -12,7 +12,7 @@ import {
   PROBATION_SECONDS,
   type Request,
   Verdict,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import type { Wallet } from "ethers";
 import { createPublicClient, custom } from "viem";

@@ -38,7 +38,7 @@ import {
   type Verdict,
   type Vote,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { AbiCoder, computeAddress, keccak256, recoverAddress, Signature, TypedDataEncoder } from "ethers";
 import { network } from "hardhat";
 import type { JobMarketHarness } from "../../../types/ethers-contracts/index.js";

@@ -4,9 +4,9 @@
  * logs JSON lines.
  */
 import { readFileSync } from "node:fs";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { runDomain } from "@quorate/domain";
-import { createLogger, keyAccountFrom } from "@quorate/service";
+import { createLogger, keyAccountFrom } from "@quorate/service/internal";
 
 const [file = "", deadly = ""] = process.argv.slice(2);
 const stop = new AbortController();

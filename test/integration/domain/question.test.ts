@@ -12,7 +12,14 @@ import {
   scorecardVerifierArtifact,
   sealedAnswerVerifierArtifact,
 } from "@quorate/abi/artifacts";
-import { auditLog, domainStatus, importRecords, initDomain, publishOnce, registerSubject } from "@quorate/domain";
+import {
+  auditLog,
+  domainStatus,
+  importRecords,
+  initDomain,
+  publishOnce,
+  registerSubject,
+} from "@quorate/domain/internal";
 import {
   type AttributeDefinition,
   type DatasetDefinition,
@@ -21,25 +28,25 @@ import {
   type ScorecardDefinition,
   type Statement,
   verifyReceipt,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
+import type { MarketClient } from "@quorate/sdk";
 import {
   approveToken,
   authorizeAgent,
   deposit,
   getAccount,
-  type MarketClient,
   readDataset,
   readQueryRecord,
   registerDataset,
-} from "@quorate/sdk";
+} from "@quorate/sdk/internal/actions";
 import {
   createAsker,
   createSubject,
   memoryQueryStore,
   memorySubjectStore,
   type SubjectClient,
-} from "@quorate/sdk/queries";
-import { keyAccountFrom } from "@quorate/service";
+} from "@quorate/sdk/internal/queries";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, until } from "@quorate/testkit";
 import { type Abi, type Address, type Hex, keccak256 } from "viem";
 import { generatePrivateKey } from "viem/accounts";

@@ -5,7 +5,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { lockFile, lockState } from "@quorate/service";
+import { lockFile, lockState } from "@quorate/service/internal";
 import { mockPlatform, replaceBuiltin, systemError } from "./pretend.ts";
 
 const { openSync } = fs;

@@ -5,7 +5,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { test } from "node:test";
-import { availableIsolations, checkHost } from "@quorate/sandbox/node";
+import { availableIsolations, checkHost } from "@quorate/sandbox/internal/node";
 import { readRunning, recordRunning } from "../../../packages/cli/src/provider/settings.ts";
 import { getNodePin } from "../../../packages/sandbox/src/node/pinned-node.ts";
 import { root } from "../../../scripts/lib/workspace.ts";

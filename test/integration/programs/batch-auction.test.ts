@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { runPackage } from "@quorate/sandbox";
+import { toOrderProgram, withAbiHelpers, withOrderInput } from "@quorate/sdk/internal/orders";
 import { loadProgram } from "@quorate/sdk/node";
-import { toOrderProgram, withAbiHelpers, withOrderInput } from "@quorate/sdk/orders";
 import { bytesToBigInt, encodeAbiParameters, hexToBytes, parseAbiParameters, zeroAddress } from "viem";
 import { root } from "../../../scripts/lib/workspace.ts";
 

@@ -1,7 +1,7 @@
 // Compares each tree of reward-root with one that is built here, from viem's hashes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8 } from "@quorate/core";
+import { fromUtf8 } from "@quorate/core/internal";
 import { findProgram, rewardOf, summarizeResult } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import { loadProgram } from "@quorate/sdk/node";

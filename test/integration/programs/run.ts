@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { argumentsOf, findProgram, type Program } from "@quorate/programs";
-import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
+import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox/internal";
 
 /** Default limits of the command line and the web app. */
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };

@@ -1,7 +1,7 @@
 // BLT files and the Scottish rule. The counts are small enough to follow by hand.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findProgram, summarizeResult } from "@quorate/programs";
 import { getResult, run } from "./run.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as crypto from "node:crypto";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findProgram, rewardOf } from "@quorate/programs";
 import fc from "fast-check";
 import { getAddress } from "viem";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { previewPackage } from "@quorate/sdk";
-import { type RunEvent, runJob } from "@quorate/sdk/jobs";
+import { type RunEvent, runJob } from "@quorate/sdk/internal/jobs";
+import { previewPackage } from "@quorate/sdk/internal/steps";
 import { connect, loadProgram } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
 import { ok, quorate } from "../../e2e/cli/quorate.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { TestContext } from "node:test";
-import { encodePackage, readProgramResult } from "@quorate/core";
+import { encodePackage, readProgramResult } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { fitWithFallback } from "@quorate/sdk/internal";
 import { loadProgram, type ProgramSource } from "@quorate/sdk/node";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { hashRules } from "@quorate/sdk/certificates";
 import { hashSource } from "@quorate/sdk/internal/node";
 import { zipSync } from "fflate";

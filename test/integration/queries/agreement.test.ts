@@ -1,7 +1,7 @@
 // Contracts and packages compute the same ids, queries and answers.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
-import { type Address, datasetIdOf, type Hex, type Quote, quoteDigest } from "@quorate/core";
+import { type Address, datasetIdOf, type Hex, type Quote, quoteDigest } from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   encodeStatement,
@@ -11,7 +11,7 @@ import {
   queryOf,
   type Statement,
   verifyProof,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { getAddress, id } from "ethers";
 import { DEFINITION, mined, proven, TestQueryMarket } from "./support/market.ts";
 import { CHAIN_ID } from "./support/parties.ts";

@@ -2,7 +2,7 @@
 // and pays nothing.
 import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
-import { type Address, type Hex, type Quote, ZERO_HASH } from "@quorate/core";
+import { type Address, type Hex, type Quote, ZERO_HASH } from "@quorate/core/internal";
 import { id, ZeroAddress } from "ethers";
 import { mainOf, readConfig } from "../../../scripts/circuits/config.ts";
 import { hash, scorecard, sealedAnswer } from "../../circuits/support/reference.ts";

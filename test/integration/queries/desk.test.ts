@@ -1,7 +1,7 @@
 // A consumer contract accepts only a true, recent answer to its own statement about the applicant.
 import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
-import type { Quote } from "@quorate/core";
+import type { Quote } from "@quorate/core/internal";
 import type { MortgageDesk } from "../../../types/ethers-contracts/index.js";
 import { getEvents, mined, type Proven, proven, TestQueryMarket } from "./support/market.ts";
 import { AS_OF, CHAIN_ID, type Opening } from "./support/parties.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import type { Address, Hex } from "@quorate/core";
-import { type KnownVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs";
-import { type Asker, createAsker, decodeQueryRecord, memoryQueryStore } from "@quorate/sdk/queries";
+import type { Address, Hex } from "@quorate/core/internal";
+import { type KnownVerifiers, parseReceipt, receiptToJson } from "@quorate/proofs/internal";
+import { checkReceipt } from "@quorate/receipt-check";
+import { type Asker, createAsker, decodeQueryRecord, memoryQueryStore } from "@quorate/sdk/internal/queries";
 import { assertCode } from "@quorate/testkit";
-import { checkReceipt } from "@quorate/web/receipt-check";
 import { network } from "hardhat";
 import {
   createPublicClient,

@@ -1,10 +1,9 @@
 // Runs each client against the dead servers in its argument. Healthy servers are stubs, so no case depends on speed.
 
 import assert from "node:assert/strict";
-import { quorumRead, rpcTransport, viemBlockSource } from "@quorate/chain";
-import { type Block, blocksOf, getServerHealth, pause, systemClock, unixSeconds } from "@quorate/core";
-import { listProviders, networkSchema, parseTrustPolicy } from "@quorate/sdk";
-import { limitSignal } from "@quorate/sdk/internal";
+import { quorumRead, rpcTransport, viemBlockSource } from "@quorate/chain/internal";
+import { type Block, blocksOf, getServerHealth, pause, systemClock, unixSeconds } from "@quorate/core/internal";
+import { limitSignal, networkSchema } from "@quorate/sdk/internal";
 import {
   type Directory,
   fetchDirectory,
@@ -12,7 +11,8 @@ import {
   signDeployment,
   signStatement,
 } from "@quorate/sdk/internal/directory";
-import { memoryRunStore } from "@quorate/sdk/jobs";
+import { memoryRunStore } from "@quorate/sdk/internal/jobs";
+import { listProviders, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import {
   createDomainClient,
   createRelayClient,
@@ -20,7 +20,7 @@ import {
   type RelayClient,
   signProfile,
   verifyProfileUrl,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { createPublicClient, custom, type Transport, zeroHash } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { quicknet } from "../../../packages/sdk/src/draws/beacons.ts";

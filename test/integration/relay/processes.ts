@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { RelayConfigInput } from "@quorate/relay";
+import type { RelayConfigInput } from "@quorate/relay/internal";
 import { testDomain } from "@quorate/testkit";
 import { currentPrograms } from "../../../scripts/lib/programs.ts";
 

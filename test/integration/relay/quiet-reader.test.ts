@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { systemClock, unixSeconds } from "@quorate/core";
+import { systemClock, unixSeconds } from "@quorate/core/internal";
 import { startRelay } from "@quorate/relay";
 import { testDomain, testHash, until } from "@quorate/testkit";
 import {
@@ -12,7 +12,7 @@ import {
   draftRedeliveryNotice,
   readRedeliveryNotice,
   signEnvelope,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
 
 async function connect(t: TestContext, fetch_: typeof fetch = fetch) {

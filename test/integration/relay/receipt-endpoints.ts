@@ -1,8 +1,8 @@
 // A receipt, and the answers of an RPC endpoint that confirms it.
 import assert from "node:assert/strict";
-import { QuestionStatus } from "@quorate/core";
+import { QuestionStatus } from "@quorate/core/internal";
 import { checkReceipt } from "@quorate/receipt-check";
-import { parseReceipt } from "@quorate/receipt-check/questions";
+import { parseReceipt } from "@quorate/receipt-check/internal/questions";
 import { concat, decodeFunctionData, type Hex, keccak256, numberToHex } from "viem";
 import { answersAbi, verifierAbi } from "../../../packages/receipt-check/src/internal/abi.ts";
 import sample from "../../../packages/web/app/features/market/sample-receipt.json" with { type: "json" };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, describe, it } from "node:test";
-import { blocksOf, type Hex, systemClock, unixSeconds } from "@quorate/core";
+import { blocksOf, type Hex, systemClock, unixSeconds } from "@quorate/core/internal";
 import { testDomain, testHash, until } from "@quorate/testkit";
 import { createRelayClient, type Envelope, type RelayClient, signEnvelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { postgresStore } from "@quorate/postgres";
-import { connectPostgres } from "@quorate/postgres/driver";
+import { connectPostgres } from "@quorate/postgres/internal/driver";
 import { assertCode, startTcpLink, until } from "@quorate/testkit";
 import { dropConnections, newDatabase, sql } from "../cluster/servers.ts";
 import { expireLeases, newPooledDatabase, openStore } from "./support.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { FailureCause, type Package } from "@quorate/core";
+import { FailureCause, type Package } from "@quorate/core/internal";
 import { type RunResult, runPackage } from "@quorate/sandbox";
 import { runIsolated, runPackageCached } from "@quorate/sandbox/node";
 import { binaryModule, leb, name, section } from "../../../packages/sandbox/src/testing/binary.ts";

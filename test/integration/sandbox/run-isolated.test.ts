@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { promisify } from "node:util";
-import { encodePackage, FailureCause, type Package, ReportCode } from "@quorate/core";
+import { encodePackage, FailureCause, type Package, ReportCode } from "@quorate/core/internal";
 import fc from "fast-check";
 import { checkHost } from "../../../packages/sandbox/src/node/check-host.ts";
 import { availableIsolations } from "../../../packages/sandbox/src/node/isolation.ts";

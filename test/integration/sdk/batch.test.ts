@@ -3,18 +3,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, beforeEach, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { escrowOf, termsOf } from "@quorate/core";
-import {
-  canBatchCalls,
-  depositTokens,
-  fundAccount,
-  getAccount,
-  getJob,
-  type MarketClient,
-  memoryKeyStore,
-  type Requester,
-  withdraw,
-} from "@quorate/sdk";
+import { escrowOf, termsOf } from "@quorate/core/internal";
+import { depositTokens, fundAccount, getAccount, getJob, withdraw } from "@quorate/sdk/actions";
+import { canBatchCalls, type MarketClient } from "@quorate/sdk/internal";
+import { memoryKeyStore, type Requester } from "@quorate/sdk/internal/steps";
 import { assertCode, until } from "@quorate/testkit";
 import {
   type Abi,

@@ -10,22 +10,19 @@ import {
   utf8,
   Verdict,
   type Vote,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   type Certificate,
   type CheckCertificateOptions,
-  certificateLinkPart,
   checkCertificate,
   encodeCertificate,
-  type JobRecord,
-  makePackage,
   parseCertificate,
-  type Requester,
-  revealJob,
 } from "@quorate/sdk";
 import { waitForEvidence } from "@quorate/sdk/internal";
-import { memoryRunStore } from "@quorate/sdk/jobs";
-import { memoryKeyStore } from "@quorate/sdk/steps";
+import { revealJob } from "@quorate/sdk/internal/actions";
+import { certificateLinkPart } from "@quorate/sdk/internal/certificates";
+import { memoryRunStore } from "@quorate/sdk/internal/jobs";
+import { type JobRecord, makePackage, memoryKeyStore, type Requester } from "@quorate/sdk/internal/steps";
 import { assertCode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, custom, hexToBytes, http, type PublicClient, toHex } from "viem";
 import { buildForgeries } from "../../../packages/sdk/src/testing/forgeries.ts";

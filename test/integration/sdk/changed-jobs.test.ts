@@ -13,22 +13,21 @@ import {
   shareFile,
   utf8,
   withDataNote,
-} from "@quorate/core";
-import { type Program, type ProgramOption, programOfHash, programs, type ReadySetting } from "@quorate/programs";
-import { engines, runPackage } from "@quorate/sandbox";
+} from "@quorate/core/internal";
 import {
-  type CertificateAccepts,
-  checkCertificate,
-  hashRules,
-  identifyProgram,
-  makePackage,
-  type PreparedPackage,
-  type ProgramFile,
-  parseCertificate,
-} from "@quorate/sdk";
+  type Program,
+  type ProgramOption,
+  programOfHash,
+  programs,
+  type ReadySetting,
+} from "@quorate/programs/internal";
+import { engines, runPackage } from "@quorate/sandbox/internal";
+import { type CertificateAccepts, checkCertificate, parseCertificate } from "@quorate/sdk";
+import { hashRules, identifyProgram, type ProgramFile } from "@quorate/sdk/internal/certificates";
 import { loadProgram, type TableOptions } from "@quorate/sdk/node";
+import { makePackage, type PreparedPackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
-import { expectTable, prepareTable, readCells } from "@quorate/tables";
+import { expectTable, prepareTable, readCells } from "@quorate/tables/internal";
 import { type Random, seededRandom } from "@quorate/testkit";
 import type { JobPart } from "../../../packages/sdk/src/rules/coverage.ts";
 import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";

@@ -6,27 +6,35 @@ import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { drawRegistryAbi } from "@quorate/abi";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
-import { type FixedDraw, findProgram, formatSeedSource, type Program, parseSeedSource } from "@quorate/programs";
+import {
+  type FixedDraw,
+  findProgram,
+  formatSeedSource,
+  type Program,
+  parseSeedSource,
+} from "@quorate/programs/internal";
+import { hashRules } from "@quorate/sdk/certificates";
 import {
   type CertificateAccepts,
   checkCertificate,
+  type MarketClient,
+  memorySendingStore,
+} from "@quorate/sdk/internal";
+import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
+import {
   DRAW_REGISTRY,
   type DrawSeedParameters,
   type DrawSeedReturnType,
   deployDrawRegistry,
   drawSeed,
   fixDraw,
-  hashRules,
-  type MarketClient,
-  memorySendingStore,
   quicknet,
   readDraw,
   toFixedDraw,
   type VerifiedDraw,
   type VerifyDrawParameters,
   verifyDraw,
-} from "@quorate/sdk";
-import { CREATE2_PROXY } from "@quorate/sdk/internal/directory";
+} from "@quorate/sdk/internal/draws";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { assertCode } from "@quorate/testkit";
 import { type Address, createPublicClient, createWalletClient, custom, type PublicClient, sha256 } from "viem";

@@ -2,20 +2,18 @@
 // block.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { type FixedDraw, findProgram, type Program } from "@quorate/programs";
+import { type FixedDraw, findProgram, type Program } from "@quorate/programs/internal";
+import { type MarketClient, memorySendingStore, type SendingStore } from "@quorate/sdk/internal";
 import {
   checkDraw,
   type DrawnByBlock,
   drawnByBlock,
   type FixDrawReturnType,
   fixDraw,
-  type MarketClient,
-  memorySendingStore,
   readDraw,
-  type SendingStore,
   verifyDraw,
-} from "@quorate/sdk";
-import { fileSendingStore } from "@quorate/service";
+} from "@quorate/sdk/internal/draws";
+import { fileSendingStore } from "@quorate/service/internal";
 import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, fallback } from "viem";
 import { type Chain, startChain, temporaryFolder } from "./fixture.ts";

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { jobMarketAbi, testTokenAbi } from "@quorate/abi";
 import { jobMarketArtifact, testTokenArtifact } from "@quorate/abi/artifacts";
-import type { Address, Hex, Manifest, MarketDomain } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import type { Address, Hex, Manifest, MarketDomain } from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
+import type { MarketClient } from "@quorate/sdk";
 import {
   createRequester,
   type JobView,
-  type MarketClient,
   makePackage,
   memoryKeyStore,
   type PreparedPackage,
@@ -18,7 +18,7 @@ import {
   type Requester,
   type RequesterKeyStore,
   type RequesterOptions,
-} from "@quorate/sdk";
+} from "@quorate/sdk/internal/steps";
 import { postJson } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
 import {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
-import { interpretedBy, runtimes } from "@quorate/runtimes";
-import { newestEngine } from "@quorate/sandbox";
-import { identifyProgram } from "@quorate/sdk";
+import { utf8 } from "@quorate/core/internal";
+import { interpretedBy, runtimes } from "@quorate/runtimes/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import { buildPackage } from "@quorate/testkit";
 import { listShownShared } from "../../../packages/sdk/src/certificates/show-package.ts";
 

@@ -3,7 +3,7 @@
  * when told. Arguments: RPC URL, market, token, key store folder.
  */
 import { once } from "node:events";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { fileKeyStore } from "@quorate/sdk/node";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { collect, connectChain, jobOptions, requesterOf, smallPackage } from "./fixture.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { jobIdOf } from "@quorate/core";
-import { type Certificate, type MarketClient, memorySendingStore } from "@quorate/sdk";
+import { type Certificate, type MarketClient, memorySendingStore } from "@quorate/sdk/internal";
 import { announce, openLink, publishResult } from "@quorate/sdk/internal/links";
 import { createWalletClient, custom, type Hex } from "viem";
 import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";

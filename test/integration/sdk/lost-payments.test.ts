@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Hex, jobIdOf } from "@quorate/core";
-import { getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import { type Hex, jobIdOf } from "@quorate/core/internal";
+import { getFunds } from "@quorate/sdk/actions";
 import {
   cancelJob,
   createJobClient,
@@ -12,9 +12,10 @@ import {
   runJob,
   startRun,
   waitForSettlement,
-} from "@quorate/sdk/jobs";
+} from "@quorate/sdk/internal/jobs";
+import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { until } from "@quorate/testkit";
-import { REQUESTS_TOPIC } from "@quorate/wire";
+import { REQUESTS_TOPIC } from "@quorate/wire/internal";
 import { getAbiItem } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";

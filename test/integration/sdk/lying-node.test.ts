@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Hex, Outcome, utf8, type Vote } from "@quorate/core";
+import { type Hex, Outcome, utf8, type Vote } from "@quorate/core/internal";
+import type { MarketClient } from "@quorate/sdk";
 import {
   createRequester,
-  type MarketClient,
   memoryKeyStore,
   parseTrustPolicy,
   type ReceivedOffer,
   type RequestedJob,
   type Requester,
-} from "@quorate/sdk";
+} from "@quorate/sdk/internal/steps";
 import { assertCode, type RpcNode, startRpcNode } from "@quorate/testkit";
 import {
   createPublicClient,

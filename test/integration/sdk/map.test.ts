@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import type { Hex, TaskResult } from "@quorate/core";
+import type { Hex, TaskResult } from "@quorate/core/internal";
 import {
   type MapOptions,
   type MapParameters,
   memoryKeyStore,
   type Requester,
   type RequesterOptions,
-} from "@quorate/sdk";
+} from "@quorate/sdk/internal/steps";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, requesterOf, smallPackage, startChain } from "./fixture.ts";
 import { scriptedProvider, scriptedProviders } from "./scripted-provider.ts";

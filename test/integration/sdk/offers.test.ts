@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { createRequester, memoryKeyStore, parseTrustPolicy, type RequestedJob } from "@quorate/sdk";
+import { createRequester, memoryKeyStore, parseTrustPolicy, type RequestedJob } from "@quorate/sdk/internal/steps";
 import { gatherOffers } from "@quorate/sdk/jobs";
-import { keyAccountFrom } from "@quorate/service";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { until } from "@quorate/testkit";
-import { CANCELLATIONS_TOPIC, readCancellation, sealOffer, signEnvelope } from "@quorate/wire";
+import { CANCELLATIONS_TOPIC, readCancellation, sealOffer, signEnvelope } from "@quorate/wire/internal";
 import { createPublicClient, custom, getAbiItem, type PublicClient, toFunctionSelector } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 import { createRequesterContext } from "../../../packages/sdk/src/requester/create-requester.ts";

@@ -1,7 +1,8 @@
 // Payments from one account: concurrent, under rising fees, canceled in the wallet, and from two computers.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
-import { escrowOf, type Hex, termsOf } from "@quorate/core";
+import { escrowOf, type Hex, termsOf } from "@quorate/core/internal";
+import { type MarketClient, memorySendingStore } from "@quorate/sdk/internal";
 import {
   depositTokens,
   depositWithPermit,
@@ -10,15 +11,11 @@ import {
   fundAccount,
   getAccount,
   getJob,
-  type MarketClient,
-  memoryKeyStore,
-  memorySendingStore,
-  type Requester,
-  type Selection,
   type SignedTransaction,
   withdraw,
-} from "@quorate/sdk";
-import { fileSendingStore } from "@quorate/service";
+} from "@quorate/sdk/internal/actions";
+import { memoryKeyStore, type Requester, type Selection } from "@quorate/sdk/internal/steps";
+import { fileSendingStore } from "@quorate/service/internal";
 import { assertCode, until } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, http, parseTransaction } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { after, before, type TestContext, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Package, programHashOf } from "@quorate/core";
+import { type Package, programHashOf } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { drawSeed, memoryKeyStore, memorySendingStore, parseTrustPolicy, toFixedDraw } from "@quorate/sdk";
-import { createJobClient, memoryRunStore, type RunEvent, runBatch, runJob } from "@quorate/sdk/jobs";
+import { drawSeed, toFixedDraw } from "@quorate/sdk/draws";
+import { memorySendingStore } from "@quorate/sdk/internal";
+import { createJobClient, memoryRunStore, type RunEvent, runBatch, runJob } from "@quorate/sdk/internal/jobs";
+import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { loadProgram, type ProgramSource } from "@quorate/sdk/node";
 import { getAbiItem } from "viem";
 import { findLockedPackage } from "../../../packages/sdk/src/legacy/locked-version.ts";

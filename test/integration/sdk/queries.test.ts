@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
-import { generateEncryptionKeyPair, QuestionStatus, type Quote } from "@quorate/core";
-import { type AttributeRecord, generateSubjectSecret, type IdentityDocument } from "@quorate/proofs";
+import { generateEncryptionKeyPair, QuestionStatus, type Quote } from "@quorate/core/internal";
+import { type AttributeRecord, generateSubjectSecret, type IdentityDocument } from "@quorate/proofs/internal";
+import type { MarketClient } from "@quorate/sdk";
 import {
   authorizeAgent,
   getAccount,
-  type MarketClient,
   readAnswer,
   readAnswerTo,
   readDataset,
@@ -14,8 +14,8 @@ import {
   readRoot,
   revokeAgent,
   withdraw,
-} from "@quorate/sdk";
-import { fileQueryStore } from "@quorate/sdk/node";
+} from "@quorate/sdk/internal/actions";
+import { fileQueryStore } from "@quorate/sdk/internal/node";
 import {
   type Asker,
   createAsker,
@@ -29,7 +29,7 @@ import {
   sendConsent,
   subjectStateId,
   toConsentFile,
-} from "@quorate/sdk/queries";
+} from "@quorate/sdk/internal/queries";
 import { assertCode } from "@quorate/testkit";
 import { createPublicClient, custom, type Hex, type PublicClient } from "viem";
 import { reconcileMarket } from "../../../packages/devnet/src/reconcile.ts";

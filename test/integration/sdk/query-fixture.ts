@@ -7,7 +7,7 @@ import {
   questionKeyTypes,
   quoteTypes,
   typedDomain,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   type AttributeRecord,
@@ -28,8 +28,9 @@ import {
   topicOf,
   verifyConsent,
   verifySignature,
-} from "@quorate/proofs";
-import { answer, approveToken, deposit, type MarketClient, publishRoot, registerDataset } from "@quorate/sdk";
+} from "@quorate/proofs/internal";
+import type { MarketClient } from "@quorate/sdk";
+import { answer, approveToken, deposit, publishRoot, registerDataset } from "@quorate/sdk/internal/actions";
 import {
   MAX_SUBJECT_SKEW_S,
   openConsent,
@@ -39,7 +40,7 @@ import {
   type SubjectReply,
   sealSubjectReply,
   subjectRequestHash,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { type Abi, type Address, getAddress, keccak256, zeroAddress } from "viem";
 import type { Chain } from "./fixture.ts";
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startRelay } from "@quorate/relay";
-import type { NetworkFile } from "@quorate/sdk";
+import type { NetworkFile } from "@quorate/sdk/internal";
 import { createRelayClient } from "@quorate/wire";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { serveTestBeacon } from "../../../packages/devnet/src/beacon.ts";

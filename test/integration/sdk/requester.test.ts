@@ -18,16 +18,15 @@ import {
   utf8,
   Verdict,
   type Vote,
-} from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+} from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
+import type { MarketClient } from "@quorate/sdk";
+import { getAccount, getJob, revealJob, verifyResult, withdraw } from "@quorate/sdk/internal/actions";
 import {
   buildHistory,
   deriveJobKeys,
   deriveRequesterSecret,
   deriveRequesterSecrets,
-  getAccount,
-  getJob,
-  type MarketClient,
   memoryKeyStore,
   type OpenedResult,
   openResult,
@@ -35,13 +34,10 @@ import {
   planReplication,
   type Requester,
   readJobs,
-  revealJob,
   type TrustedHistory,
-  verifyResult,
-  withdraw,
-} from "@quorate/sdk";
+} from "@quorate/sdk/internal/steps";
 import { assertCode, until } from "@quorate/testkit";
-import { REQUESTS_TOPIC } from "@quorate/wire";
+import { REQUESTS_TOPIC } from "@quorate/wire/internal";
 import {
   bytesToHex,
   createPublicClient,

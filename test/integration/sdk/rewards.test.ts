@@ -3,18 +3,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { testTokenAbi } from "@quorate/abi";
-import { cidOfRawHash, type Hex, openingOf, termsOf, type Vote, ZERO_HASH } from "@quorate/core";
+import { cidOfRawHash, type Hex, openingOf, termsOf, type Vote, ZERO_HASH } from "@quorate/core/internal";
 import { findProgram, rewardOf } from "@quorate/programs";
-import { newestEngine, runPackage } from "@quorate/sandbox";
-import {
-  type ChosenOffer,
-  checkRewardJob,
-  makePackage,
-  type PreparedPackage,
-  previewRewardClaim,
-  publishRewardLink,
-  revealJob,
-} from "@quorate/sdk";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
+import { checkRewardJob, previewRewardClaim, publishRewardLink } from "@quorate/sdk";
+import { revealJob } from "@quorate/sdk/internal/actions";
 import {
   claimReward,
   findReward,
@@ -25,8 +18,9 @@ import {
   parseLinkFile,
   planRewardClaim,
 } from "@quorate/sdk/internal/links";
+import { type ChosenOffer, makePackage, type PreparedPackage } from "@quorate/sdk/internal/steps";
 import type { JobClient } from "@quorate/sdk/jobs";
-import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire";
+import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire/internal";
 import { type Abi, type Address, bytesToHex, getAddress, hexToBytes, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { getRecordKey, sendRecord } from "../../../packages/sdk/src/links/result-registry.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Address, type Hex, type Package, type TaskResult, utf8 } from "@quorate/core";
+import { type Address, type Hex, type Package, type TaskResult, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import { getFunds } from "@quorate/sdk/actions";
 import {
   type BatchEvent,
   type BatchOptions,
@@ -18,7 +18,8 @@ import {
   type RunEvent,
   runBatch,
   runJob,
-} from "@quorate/sdk/jobs";
+} from "@quorate/sdk/internal/jobs";
+import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, jobOptions, PRICE, smallPackage, startChain } from "./fixture.ts";
 import { scriptedProviders } from "./scripted-provider.ts";

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { FailureCause, utf8 } from "@quorate/core";
+import { FailureCause, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { approveToken, checkCertificate, getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
+import { checkCertificate } from "@quorate/sdk";
+import { approveToken, getFunds } from "@quorate/sdk/actions";
 import {
   cancelJob,
   createJobClient,
@@ -22,7 +23,8 @@ import {
   runJob,
   runSeries,
   startRun,
-} from "@quorate/sdk/jobs";
+} from "@quorate/sdk/internal/jobs";
+import { memoryKeyStore, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { getAbiItem } from "viem";
 import { createArchive } from "../../../packages/sandbox/src/internal/archive.ts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { toDenseLinkPart } from "@quorate/core";
-import { generateSubjectSecret, parseConsentRequest, toJson } from "@quorate/proofs";
-import { getAccount } from "@quorate/sdk";
+import { toDenseLinkPart } from "@quorate/core/internal";
+import { generateSubjectSecret, parseConsentRequest, toJson } from "@quorate/proofs/internal";
+import { getAccount } from "@quorate/sdk/actions";
 import {
   type ConsentFile,
   createSubject,
@@ -20,7 +20,7 @@ import {
   type SubjectClient,
   startQuery,
   toConsentFile,
-} from "@quorate/sdk/queries";
+} from "@quorate/sdk/internal/queries";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { getAddress, type Hex } from "viem";
 import { type Chain, startChain } from "./fixture.ts";

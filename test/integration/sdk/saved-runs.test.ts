@@ -4,11 +4,24 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, RetryableError, readDataNote, type Store } from "@quorate/core";
-import { drawSeed, memorySendingStore, toFixedDraw } from "@quorate/sdk";
-import { loadReleasedPackages } from "@quorate/sdk/internal/node";
-import { type BatchProgress, JOB_DEFAULTS, type RunEvent, runBatch, runJob, startRun } from "@quorate/sdk/jobs";
-import { type Connection, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
+import { FatalError, RetryableError, readDataNote, type Store } from "@quorate/core/internal";
+import { drawSeed, toFixedDraw } from "@quorate/sdk/draws";
+import { memorySendingStore } from "@quorate/sdk/internal";
+import {
+  type BatchProgress,
+  JOB_DEFAULTS,
+  type RunEvent,
+  runBatch,
+  runJob,
+  startRun,
+} from "@quorate/sdk/internal/jobs";
+import {
+  type Connection,
+  connect,
+  type JobRequest,
+  loadProgram,
+  loadReleasedPackages,
+} from "@quorate/sdk/internal/node";
 import { getRequesterContext } from "../../../packages/sdk/src/jobs/client.ts";
 import { saveResult } from "../../../packages/sdk/src/requester/results/saved-result.ts";
 import { temporaryFolder } from "./fixture.ts";

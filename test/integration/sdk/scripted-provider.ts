@@ -25,10 +25,12 @@ import {
   utf8,
   type Vote,
   ZERO_HASH,
-} from "@quorate/core";
-import { approveToken, authorizeAgent, commitJob, deposit, type JobRecord, type MarketClient } from "@quorate/sdk";
-import { keyAccountFrom } from "@quorate/service";
-import { type RelayClient, sealOffer, signEnvelope } from "@quorate/wire";
+} from "@quorate/core/internal";
+import type { MarketClient } from "@quorate/sdk";
+import { approveToken, authorizeAgent, commitJob, deposit } from "@quorate/sdk/internal/actions";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
+import { keyAccountFrom } from "@quorate/service/internal";
+import { type RelayClient, sealOffer, signEnvelope } from "@quorate/wire/internal";
 import { bytesToHex, hexToBytes } from "viem";
 import { generatePrivateKey, type LocalAccount } from "viem/accounts";
 import type { Chain } from "./fixture.ts";

@@ -18,11 +18,11 @@ import {
   readSharedFile,
   termsOf,
   utf8,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { getJob, revealJob } from "@quorate/sdk";
+import { getJob, revealJob } from "@quorate/sdk/internal/actions";
 import { until } from "@quorate/testkit";
-import { REQUESTS_TOPIC, type RelayClient } from "@quorate/wire";
+import { REQUESTS_TOPIC, type RelayClient } from "@quorate/wire/internal";
 import { type GetContractEventsReturnType, getAbiItem } from "viem";
 import type { Chain } from "./fixture.ts";
 import { placed, type ScriptedProvider } from "./scripted-provider.ts";

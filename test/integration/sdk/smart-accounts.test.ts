@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
-import { type FundAccountParameters, fundAccount, getAccount } from "@quorate/sdk";
+import { type FundAccountParameters, fundAccount, getAccount } from "@quorate/sdk/internal/actions";
 import { type ConnectOptions, connect } from "@quorate/sdk/node";
 import { assertCode } from "@quorate/testkit";
 import { createWalletClient, http } from "viem";

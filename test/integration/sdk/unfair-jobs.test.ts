@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import {
-  type CheckCertificateOptions,
-  checkCertificate,
-  encodeCertificate,
-  parseCertificate,
-  previewPackage,
-} from "@quorate/sdk";
+import { type CheckCertificateOptions, checkCertificate, encodeCertificate, parseCertificate } from "@quorate/sdk";
+import { previewPackage } from "@quorate/sdk/internal/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { findMisleading, unfairJobs } from "./unfair-jobs.ts";
 

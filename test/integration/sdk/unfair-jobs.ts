@@ -1,9 +1,10 @@
 // Jobs that a market settles by its rules, and whose certificates mislead: most seem to show that Gus won a fair draw.
-import { type Manifest, type Package, utf8 } from "@quorate/core";
+import { type Manifest, type Package, utf8 } from "@quorate/core/internal";
 import { findProgram, type Program } from "@quorate/programs";
 import { interpretedBy, loadRuntime } from "@quorate/runtimes";
-import { newestEngine } from "@quorate/sandbox";
-import { type Certificate, type CertificateShows, makePackage, type PreparedPackage } from "@quorate/sdk";
+import { newestEngine } from "@quorate/sandbox/internal";
+import type { Certificate, CertificateShows } from "@quorate/sdk";
+import { makePackage, type PreparedPackage } from "@quorate/sdk/steps";
 
 /** One way to mislead a reader. */
 export type UnfairJob = {

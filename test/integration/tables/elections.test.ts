@@ -1,14 +1,14 @@
 // Announced counts, from a form's export to the verdict. Nothing that a voter enters may stop one or turn it amber.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readDataNote, utf8 } from "@quorate/core";
+import { readDataNote, utf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { makePackage } from "@quorate/sdk";
 import { checkCertificate, hashRules } from "@quorate/sdk/certificates";
 import { canShowBallots } from "@quorate/sdk/internal";
 import { type LoadedProgram, loadProgram } from "@quorate/sdk/node";
+import { makePackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import fc from "fast-check";
 import { xlsx } from "./workbooks.ts";
 

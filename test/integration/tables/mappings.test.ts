@@ -2,11 +2,16 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { fromUtf8, isQuorateError } from "@quorate/core";
+import { fromUtf8, isQuorateError } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { withFileLines } from "@quorate/sdk/internal/node";
-import { type ConfirmMapping, type LoadedProgram, loadProgram, type TableOptions } from "@quorate/sdk/node";
-import { type TableMapping, writeTable } from "@quorate/tables";
+import {
+  type ConfirmMapping,
+  type LoadedProgram,
+  loadProgram,
+  type TableOptions,
+  withFileLines,
+} from "@quorate/sdk/internal/node";
+import { type TableMapping, writeTable } from "@quorate/tables/internal";
 import { seededRandom } from "@quorate/testkit";
 
 const SEED = Number(process.env.SEED ?? 72);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { findProgram } from "@quorate/programs";
-import { expectTable, prepareTable, readCells, writeTable } from "@quorate/tables";
+import { expectTable, prepareTable, readCells, writeTable } from "@quorate/tables/internal";
 import fc from "fast-check";
 
 const SEED = Number(process.env.SEED ?? 1);

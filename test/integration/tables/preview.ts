@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { isQuorateError, type Package, utf8 } from "@quorate/core";
-import { findProgram, settingsOf } from "@quorate/programs";
-import { newestEngine, runPackage } from "@quorate/sandbox";
-import type { FileReport } from "@quorate/sdk/node";
+import { isQuorateError, type Package, utf8 } from "@quorate/core/internal";
+import { findProgram, settingsOf } from "@quorate/programs/internal";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
+import type { FileReport } from "@quorate/sdk/internal/node";
 import { Command } from "commander";
 import { parseTableOptions } from "../../../packages/cli/src/input/table-options.ts";
 import { withPackageOptions } from "../../../packages/cli/src/job/request/options.ts";

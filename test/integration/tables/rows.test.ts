@@ -1,12 +1,12 @@
 // Seeded properties of rows: each is accounted for, and none tells whose it is.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8, isQuorateError, type Package, utf8 } from "@quorate/core";
-import { makePackage } from "@quorate/sdk";
+import { fromUtf8, isQuorateError, type Package, utf8 } from "@quorate/core/internal";
 import { checkCertificate } from "@quorate/sdk/certificates";
 import { type LoadedProgram, type LoadOptions, loadProgram, type TableOptions } from "@quorate/sdk/node";
+import { makePackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
-import { writeTable } from "@quorate/tables";
+import { writeTable } from "@quorate/tables/internal";
 import { seededRandom } from "@quorate/testkit";
 
 const SEED = Number(process.env.SEED ?? 84);

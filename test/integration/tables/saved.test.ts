@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { programs } from "@quorate/programs";
-import { writeTable } from "@quorate/tables";
+import { writeTable } from "@quorate/tables/internal";
 import { type Outcome, preview } from "./preview.ts";
 import { type Known, save } from "./save.ts";
 

@@ -1,7 +1,7 @@
 // A table that is too large for a ready program is refused before it's prepared.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findProgram, newestPrograms, type Program } from "@quorate/programs";
 import { loadProgram } from "@quorate/sdk/node";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import type { CheckedReceipt, CheckVerdict, ReceiptElement } from "@quorate/web/receipt-check";
+import type { CheckedReceipt, CheckVerdict, ReceiptElement } from "@quorate/receipt-check/internal";
 import { build } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
@@ -26,7 +26,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
   let page: Page;
 
   before(async () => {
-    const entry = fileURLToPath(import.meta.resolve("@quorate/web/receipt-check"));
+    const entry = fileURLToPath(import.meta.resolve("@quorate/receipt-check"));
     const [bundle, launched] = await Promise.all([
       build({
         entryPoints: [entry],

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type MockReceiptKind, mockQueryMarket } from "@quorate/receipt-check/testing";
+import { type MockReceiptKind, mockQueryMarket } from "@quorate/receipt-check/internal/testing";
 import { freePorts } from "@quorate/testkit";
 import { startGuideSite } from "./guide-site.ts";
 

@@ -5,7 +5,7 @@ import { createServer, type RequestListener, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import type { FoundingProvider, NetworkFile } from "@quorate/sdk";
+import type { FoundingProvider, NetworkFile } from "@quorate/sdk/internal";
 import { type Directory, formatLink, signDeployment, signStatement } from "@quorate/sdk/internal/directory";
 import { bytesToHex } from "viem";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";

@@ -1,7 +1,7 @@
 // What is decided before the first transaction. Every way to run a program has to give the same verdict.
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { deployDrawRegistry } from "@quorate/sdk";
+import { deployDrawRegistry } from "@quorate/sdk/internal/draws";
 import { PRICE, temporaryFolder } from "../sdk/fixture.ts";
 import { type RelayMarket, startRelayMarket } from "../sdk/relay-market.ts";
 import { type Call, FRONT_ENDS } from "./front-ends.ts";

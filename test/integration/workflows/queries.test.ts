@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { queryMarketAbi } from "@quorate/abi";
-import { type Hex, pauseUnlessAborted } from "@quorate/core";
+import { type Hex, pauseUnlessAborted } from "@quorate/core/internal";
 import { getTestSecret } from "@quorate/sdk/internal/checks";
+import { createSubject, memorySubjectStore, type QueryView } from "@quorate/sdk/internal/queries";
 import { connect } from "@quorate/sdk/node";
-import { createSubject, memorySubjectStore, type QueryView } from "@quorate/sdk/queries";
 import {
   ANSWER_WINDOW,
   CODE,

@@ -1,10 +1,10 @@
 // The ways to ask about a person, behind one signature.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Hex } from "@quorate/core";
-import { parseConsentRequest, toJson } from "@quorate/proofs";
+import type { Hex } from "@quorate/core/internal";
+import { parseConsentRequest, toJson } from "@quorate/proofs/internal";
+import { requestConsent, runQuery, type SubjectClient, toConsentFile } from "@quorate/sdk/internal/queries";
 import type { Connection } from "@quorate/sdk/node";
-import { requestConsent, runQuery, type SubjectClient, toConsentFile } from "@quorate/sdk/queries";
 import { lazy } from "../../support/fixtures.ts";
 import { papers } from "../sdk/query-fixture.ts";
 import { runCommand } from "./launched-market.ts";

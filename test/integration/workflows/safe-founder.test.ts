@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { SafeBatch } from "@quorate/sdk";
-import { encodeAuthorizeAgent } from "@quorate/sdk/actions";
+import type { SafeBatch } from "@quorate/sdk/actions";
 import { confirmAgents } from "@quorate/sdk/internal";
+import { encodeAuthorizeAgent } from "@quorate/sdk/internal/actions";
 import { directoryCalls, readListing, readRoster, sendCall } from "@quorate/sdk/internal/directory";
 import { freePorts, testAddress } from "@quorate/testkit";
-import { createRelayClient, signAgentProfile, signProfile } from "@quorate/wire";
+import { createRelayClient, signAgentProfile, signProfile } from "@quorate/wire/internal";
 import { type Address, slice } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { writeSafeFile } from "../../../packages/cli/src/account/safe-file.ts";
@@ -124,7 +124,10 @@ test("a Safe lists its server, whose relay takes a profile only from an authoriz
   const { body, createdAt, expiry } = profile;
   const own = await signProfile({ body, createdAt, expiry }, createAgent(), chain.domain);
   await relay.putProfile(own);
-  const wire = await importReleased<typeof import("@quorate/wire")>(LAST_RELEASE, "packages/wire/src/index.ts");
+  const wire = await importReleased<typeof import("@quorate/wire/internal")>(
+    LAST_RELEASE,
+    "packages/wire/src/index.ts",
+  );
   const released = wire.createRelayClient({ urls: [url], domain: chain.domain });
   assert.deepEqual(await released.listProfiles(), [{ profile: own }]);
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { type Address, utf8 } from "@quorate/core";
+import { type Address, utf8 } from "@quorate/core/internal";
 import { temporaryFolder } from "../sdk/fixture.ts";
 import { startRelayMarket } from "../sdk/relay-market.ts";
 import type { Misbehave } from "../sdk/serve-jobs.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain";
-import { type Hex, hashRequirements, jobIdOf, requirementsOf, untilAborted } from "@quorate/core";
+import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain/internal";
+import { type Hex, hashRequirements, jobIdOf, requirementsOf, untilAborted } from "@quorate/core/internal";
 import {
   buildManifest,
   buildRequest,
@@ -13,7 +13,7 @@ import {
   until,
 } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
-import { draftRedeliveryNotice } from "@quorate/wire";
+import { draftRedeliveryNotice } from "@quorate/wire/internal";
 import { createTestAgent, settledJob, subscribeTo } from "../testing/agent.ts";
 import { buildPlacement, DEADLINE, JOB_ORDERS } from "../testing/keeper.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";

@@ -1,8 +1,14 @@
-import { type Batch, type BlockSource, type ChainWarning, createFollower, type Follower } from "@quorate/chain";
-import { afterCommit, inTransaction, sqliteStore } from "@quorate/chain/sqlite";
-import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core";
-import { decodeOrderLog } from "@quorate/sdk/orders";
-import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient, readRedeliveryNotice } from "@quorate/wire";
+import {
+  type Batch,
+  type BlockSource,
+  type ChainWarning,
+  createFollower,
+  type Follower,
+} from "@quorate/chain/internal";
+import { afterCommit, inTransaction, sqliteStore } from "@quorate/chain/internal/sqlite";
+import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core/internal";
+import { decodeOrderLog } from "@quorate/sdk/internal/orders";
+import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient, readRedeliveryNotice } from "@quorate/wire/internal";
 import { isStranger } from "./capacity/requesters.ts";
 import { getPolicyWaits, listWaitWarnings } from "./config/policy-waits.ts";
 import { awaitsFinality, findJobsToArchive } from "./journal/archiving.ts";

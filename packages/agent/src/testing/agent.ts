@@ -1,7 +1,7 @@
-import { silentLogger, systemClock, untilAborted } from "@quorate/core";
-import type { Outbox } from "@quorate/service";
+import { silentLogger, systemClock, untilAborted } from "@quorate/core/internal";
+import type { Outbox } from "@quorate/service/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
-import { type Envelope, REQUESTS_TOPIC, type RelayClient, type Subscription } from "@quorate/wire";
+import { type Envelope, REQUESTS_TOPIC, type RelayClient, type Subscription } from "@quorate/wire/internal";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { type Agent, createAgent } from "../internal/agent.ts";
 import type { JournalEntry } from "../internal/journal/journal-entry.ts";

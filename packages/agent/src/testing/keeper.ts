@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
 import { jobOrdersAbi } from "@quorate/abi";
-import type { Batch, RawLog } from "@quorate/chain";
-import { type Address, type Hex, untilAborted } from "@quorate/core";
+import type { Batch, RawLog } from "@quorate/chain/internal";
+import { type Address, type Hex, untilAborted } from "@quorate/core/internal";
 import {
   decodeOrderLog,
   getOrderId,
@@ -14,8 +14,8 @@ import {
   type OrderEvent,
   type OrderState,
   type OrderTerms,
-} from "@quorate/sdk/orders";
-import type { Intent } from "@quorate/service";
+} from "@quorate/sdk/internal/orders";
+import type { Intent } from "@quorate/service/internal";
 import { recordingLogger, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { encodeAbiParameters, encodeEventTopics, getAbiItem, sha256 } from "viem";
 import { type AgentState, emptyState } from "../internal/journal/state.ts";

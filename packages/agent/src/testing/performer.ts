@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { jobMarketAbi } from "@quorate/abi";
-import { deriveSalt, type Hex, hex, Outcome, sealAad, sealTo, utf8 } from "@quorate/core";
-import type { Intent } from "@quorate/service";
+import { deriveSalt, type Hex, hex, Outcome, sealAad, sealTo, utf8 } from "@quorate/core/internal";
+import type { Intent } from "@quorate/service/internal";
 import { recordingLogger, testDomain, testHash } from "@quorate/testkit";
 import type { EnvelopeSigner } from "@quorate/wire";
 import { decodeFunctionData } from "viem";

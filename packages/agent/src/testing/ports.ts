@@ -1,8 +1,8 @@
 import { DatabaseSync } from "node:sqlite";
-import type { BlockHeader, BlockSource } from "@quorate/chain";
+import type { BlockHeader, BlockSource } from "@quorate/chain/internal";
 import { FatalError, RetryableError } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
-import type { Envelope, PublishReport, RelayClient } from "@quorate/wire";
+import type { Envelope, PublishReport, RelayClient } from "@quorate/wire/internal";
 import { type Policy, policySchema } from "../internal/config/policy.ts";
 import type { RequestFacts } from "../internal/offers/judge-request.ts";
 import type { ChainReader } from "../internal/runtime/chain-reader.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Hex, Outcome } from "@quorate/core";
+import { type Hex, Outcome } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import type { JournalEntry } from "../internal/journal/journal-entry.ts";
 import { type Message, reduce, replay } from "../internal/journal/reduce.ts";

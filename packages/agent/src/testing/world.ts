@@ -13,7 +13,7 @@ import {
   type Terms,
   termsOf,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildManifest, buildPlaces, buildRequest, testDomain, testHash } from "@quorate/testkit";
 import type { ChainFact, JournalEntry } from "../internal/journal/journal-entry.ts";
 import { getJobFacts, type ReducerSettings } from "../internal/journal/state.ts";

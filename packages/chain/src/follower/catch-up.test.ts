@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { memoryStore } from "../memory-store.ts";
 import { viemBlockSource } from "../sources/viem-source.ts";
 import { filter } from "../testing/fake-chain.ts";

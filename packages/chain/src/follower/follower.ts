@@ -1,4 +1,4 @@
-import { getBackoffMs, isQuorateError, QuorateError } from "@quorate/core";
+import { getBackoffMs, isQuorateError, QuorateError } from "@quorate/core/internal";
 import { ChainResetError, SourceUnavailableError } from "../errors.ts";
 import { MAX_CONCURRENT_REQUESTS } from "../sources/limits.ts";
 import type { Batch, BlockHeader, BlockRef, ChainWarning } from "../types.ts";

@@ -1,4 +1,11 @@
-import { type Clock, FatalError, type Logger, pauseUnlessAborted, silentLogger, systemClock } from "@quorate/core";
+import {
+  type Clock,
+  FatalError,
+  type Logger,
+  pauseUnlessAborted,
+  silentLogger,
+  systemClock,
+} from "@quorate/core/internal";
 import { chainOf } from "../chains.ts";
 import type { Sleep } from "../sleep.ts";
 import type { BatchHandler, BlockSource, FollowerStore, LogFilter } from "../types.ts";

@@ -1,4 +1,4 @@
-import { type Clock, FatalError, getBackoffMs, isQuorateError, type Logger, Pulse } from "@quorate/core";
+import { type Clock, FatalError, getBackoffMs, isQuorateError, type Logger, Pulse } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import {
   ChainMismatchError,

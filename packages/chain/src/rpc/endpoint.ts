@@ -1,4 +1,4 @@
-import type { ServerHealth } from "@quorate/core";
+import type { ServerHealth } from "@quorate/core/internal";
 import type { RpcLimitError } from "../sources/limit-errors.ts";
 
 /** A JSON-RPC call. */

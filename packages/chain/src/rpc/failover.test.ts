@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { recordingLogger } from "@quorate/testkit";
 import { buildEndpoint, buildHttpError, buildRpcError } from "../testing/rpc-failures.ts";
 import type { Endpoint } from "./endpoint.ts";

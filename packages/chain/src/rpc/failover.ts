@@ -1,4 +1,4 @@
-import { getBackoffMs, type Logger, pause, ServerHealth } from "@quorate/core";
+import { getBackoffMs, type Logger, pause, ServerHealth } from "@quorate/core/internal";
 import { type Endpoint, isBroadcast, type MayWait, type RpcCall } from "./endpoint.ts";
 import {
   type Failure,

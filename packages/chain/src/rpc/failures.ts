@@ -1,6 +1,6 @@
 // What to do with a call that every endpoint has failed: repeat it, wait, or throw one of the errors.
 
-import { visibleText } from "@quorate/core";
+import { visibleText } from "@quorate/core/internal";
 import {
   classifyBroadcastError,
   ENDPOINT_ANSWERS_LABEL,

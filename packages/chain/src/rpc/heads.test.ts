@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { ServerHealth } from "@quorate/core";
+import { ServerHealth } from "@quorate/core/internal";
 import type { Endpoint } from "./endpoint.ts";
 import { awaitFirstCheck, checkHeads, isBehind } from "./heads.ts";
 

@@ -1,6 +1,6 @@
 // Finds endpoints that answer with old state, and gives failing ones a chance to be useful again.
 
-import { ServerHealth } from "@quorate/core";
+import { ServerHealth } from "@quorate/core/internal";
 import { withTimeout } from "../sleep.ts";
 import { type Endpoint, isFailing } from "./endpoint.ts";
 

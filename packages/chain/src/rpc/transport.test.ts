@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { inspect } from "node:util";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { recordingLogger } from "@quorate/testkit";
 import { createPublicClient, type PublicClient, zeroAddress } from "viem";
 import { createFollower } from "../follower/follower.ts";

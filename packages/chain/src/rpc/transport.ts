@@ -1,6 +1,6 @@
 // The one place where RPC URLs become viem transports. The import check forbids another.
 
-import { getServerHealth, type Logger, type NodeLimits, ServerHealth, silentLogger } from "@quorate/core";
+import { getServerHealth, type Logger, type NodeLimits, ServerHealth, silentLogger } from "@quorate/core/internal";
 import { createPublicClient, createTransport, http, type PublicClient, type Transport } from "viem";
 import { isEndpointAnswer } from "../rpc-errors.ts";
 import { parseRpcLimitError } from "../sources/limit-errors.ts";

@@ -135,9 +135,3 @@ function parseRetryAfter(headers: unknown): number | undefined {
   const ms = /^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - Date.now();
   return ms > 0 ? Math.min(ms, 600_000) : undefined;
 }
-
-/** @deprecated Use {@link parseRpcLimitError}. */
-export const refusalOf: typeof parseRpcLimitError = parseRpcLimitError;
-
-/** @deprecated Use {@link RpcLimitError}. */
-export type Refusal = RpcLimitError;

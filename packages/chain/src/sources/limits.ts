@@ -1,4 +1,4 @@
-import type { NodeLimits } from "@quorate/core";
+import type { NodeLimits } from "@quorate/core/internal";
 
 /** The limits of a known RPC provider. */
 type Preset = NodeLimits & {

@@ -1,4 +1,4 @@
-import type { NodeLimits } from "@quorate/core";
+import type { NodeLimits } from "@quorate/core/internal";
 import { createTransport, type HttpTransport, type HttpTransportConfig, http } from "viem";
 import { getCallWeights, getPresetLimits } from "./limits.ts";
 import { getRateLimiter, type TakeOptions } from "./rate-limiter.ts";

@@ -1,4 +1,4 @@
-import { type NodeLimits, pauseUnlessAborted } from "@quorate/core";
+import { type NodeLimits, pauseUnlessAborted } from "@quorate/core/internal";
 import type { Sleep } from "../sleep.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
 import { getPresetLimits } from "./limits.ts";

@@ -1,4 +1,4 @@
-import { getServerHealth, type NodeLimits } from "@quorate/core";
+import { getServerHealth, type NodeLimits } from "@quorate/core/internal";
 import { createClient, getAddress, type Hex, http } from "viem";
 import { SourceLiedError } from "../errors.ts";
 import { errorText, isEndpointAnswer } from "../rpc-errors.ts";

@@ -1,2 +1,1 @@
 export { sqliteStore } from "./store.ts";
-export { afterCommit, inTransaction, onRollback } from "./transaction.ts";

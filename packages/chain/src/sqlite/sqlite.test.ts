@@ -5,7 +5,7 @@ import { isQuorateError } from "@quorate/core";
 import { createFollower } from "../follower/follower.ts";
 import { FakeChain, fakeSource, fakeTime, filter } from "../testing/fake-chain.ts";
 import type { Batch } from "../types.ts";
-import { afterCommit, inTransaction, onRollback, sqliteStore } from "./index.ts";
+import { afterCommit, inTransaction, onRollback, sqliteStore } from "./internal.ts";
 
 function createConsumer(db: DatabaseSync): (batch: Batch) => void {
   db.exec(

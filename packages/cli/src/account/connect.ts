@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core/internal";
 import { getAddress, isAddress, parseAbi } from "viem";
 import type { Context } from "../framework/context.ts";
 import { parseAddress } from "../input/units.ts";

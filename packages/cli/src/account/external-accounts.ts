@@ -1,6 +1,6 @@
 // Accounts whose key isn't in the state folder. Their records sit beside the key files, so they have names like keys.
 import { join } from "node:path";
-import { type Address, addressSetting, FatalError } from "@quorate/core";
+import { type Address, addressSetting, FatalError } from "@quorate/core/internal";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";

@@ -1,6 +1,6 @@
 // The on-chain side of `quorate account`.
-import { formatGasMoney } from "@quorate/chain";
-import { type Address, FatalError } from "@quorate/core";
+import { formatGasMoney } from "@quorate/chain/internal";
+import { type Address, FatalError } from "@quorate/core/internal";
 import {
   claimQuarantine,
   encodeClaimQuarantine,
@@ -9,7 +9,7 @@ import {
   getFunds,
   getStanding,
   withdraw,
-} from "@quorate/sdk/actions";
+} from "@quorate/sdk/internal/actions";
 import { isAddressEqual } from "viem";
 import { depositOnce, planDeposit, requireNonZero } from "../chain/deposit.ts";
 import { payOnce, reportResumed } from "../chain/pay-once.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core/internal";
 import { getAddress } from "viem";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createInterface, type Interface } from "node:readline";
 import { Writable } from "node:stream";
-import { decodeText, FatalError } from "@quorate/core";
+import { decodeText, FatalError } from "@quorate/core/internal";
 import { Interrupted } from "../framework/exit-codes.ts";
 
 /** The sources of a passphrase, in order of precedence. */

@@ -1,8 +1,8 @@
 // A Safe's owners sign elsewhere, so its commands write a file for Safe's Transaction Builder instead of sending.
 import { existsSync } from "node:fs";
-import { type Address, FatalError } from "@quorate/core";
-import { isContractAccount, toContractError } from "@quorate/sdk";
+import { type Address, FatalError } from "@quorate/core/internal";
 import { createSafeBatch, type EncodedCall } from "@quorate/sdk/actions";
+import { isContractAccount, toContractError } from "@quorate/sdk/internal";
 import type { Context } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";

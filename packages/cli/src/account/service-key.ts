@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, lchownSync, rmSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
-import { copyKeystore, type KeyAccount, loadKeystore } from "@quorate/service";
+import { copyKeystore, type KeyAccount, loadKeystore } from "@quorate/service/internal";
 import { keyFile, keyFolder, readKeyAddress } from "./key-files.ts";
 
 export function isServicePassphrase(passphrase: string): boolean {

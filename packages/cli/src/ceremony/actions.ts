@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
-import { type Hex, shellWord } from "@quorate/core";
-import { type Contribution, runSetupStep } from "@quorate/proofs/node";
+import { type Hex, shellWord } from "@quorate/core/internal";
+import { type Contribution, runSetupStep } from "@quorate/proofs/internal/node";
 import {
   assessKey,
   CIRCUITS,
   type Circuit,
   describeKeyRisk,
   parseVerificationKey,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import {
   ceremonyError,

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import {
   assessKey,
   CIRCUITS,
@@ -8,7 +8,7 @@ import {
   parseVerificationKeys,
   type VerificationKeys,
   verificationKeyFor,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { keccak256 } from "viem";
 import type { Network } from "../state/config.ts";
 import { quoteName } from "./transcript.ts";

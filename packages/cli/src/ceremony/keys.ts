@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type Contribution, createKeyVerifier } from "@quorate/proofs/node";
-import type { Circuit } from "@quorate/receipt-check/questions";
+import { type Contribution, createKeyVerifier } from "@quorate/proofs/internal/node";
+import type { Circuit } from "@quorate/receipt-check/internal/questions";
 import type { Context } from "../framework/context.ts";
 import { requirePhase1 } from "./phase1.ts";
 

@@ -1,8 +1,8 @@
 // A check takes minutes, so a state folder remembers the closed ceremonies that passed one, by their content.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readConstraints } from "@quorate/proofs/node";
-import { CIRCUITS } from "@quorate/receipt-check/questions";
+import { readConstraints } from "@quorate/proofs/internal/node";
+import { CIRCUITS } from "@quorate/receipt-check/internal/questions";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { getFinalPath } from "./folder.ts";
 import { identifyPhase1 } from "./phase1.ts";

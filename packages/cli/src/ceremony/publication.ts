@@ -1,9 +1,9 @@
 // What a closed ceremony publishes beside its proving keys. All of it follows from those keys and this package.
 import { existsSync, readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import type { Hex } from "@quorate/core";
-import { circuitArtifacts, readConstraints } from "@quorate/proofs/node";
-import { parseVerificationKey } from "@quorate/receipt-check/questions";
+import type { Hex } from "@quorate/core/internal";
+import { circuitArtifacts, readConstraints } from "@quorate/proofs/internal/node";
+import { parseVerificationKey } from "@quorate/receipt-check/internal/questions";
 import { keccak256 } from "viem";
 import { readJsonFile } from "../input/json-file.ts";
 import { ceremonyError, getFinalPath } from "./folder.ts";

@@ -1,7 +1,7 @@
 // Builds verifier contracts without a compiler. All verifiers share their code, and differ in the key that it reads.
 import { scorecardVerifierArtifact } from "@quorate/abi/artifacts";
-import type { Hex } from "@quorate/core";
-import { type VerificationPoints, verificationKeyOf } from "@quorate/receipt-check/questions";
+import type { Hex } from "@quorate/core/internal";
+import { type VerificationPoints, verificationKeyOf } from "@quorate/receipt-check/internal/questions";
 import { concat, size, toHex } from "viem";
 
 const OP = {

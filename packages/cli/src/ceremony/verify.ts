@@ -1,7 +1,7 @@
 // Verifies a ceremony before its keys are deployed.
 import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { CIRCUITS } from "@quorate/receipt-check/questions";
+import { CIRCUITS } from "@quorate/receipt-check/internal/questions";
 import { check } from "./actions.ts";
 import { ceremonyError, getFinalPath, getPhase1Path } from "./folder.ts";
 import type { CeremonyContext } from "./keys.ts";

@@ -1,7 +1,7 @@
 import { type CheckHooks, createNetworkClients, type JobSettings, type NetworkClients } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
+import type { Token } from "@quorate/sdk/internal/node";
 import { bindConnection } from "@quorate/sdk/internal/node";
-import type { Token } from "@quorate/sdk/node";
 import { openMarket } from "../directory/market.ts";
 import type { Context } from "../framework/context.ts";
 import { jobStore } from "../job/store/job-stores.ts";

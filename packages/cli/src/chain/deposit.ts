@@ -1,6 +1,6 @@
-import { type Address, FatalError, isQuorateError } from "@quorate/core";
+import { type Address, FatalError, isQuorateError } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
-import { depositTokens, getDepositCalls } from "@quorate/sdk/actions";
+import { depositTokens, getDepositCalls } from "@quorate/sdk/internal/actions";
 import type { SafeStep } from "../account/safe-file.ts";
 import type { Context, SigningClient } from "../framework/context.ts";
 import { type Payment, payOnce } from "./pay-once.ts";

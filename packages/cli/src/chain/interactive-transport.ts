@@ -1,6 +1,6 @@
 import { type RpcTransportOptions, rpcTransport } from "@quorate/chain";
-import { getServerHealth } from "@quorate/core";
-import { endpointName } from "@quorate/service";
+import { getServerHealth } from "@quorate/core/internal";
+import { endpointName } from "@quorate/service/internal";
 import type { Transport } from "viem";
 import { formatDuration } from "../input/units.ts";
 import type { Output } from "../output/output.ts";

@@ -1,7 +1,7 @@
 // Turns a command's flags and state folder into a network's clients.
 
 import type { Logger } from "@quorate/core";
-import type { MarketClient, SendingStore } from "@quorate/sdk";
+import type { MarketClient, SendingStore } from "@quorate/sdk/internal";
 import { createNetworkClients, type NetworkClients, withSigner } from "@quorate/sdk/internal";
 import { openSendingStore } from "@quorate/sdk/internal/node";
 import type { LocalAccount } from "viem";

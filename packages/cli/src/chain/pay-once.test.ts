@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type MarketClient, memorySendingStore } from "@quorate/sdk";
-import { sendGasMoney, settleJob } from "@quorate/sdk/actions";
+import { type MarketClient, memorySendingStore } from "@quorate/sdk/internal";
+import { sendGasMoney, settleJob } from "@quorate/sdk/internal/actions";
 import { buildTerms, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, type Hex, keccak256 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";

@@ -1,5 +1,5 @@
-import type { Address, Hex } from "@quorate/core";
-import { finishTransaction, type SignedTransaction, type WriteOptions } from "@quorate/sdk/actions";
+import type { Address, Hex } from "@quorate/core/internal";
+import { finishTransaction, type SignedTransaction, type WriteOptions } from "@quorate/sdk/internal/actions";
 import * as z from "zod";
 import type { Context, SigningClient } from "../framework/context.ts";
 

@@ -1,4 +1,4 @@
-import { pause, RetryableError } from "@quorate/core";
+import { pause, RetryableError } from "@quorate/core/internal";
 
 /**
  * How long a report waits for the chain before it shows only local data. That's for several calls in a row, each of

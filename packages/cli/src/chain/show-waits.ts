@@ -1,6 +1,6 @@
 // Says what a command is waiting for on chain, and about how long.
-import { chainOf, getChainTimeouts } from "@quorate/chain";
-import type { ChainWait } from "@quorate/sdk/steps";
+import { chainOf, getChainTimeouts } from "@quorate/chain/internal";
+import type { ChainWait } from "@quorate/sdk/internal/steps";
 import type { Context } from "../framework/context.ts";
 import { formatDuration } from "../input/units.ts";
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core/internal";
 import * as z from "zod";
 import { withErrorCode } from "../framework/exit-codes.ts";
 import { parseFile } from "../input/json-file.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type Hex, QuorateError, RetryableError } from "@quorate/core";
+import { type Hex, QuorateError, RetryableError } from "@quorate/core/internal";
 import { assertCode, startRpcNode, testAddress } from "@quorate/testkit";
 import { createPublicClient, encodeAbiParameters, erc20Abi, fallback, http, toFunctionSelector } from "viem";
 import type { Context } from "../framework/context.ts";

@@ -1,4 +1,4 @@
-import { chainOf, tokensOf } from "@quorate/chain";
+import { chainOf, tokensOf } from "@quorate/chain/internal";
 import {
   type Address,
   FatalError,
@@ -7,7 +7,7 @@ import {
   RetryableError,
   readAmount,
   writeNumber,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { getToken } from "@quorate/sdk/actions";
 import { formatUnits, getAddress, isAddressEqual } from "viem";
 import type { Context } from "../framework/context.ts";

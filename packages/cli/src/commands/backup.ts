@@ -11,7 +11,7 @@ export function backupCommands(): Command[] {
       .description("save a copy of your keys, jobs and settings")
       .action(
         action(async ({ home, output }, folder: string) => {
-          const { backupState, hasDatabase } = await import("@quorate/service");
+          const { backupState, hasDatabase } = await import("@quorate/service/internal");
           if (await hasDatabase(resolve(home))) requirePart("sqlite");
           const target = resolve(folder);
           const { files, createdAt } = await backupState(resolve(home), target);
@@ -38,7 +38,7 @@ export function backupCommands(): Command[] {
       .description("restore your keys, jobs and settings into a new state folder")
       .action(
         action(async ({ home, output }, folder: string) => {
-          const { restoreState } = await import("@quorate/service");
+          const { restoreState } = await import("@quorate/service/internal");
           const { files, createdAt } = await restoreState(resolve(folder), resolve(home));
           if (Object.keys(files).some((file) => basename(file) === "domain.db"))
             output.warn(

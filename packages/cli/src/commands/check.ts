@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { type Address, FatalError, type Hex, isQuorateError } from "@quorate/core";
+import { type Address, FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
 import type { Certificate } from "@quorate/sdk";
 import { checkCertificate, parseCertificate } from "@quorate/sdk";
 import type { Command } from "commander";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { BucketOptions, Moved, StorageLayout } from "@quorate/cluster";
+import type { BucketOptions, Moved, StorageLayout } from "@quorate/cluster/internal";
 import { FatalError } from "@quorate/core";
-import { lockState } from "@quorate/service";
+import { lockState } from "@quorate/service/internal";
 import type { Command } from "commander";
 import { loadDataProvider } from "../data-provider/access.ts";
 import { dataProviderDataFolder } from "../data-provider/settings.ts";
@@ -35,7 +35,7 @@ export function migrateCommand(command: Command): void {
 
 async function migrate(context: Context, options: MigrateOptions): Promise<void> {
   const { output, signal } = context;
-  const { checkBucket, databaseName, moveToPostgres, moveToSqlite } = await import("@quorate/cluster");
+  const { checkBucket, databaseName, moveToPostgres, moveToSqlite } = await import("@quorate/cluster/internal");
   const { force, blocks, name } = options;
   const url = options.to.toLowerCase() === "sqlite" ? undefined : await parseDatabase(options.to, "--to");
   if (url === undefined ? (blocks ?? name) !== undefined : force === true)
@@ -100,7 +100,11 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
 }
 
 async function findServers(home: string, data: string | undefined): Promise<readonly Server[]> {
-  const [agent, domain, relay] = await Promise.all([loadAgent(), loadDataProvider(), import("@quorate/relay")]);
+  const [agent, domain, relay] = await Promise.all([
+    loadAgent(),
+    loadDataProvider(),
+    import("@quorate/relay/internal"),
+  ]);
   const all: readonly Server[] = [
     { server: "provider", ...agent.getAgentStorage(resolve(data ?? dataFolder(home))) },
     { server: "data provider", ...domain.getDomainStorage(resolve(data ?? dataProviderDataFolder(home))) },

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { FatalError, ownFiles, shellWord } from "@quorate/core";
+import { FatalError, ownFiles, shellWord } from "@quorate/core/internal";
 import type { Command } from "commander";
 import { chooseToken } from "../chain/token.ts";
 import { action } from "../framework/action.ts";

@@ -1,6 +1,6 @@
-import { engineOf, FatalError, shellWord, utf8 } from "@quorate/core";
-import { getSettingName, newestPrograms, type Program, type ProgramDescription } from "@quorate/programs";
-import type { PublishedProgram } from "@quorate/sdk";
+import { engineOf, FatalError, shellWord, utf8 } from "@quorate/core/internal";
+import { getSettingName, newestPrograms, type Program, type ProgramDescription } from "@quorate/programs/internal";
+import type { PublishedProgram } from "@quorate/sdk/internal";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
 import { action } from "../framework/action.ts";

@@ -1,5 +1,5 @@
-import { type Address, FatalError, type Hex, isQuorateError, RetryableError } from "@quorate/core";
-import type { QueryRecord } from "@quorate/sdk/queries";
+import { type Address, FatalError, type Hex, isQuorateError, RetryableError } from "@quorate/core/internal";
+import type { QueryRecord } from "@quorate/sdk/internal/queries";
 import { type Command, Option } from "commander";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";

@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path";
-import { untilAborted } from "@quorate/core";
-import { createLogger } from "@quorate/service";
+import { untilAborted } from "@quorate/core/internal";
+import { createLogger } from "@quorate/service/internal";
 import type { Command } from "commander";
 import { hasJoined, readMembership } from "../directory/store.ts";
 import { action, lazyAction } from "../framework/action.ts";
@@ -56,7 +56,7 @@ export async function runRelay(
 
   const { home, signal } = context;
   // Imported lazily, because other commands need no HTTP server.
-  const { parseRelayConfig, startRelay } = await import("@quorate/relay");
+  const { parseRelayConfig, startRelay } = await import("@quorate/relay/internal");
   const settings = readRelaySettings(home, options.config);
   const hasSite = hasJoined(home) && readMembership(context).server !== undefined;
   if (settings.markets === undefined) {

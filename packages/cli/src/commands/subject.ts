@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
-import type { ConsentReview } from "@quorate/proofs";
-import type { OwnRecordView } from "@quorate/sdk/queries";
+import type { ConsentReview } from "@quorate/proofs/internal";
+import type { OwnRecordView } from "@quorate/sdk/internal/queries";
 import type { Command } from "commander";
 import { numberToHex } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
@@ -269,7 +269,7 @@ function describeReview({ words }: ConsentReview): string[] {
   ];
 }
 
-type Proofs = typeof import("@quorate/proofs");
+type Proofs = typeof import("@quorate/proofs/internal");
 
 const states: Readonly<Record<OwnRecordView["state"], string>> = {
   published: "published, recomputed with your key",

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
-import { createLogger } from "@quorate/service";
+import { createLogger } from "@quorate/service/internal";
 import { type Command, Option } from "commander";
 import { loadDataProvider } from "../data-provider/access.ts";
 import { dataProviderDataFolder } from "../data-provider/settings.ts";
@@ -98,10 +98,10 @@ async function start(context: Context, options: WorkerOptions): Promise<void> {
   await warnOfWeakIsolation(context, options);
 
   const [{ runWorker }, { runTasks }, { proofTasks }, { createProver }] = await Promise.all([
-    import("@quorate/cluster"),
+    import("@quorate/cluster/internal"),
     loadAgent(),
     loadDataProvider(),
-    import("@quorate/proofs/node"),
+    import("@quorate/proofs/internal/node"),
   ]);
   const logger = createLogger({ level: "info", stream: process.stderr });
   const broken = new AbortController();
@@ -164,7 +164,7 @@ async function getServiceUrl(
   context: Context,
   options: WorkerOptions,
 ): Promise<{ readonly url: string; readonly variables: readonly string[] }> {
-  const { databaseError, embedVariables } = await import("@quorate/cluster");
+  const { databaseError, embedVariables } = await import("@quorate/cluster/internal");
   const url = await getDatabaseUrl(context, options);
   try {
     return embedVariables(url);
@@ -180,7 +180,7 @@ async function use(context: Context, database: string): Promise<void> {
     output.result({ database: null }, ["From its next start, your provider or data provider does its own work."]);
     return;
   }
-  const { databaseName, describeWorkers, listWorkers, readLink } = await import("@quorate/cluster");
+  const { databaseName, describeWorkers, listWorkers, readLink } = await import("@quorate/cluster/internal");
   const url = await getDatabaseUrl(context, { database });
   const data = [dataFolder(home), dataProviderDataFolder(home), join(home, "relay")].map(
     (folder) => readLink(folder)?.url,
@@ -196,7 +196,7 @@ async function use(context: Context, database: string): Promise<void> {
 }
 
 async function list(context: Context, options: Pick<WorkerOptions, "database">): Promise<void> {
-  const { describeWorkers, listWorkers } = await import("@quorate/cluster");
+  const { describeWorkers, listWorkers } = await import("@quorate/cluster/internal");
   const workers = await listWorkers(await getDatabaseUrl(context, options));
   context.output.result({ workers }, [
     ...workers.map(({ name, slots, busy }) => `${name}  ${busy} of ${slots} slots busy`),

@@ -1,8 +1,8 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { FatalError, shellWord } from "@quorate/core";
-import { isFolder } from "@quorate/core/node";
+import { FatalError, shellWord } from "@quorate/core/internal";
+import { isFolder } from "@quorate/core/internal/node";
 import { isCheckout } from "../checkout.ts";
 import type { Context } from "../framework/context.ts";
 import { getInstallation } from "../parts.ts";

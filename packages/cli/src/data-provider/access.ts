@@ -3,9 +3,9 @@ import { explainMissingPackage } from "../query/queries.ts";
 import { dataProviderDataFolder, readDataProviderSettings } from "./settings.ts";
 
 /** Imported lazily, because other commands need neither provers nor the records database. */
-export async function loadDataProvider(): Promise<typeof import("@quorate/domain")> {
+export async function loadDataProvider(): Promise<typeof import("@quorate/domain/internal")> {
   try {
-    return await import("@quorate/domain");
+    return await import("@quorate/domain/internal");
   } catch (error) {
     throw explainMissingPackage(error, "@quorate/domain");
   }

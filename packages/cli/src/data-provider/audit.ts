@@ -1,4 +1,4 @@
-import type { AuditLogEntry } from "@quorate/domain";
+import type { AuditLogEntry } from "@quorate/domain/internal";
 import { numberToHex } from "viem";
 import type { Context } from "../framework/context.ts";
 import { parseDay } from "../input/units.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { FatalError, type Hex, isQuorateError } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { readCeremony } from "../network/ceremony.ts";
 import { findKeyFolder } from "../network/key-files.ts";
@@ -26,7 +26,7 @@ export async function chooseProver(
   const executable = typed === undefined ? before : resolve(typed);
   if (executable === undefined) return known;
 
-  const { createProver, proveSample } = await import("@quorate/proofs/node");
+  const { createProver, proveSample } = await import("@quorate/proofs/internal/node");
   const prover = await createProver({ executable, timeoutMs: 60_000 });
   try {
     output.progress(`trying ${executable}`);
@@ -88,6 +88,6 @@ export async function chooseKeys(
         "Get the right folder from whoever deployed them, and name it with --ceremony.",
     );
   }
-  await (await import("@quorate/proofs/node")).circuitArtifacts(folder);
+  await (await import("@quorate/proofs/internal/node")).circuitArtifacts(folder);
   return { ...known, artifactsDir: folder };
 }

@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync } from "node:fs";
 import { FatalError } from "@quorate/core";
-import { writeForSpreadsheets } from "@quorate/tables";
+import { writeForSpreadsheets } from "@quorate/tables/internal";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,6 +1,6 @@
-import { FatalError, readNumber } from "@quorate/core";
-import type { ImportInspection, ImportMapping } from "@quorate/domain";
-import { toRowFilter } from "@quorate/tables";
+import { FatalError, readNumber } from "@quorate/core/internal";
+import type { ImportInspection, ImportMapping } from "@quorate/domain/internal";
+import { toRowFilter } from "@quorate/tables/internal";
 import type { Command } from "commander";
 import { parseWhere } from "../input/table-options.ts";
 

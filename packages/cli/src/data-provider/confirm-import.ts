@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
-import type { ColumnCounts, ImportInspection, ImportMapping } from "@quorate/domain";
-import { groupByReason } from "@quorate/tables";
+import type { ColumnCounts, ImportInspection, ImportMapping } from "@quorate/domain/internal";
+import { groupByReason } from "@quorate/tables/internal";
 import type { Context } from "../framework/context.ts";
 import type { Screen } from "../input/format-mapping.ts";
 import { confirmOnScreen } from "../input/mapping-screen.ts";

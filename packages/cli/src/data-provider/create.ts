@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { datasetIdOf, FatalError, isQuorateError } from "@quorate/core";
-import type { DatasetDefinition } from "@quorate/proofs";
+import { datasetIdOf, FatalError, isQuorateError } from "@quorate/core/internal";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
 import { isVerifierReplaced } from "@quorate/sdk/internal";
-import { encodeProfile } from "@quorate/wire";
+import { encodeProfile } from "@quorate/wire/internal";
 import { type Address, getAddress, type Hex, isAddressEqual } from "viem";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";

@@ -1,4 +1,4 @@
-import type { ImportInspection, ImportMapping, ImportReport } from "@quorate/domain";
+import type { ImportInspection, ImportMapping, ImportReport } from "@quorate/domain/internal";
 import { listAnswerOptions } from "../input/table-options.ts";
 import { describeDoubt } from "./column-roles.ts";
 import { describeMultipliers } from "./confirm-import.ts";

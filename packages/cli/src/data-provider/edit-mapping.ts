@@ -1,6 +1,6 @@
 // An import's mapping, seen and changed column by column. While it's edited, an open role has an empty column name.
-import type { ImportMapping } from "@quorate/domain";
-import { type ReviewedColumn, toRowFilter } from "@quorate/tables";
+import type { ImportMapping } from "@quorate/domain/internal";
+import { type ReviewedColumn, toRowFilter } from "@quorate/tables/internal";
 import { parseValues } from "../input/mapping-screen.ts";
 import { applyRoleOptions } from "./column-roles.ts";
 import { getFixedDates, parseTimes } from "./mapping.ts";

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { eraseSubject } from "@quorate/domain";
+import type { eraseSubject } from "@quorate/domain/internal";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,4 +1,4 @@
-import type { StateSummary } from "@quorate/domain";
+import type { StateSummary } from "@quorate/domain/internal";
 import { NO_LAST_DAY } from "./mapping.ts";
 
 type Withheld = NonNullable<StateSummary["datasets"][number]["withheld"]>;

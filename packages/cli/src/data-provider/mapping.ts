@@ -1,5 +1,5 @@
-import { FatalError, readNumber } from "@quorate/core";
-import type { ImportMapping } from "@quorate/domain";
+import { FatalError, readNumber } from "@quorate/core/internal";
+import type { ImportMapping } from "@quorate/domain/internal";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { DatasetDefinition } from "@quorate/proofs";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
 import { testAddress } from "@quorate/testkit";
 import { createToken } from "../chain/token.ts";
 import { parseOffers } from "./offers.ts";

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { Circuit, DatasetDefinition } from "@quorate/proofs";
+import type { Circuit, DatasetDefinition } from "@quorate/proofs/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { type Address, type Hex, keccak256 } from "viem";
 import { getDefaultAmounts, type Token } from "../chain/token.ts";

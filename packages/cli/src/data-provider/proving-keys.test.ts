@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { backupState, restoreState } from "@quorate/service";
+import { backupState, restoreState } from "@quorate/service/internal";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { findOutsideKeys, keepProvingKeys, locateProvingKeys } from "./proving-keys.ts";
 

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { FatalError } from "@quorate/core";
-import type { ImportSource } from "@quorate/domain";
+import type { ImportSource } from "@quorate/domain/internal";
 import type { Command } from "commander";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parseTableOptions, type TableOptions, withTableOptions } from "../input/table-options.ts";

@@ -1,7 +1,13 @@
 // Replaces a stolen agent key. Each step can be repeated after an interruption.
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
-import { encodeRevokeAgent, getAgentReserve, getAuthorization, readDataset, revokeAgent } from "@quorate/sdk/actions";
+import {
+  encodeRevokeAgent,
+  getAgentReserve,
+  getAuthorization,
+  readDataset,
+  revokeAgent,
+} from "@quorate/sdk/internal/actions";
 import { type Address, type Hex, isAddressEqual, isHash } from "viem";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,5 +1,5 @@
-import { pauseUnlessAborted } from "@quorate/core";
-import { createLogger } from "@quorate/service";
+import { pauseUnlessAborted } from "@quorate/core/internal";
+import { createLogger } from "@quorate/service/internal";
 import { followDirectory } from "../directory/follow.ts";
 import { findDirectory } from "../directory/store.ts";
 import { type Context, reloadContext } from "../framework/context.ts";

@@ -1,5 +1,5 @@
-import type { ImportInspection, ImportMapping } from "@quorate/domain";
-import { checkSavedAnswers } from "@quorate/tables";
+import type { ImportInspection, ImportMapping } from "@quorate/domain/internal";
+import { checkSavedAnswers } from "@quorate/tables/internal";
 import type { FormatChoices } from "./records-source.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { chainOf } from "@quorate/chain";
-import { type Address, addressSetting, FatalError } from "@quorate/core";
+import { chainOf } from "@quorate/chain/internal";
+import { type Address, addressSetting, FatalError } from "@quorate/core/internal";
 import * as z from "zod";
 import { readMembership } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";

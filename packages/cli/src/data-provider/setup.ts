@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { readGasPrice } from "@quorate/chain";
+import { readGasPrice } from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
-import type { DatasetDefinition } from "@quorate/proofs";
-import { getAuthorization } from "@quorate/sdk/actions";
-import { isLeaving, setLeaving } from "@quorate/service";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
+import { getAuthorization } from "@quorate/sdk/internal/actions";
+import { isLeaving, setLeaving } from "@quorate/service/internal";
 import type { Command } from "commander";
 import { type Address, isAddressEqual } from "viem";
 import { isSafe } from "../account/external-accounts.ts";

@@ -11,7 +11,7 @@ import {
   registerDataset,
   setAgentReserve,
   setPublisher,
-} from "@quorate/sdk/actions";
+} from "@quorate/sdk/internal/actions";
 import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import { showSending } from "../chain/show-waits.ts";

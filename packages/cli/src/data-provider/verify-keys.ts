@@ -1,4 +1,4 @@
-import { isQuorateError, silentLogger } from "@quorate/core";
+import { isQuorateError, silentLogger } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { fetchPhase1 } from "../network/key-files.ts";
 

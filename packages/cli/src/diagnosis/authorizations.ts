@@ -1,5 +1,5 @@
 // Founders set up on the same day, so their agents' authorizations all end together.
-import { RUNWAY_WARNING_DAYS } from "@quorate/service";
+import { RUNWAY_WARNING_DAYS } from "@quorate/service/internal";
 import { formatDuration } from "../input/units.ts";
 import type { Finding } from "./finding.ts";
 

@@ -1,4 +1,4 @@
-import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { type NetworkFile, parseNetworkFile } from "@quorate/sdk/internal";
 import type { Deployment, Listing } from "@quorate/sdk/internal/directory";
 import { fetchDeployments, findReplacement, getFingerprint, type Served } from "@quorate/sdk/internal/directory";
 import { listNetworkTokens } from "../chain/token.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { testAddress } from "@quorate/testkit";
-import type { DomainDataset } from "@quorate/wire";
+import type { DomainDataset } from "@quorate/wire/internal";
 import { keccak256 } from "viem";
 import { judgeDataProvider } from "./members.ts";
 

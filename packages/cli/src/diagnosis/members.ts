@@ -1,14 +1,19 @@
 // Checks of the relays, the providers and the data providers.
 
-import { readGasPrice } from "@quorate/chain";
-import type { Address } from "@quorate/core";
-import { isContractAccount } from "@quorate/sdk";
-import { getAccount, getAuthorization } from "@quorate/sdk/actions";
-import { connectRelays, describeShortage, isVerifierReplaced, limitSignal } from "@quorate/sdk/internal";
+import { readGasPrice } from "@quorate/chain/internal";
+import type { Address } from "@quorate/core/internal";
+import {
+  connectRelays,
+  describeShortage,
+  isContractAccount,
+  isVerifierReplaced,
+  limitSignal,
+} from "@quorate/sdk/internal";
+import { getAccount, getAuthorization } from "@quorate/sdk/internal/actions";
 import { listMembers, listUrls } from "@quorate/sdk/internal/directory";
 import { download } from "@quorate/sdk/internal/node";
-import { listProviders } from "@quorate/sdk/steps";
-import { type DomainInfo, domainInfoSchema, judgeRelayRoom } from "@quorate/wire";
+import { listProviders } from "@quorate/sdk/internal/steps";
+import { type DomainInfo, domainInfoSchema, judgeRelayRoom } from "@quorate/wire/internal";
 import { isAddressEqual, zeroAddress } from "viem";
 import { chooseToken, listNetworkTokens } from "../chain/token.ts";
 import { findProposedFounders } from "../directory/founders.ts";

@@ -1,7 +1,7 @@
 // `network check --job`: pays for one small job.
 import { join } from "node:path";
-import type { Hex } from "@quorate/core";
-import { getJobResult } from "@quorate/sdk/jobs";
+import type { Hex } from "@quorate/core/internal";
+import { getJobResult } from "@quorate/sdk/internal/jobs";
 import { showWaits } from "../chain/show-waits.ts";
 import { jobCommand } from "../commands/job.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,5 +1,5 @@
 // Keeps a running server or agent up to date with its market.
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { readDirectory } from "./store.ts";
 import { syncEntries, syncListing } from "./sync.ts";

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
-import type { FoundingProvider } from "@quorate/sdk";
+import type { FoundingProvider } from "@quorate/sdk/internal";
 import { getRoster, REFRESH_TIMEOUT_MS } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";

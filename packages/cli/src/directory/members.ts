@@ -1,5 +1,5 @@
 // The admitted accounts of the market that a relay's operator has launched or joined.
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { SERVER_POLL_MS } from "@quorate/sdk/internal/directory";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { followDirectory } from "./follow.ts";

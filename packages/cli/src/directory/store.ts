@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, addressSetting, FatalError } from "@quorate/core";
+import { type Address, addressSetting, FatalError } from "@quorate/core/internal";
 import { type Directory, directorySchema, listAdmitted, readMarketFile } from "@quorate/sdk/internal/directory";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";

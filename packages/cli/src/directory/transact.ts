@@ -1,6 +1,6 @@
 // Sends a member's transactions to the directory contract.
-import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
-import { isQuorateError, pause, RetryableError } from "@quorate/core";
+import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain/internal";
+import { isQuorateError, pause, RetryableError } from "@quorate/core/internal";
 import type { EncodedCall } from "@quorate/sdk/actions";
 import { directoryCalls, readServer, sendCall } from "@quorate/sdk/internal/directory";
 import { isSafe } from "../account/external-accounts.ts";

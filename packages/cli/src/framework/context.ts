@@ -1,8 +1,8 @@
 import { basename } from "node:path";
-import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core";
+import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import type { NetworkClients } from "@quorate/sdk/internal";
-import type { KeyAccount } from "@quorate/service";
+import type { KeyAccount } from "@quorate/service/internal";
 import type { LocalAccount, PublicClient } from "viem";
 import { getStorageKeyFile, readExternalAccount, requireKeyFile } from "../account/external-accounts.ts";
 import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "../account/key-files.ts";

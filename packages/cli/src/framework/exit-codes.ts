@@ -1,4 +1,4 @@
-import { FatalError, isDiskFull, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, isDiskFull, isQuorateError, QuorateError, RetryableError } from "@quorate/core/internal";
 
 /** The CLI's exit codes. They're stable and documented. */
 export const ExitCode = {

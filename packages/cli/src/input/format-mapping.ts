@@ -1,5 +1,5 @@
-import { visibleText } from "@quorate/core";
-import type { LeftOutRows, ReviewedColumn, ValueCounts } from "@quorate/tables";
+import { visibleText } from "@quorate/core/internal";
+import type { LeftOutRows, ReviewedColumn, ValueCounts } from "@quorate/tables/internal";
 
 /** A mapping as the screen shows it. */
 export type Screen = {

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 
 export type IdMatch =
   | { readonly kind: "found"; readonly id: Hex }

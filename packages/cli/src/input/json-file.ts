@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
-import { decodeText, FatalError, isQuorateError } from "@quorate/core";
-import { lineOfMember, readWrittenJson } from "@quorate/service";
+import { decodeText, FatalError, isQuorateError } from "@quorate/core/internal";
+import { lineOfMember, readWrittenJson } from "@quorate/service/internal";
 
 const MAX_JSON_BYTES = 4 * 1_048_576;
 

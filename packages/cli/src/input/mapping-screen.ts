@@ -1,6 +1,6 @@
 // The one screen on which a person confirms what a table's columns mean, for jobs and for imports.
 import { FatalError, isQuorateError } from "@quorate/core";
-import { createRowFilter, type ReviewedColumn } from "@quorate/tables";
+import { createRowFilter, type ReviewedColumn } from "@quorate/tables/internal";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 import { formatScreen, formatValues, type Screen } from "./format-mapping.ts";

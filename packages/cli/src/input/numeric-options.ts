@@ -1,4 +1,4 @@
-import { FatalError, readNumber, writeNumber } from "@quorate/core";
+import { FatalError, readNumber, writeNumber } from "@quorate/core/internal";
 import type { Command } from "commander";
 
 /** Placeholders in the help that stand for a number, with or without a unit. */

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { type Answers, type AnyDoubt, toFlag } from "@quorate/tables";
+import { type Answers, type AnyDoubt, toFlag } from "@quorate/tables/internal";
 import type { Command } from "commander";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { parseInteger } from "./units.ts";

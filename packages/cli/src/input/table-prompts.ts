@@ -1,6 +1,6 @@
+import type { AskAboutTable as Ask, FileReport } from "@quorate/sdk/internal/node";
 import { describeAmbiguity } from "@quorate/sdk/internal/node";
-import type { AskAboutTable as Ask, FileReport } from "@quorate/sdk/node";
-import { describeReport, toFlag } from "@quorate/tables";
+import { describeReport, toFlag } from "@quorate/tables/internal";
 import { askTerminal } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 import type { Output } from "../output/output.ts";

@@ -1,4 +1,4 @@
-import { type Address, FatalError, numberReadings, readDay, readNumber, withoutSpaces } from "@quorate/core";
+import { type Address, FatalError, numberReadings, readDay, readNumber, withoutSpaces } from "@quorate/core/internal";
 import { getAddress, isAddress } from "viem";
 
 /** Nothing in the market lasts longer, and sums of such durations can't lose precision. */

@@ -1,7 +1,7 @@
 // Handlers for `quorate job`.
 
 import { FatalError } from "@quorate/core";
-import { findRun, gatherOffers } from "@quorate/sdk/jobs";
+import { findRun, gatherOffers } from "@quorate/sdk/internal/jobs";
 import { describeOffersWait } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { getJobClient } from "./client.ts";

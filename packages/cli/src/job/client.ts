@@ -1,10 +1,10 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { openJobClient, waitForEvidence } from "@quorate/sdk/internal";
 import type { Market } from "@quorate/sdk/internal/directory";
 import { openTrackRecordFile } from "@quorate/sdk/internal/node";
+import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk/internal/steps";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
-import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk/steps";
 import { readExternalAccount } from "../account/external-accounts.ts";
 import { openCommandConnection, withMarket } from "../chain/command-connection.ts";
 import type { Token } from "../chain/token.ts";

@@ -1,5 +1,5 @@
-import { type Address, FatalError, nameKey } from "@quorate/core";
-import type { FoundingProvider } from "@quorate/sdk";
+import { type Address, FatalError, nameKey } from "@quorate/core/internal";
+import type { FoundingProvider } from "@quorate/sdk/internal";
 import {
   type Directory,
   type Entry,

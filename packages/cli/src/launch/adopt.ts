@@ -1,6 +1,6 @@
 // Lists a market in its chain's directory, which hands it over to its founders.
 import { marketDirectoryArtifact } from "@quorate/abi/artifacts";
-import { FatalError, type Hex, nameKey } from "@quorate/core";
+import { FatalError, type Hex, nameKey } from "@quorate/core/internal";
 import {
   CREATE2_PROXY,
   type Deployment,

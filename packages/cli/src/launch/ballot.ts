@@ -1,8 +1,8 @@
 // Casts one founder's vote.
 import { isDeepStrictEqual } from "node:util";
-import { FatalError, type Hex, isQuorateError } from "@quorate/core";
-import type { NetworkFile } from "@quorate/sdk";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
 import type { EncodedCall } from "@quorate/sdk/actions";
+import type { NetworkFile } from "@quorate/sdk/internal";
 import {
   directoryCalls,
   getDocumentId,

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { type NetworkFile, parseNetworkFile } from "@quorate/sdk/internal";
 import {
   type Listing,
   readIsHandedOver,

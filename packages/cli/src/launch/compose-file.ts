@@ -1,5 +1,5 @@
 // The text of a Compose file and its Caddyfile.
-import { isLoopbackUrl } from "@quorate/core";
+import { isLoopbackUrl } from "@quorate/core/internal";
 
 export type Mount = { readonly source: string; readonly target: string; readonly isReadOnly?: boolean };
 

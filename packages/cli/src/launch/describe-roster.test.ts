@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseNetworkFile } from "@quorate/sdk";
+import { parseNetworkFile } from "@quorate/sdk/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { describeChanges } from "./describe-roster.ts";
 

@@ -1,7 +1,7 @@
 // What founders read before they vote.
 import { isDeepStrictEqual } from "node:util";
-import type { Address } from "@quorate/core";
-import type { FoundingProvider, NetworkFile } from "@quorate/sdk";
+import type { Address } from "@quorate/core/internal";
+import type { FoundingProvider, NetworkFile } from "@quorate/sdk/internal";
 import type { Listing, Proposal } from "@quorate/sdk/internal/directory";
 
 type State = Pick<Proposal, "roster" | "network">;

@@ -1,6 +1,6 @@
 // Who would decide after a proposal. The contract compares names byte by byte, so names alone don't show that.
-import { type Address, nameKey } from "@quorate/core";
-import type { FoundingProvider } from "@quorate/sdk";
+import { type Address, nameKey } from "@quorate/core/internal";
+import type { FoundingProvider } from "@quorate/sdk/internal";
 import type { Base } from "./base.ts";
 import { countMajority } from "./describe-roster.ts";
 

@@ -1,6 +1,6 @@
 // Turns the bytes of a vote into words, so that a Safe's owners needn't trust whoever wrote the batch.
 import { isDeepStrictEqual } from "node:util";
-import { FatalError, type Hex } from "@quorate/core";
+import { FatalError, type Hex } from "@quorate/core/internal";
 import {
   cleanFounders,
   decodeVote,

@@ -1,6 +1,6 @@
-import { formatGasMoney, readGasPrice } from "@quorate/chain";
-import type { Address } from "@quorate/core";
-import { sendGasMoney } from "@quorate/sdk/actions";
+import { formatGasMoney, readGasPrice } from "@quorate/chain/internal";
+import type { Address } from "@quorate/core/internal";
+import { sendGasMoney } from "@quorate/sdk/internal/actions";
 import { findEntry, type Roster } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { payShortfall } from "../chain/pay-once.ts";

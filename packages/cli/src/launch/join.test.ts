@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
 import { json } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
-import { parseNetworkFile } from "@quorate/sdk";
+import { parseNetworkFile } from "@quorate/sdk/internal";
 import {
   type Deployment,
   type Entry,

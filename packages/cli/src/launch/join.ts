@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
-import type { NetworkFile } from "@quorate/sdk";
+import type { NetworkFile } from "@quorate/sdk/internal";
 import {
   createDirectoryReader,
   type Deployment,

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { formatGasMoney, readGasPrice } from "@quorate/chain";
-import { isLoopbackUrl, shellWord } from "@quorate/core";
+import { formatGasMoney, readGasPrice } from "@quorate/chain/internal";
+import { isLoopbackUrl, shellWord } from "@quorate/core/internal";
 import { formatLink, parseOrigin } from "@quorate/sdk/internal/directory";
 import { findDirectory, readDirectory, readMembership } from "../directory/store.ts";
 import { syncListing } from "../directory/sync.ts";

@@ -1,7 +1,7 @@
 // Whoever chooses a market's query keys can forge its answers, so every voter verifies the ceremony.
 import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
-import type { NetworkFile } from "@quorate/sdk";
+import type { NetworkFile } from "@quorate/sdk/internal";
 import { type Proposal, readProposals } from "@quorate/sdk/internal/directory";
 import type { Context } from "../framework/context.ts";
 import { confirm } from "../job/request/panel.ts";

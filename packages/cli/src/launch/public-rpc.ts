@@ -1,5 +1,5 @@
-import { getChainFacts } from "@quorate/chain";
-import { FatalError, isLoopbackUrl } from "@quorate/core";
+import { getChainFacts } from "@quorate/chain/internal";
+import { FatalError, isLoopbackUrl } from "@quorate/core/internal";
 import { isLocal, type Network } from "../state/config.ts";
 
 /**

@@ -1,6 +1,6 @@
 // Makes what `launch` has deployed known to the market's members.
 import { FatalError } from "@quorate/core";
-import { parseNetworkFile } from "@quorate/sdk";
+import { parseNetworkFile } from "@quorate/sdk/internal";
 import {
   type Deployment,
   getListedSettings,

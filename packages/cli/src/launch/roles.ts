@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import { FatalError, shellWord } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core/internal";
 import { findEntry, isMemberName, parseOrigin, type Role } from "@quorate/sdk/internal/directory";
 import { zeroAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";

@@ -1,4 +1,4 @@
-import { isLoopbackUrl } from "@quorate/core";
+import { isLoopbackUrl } from "@quorate/core/internal";
 import { formatLink, listAdmitted, listUrls, parseOrigin } from "@quorate/sdk/internal/directory";
 import { isAddressEqual } from "viem";
 import { isSafe } from "../account/external-accounts.ts";

@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import type { RequestListener } from "node:http";
 import { setTimeout } from "node:timers/promises";
-import { getBackoffMs } from "@quorate/core";
+import { getBackoffMs } from "@quorate/core/internal";
 import { DIRECTORY_PATH, getNetworkFile, getRoster, updateSchema } from "@quorate/sdk/internal/directory";
-import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service";
+import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service/internal";
 import express, { type ErrorRequestHandler, type RequestHandler } from "express";
 import { readDirectory, readMembership } from "../directory/store.ts";
 import { addStatements } from "../directory/sync.ts";

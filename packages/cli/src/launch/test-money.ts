@@ -1,7 +1,7 @@
 // A testnet market's token, which anyone can mint, and the gas that its members wait for.
 import { testTokenArtifact } from "@quorate/abi/artifacts";
-import { TEST_CHAINS } from "@quorate/chain";
-import { type Address, type Hex, pause } from "@quorate/core";
+import { TEST_CHAINS } from "@quorate/chain/internal";
+import { type Address, type Hex, pause } from "@quorate/core/internal";
 import { getFunds } from "@quorate/sdk/actions";
 import { mintTestTokens } from "@quorate/sdk/internal";
 import { matchesBuild, testTokenBuild } from "@quorate/sdk/internal/directory";

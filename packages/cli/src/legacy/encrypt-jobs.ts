@@ -1,4 +1,4 @@
-import { systemClock, unixSeconds } from "@quorate/core";
+import { systemClock, unixSeconds } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { jobStore } from "../job/store/job-stores.ts";
 

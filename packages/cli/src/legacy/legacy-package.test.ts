@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { encodePackage, type Package, utf8 } from "@quorate/core";
-import { findRuntime, interpretedBy, type Runtime } from "@quorate/runtimes";
-import { newestEngine } from "@quorate/sandbox";
+import { encodePackage, type Package, utf8 } from "@quorate/core/internal";
+import { findRuntime, interpretedBy, type Runtime } from "@quorate/runtimes/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { buildManifest } from "@quorate/testkit";
 import { toLegacyPackage } from "./legacy-package.ts";
 

@@ -1,5 +1,5 @@
-import { isSpacedFileName, type Package, withDataNote } from "@quorate/core";
-import { runtimes } from "@quorate/runtimes";
+import { isSpacedFileName, type Package, withDataNote } from "@quorate/core/internal";
+import { runtimes } from "@quorate/runtimes/internal";
 
 /** The newest engines in the first release that saved run notes. */
 const ENGINES = { "wasi-p1": "1.2.0", quickjs: "0.32.0+6" } as const;

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, parse, resolve } from "node:path";
-import { stripComments } from "@quorate/core";
+import { stripComments } from "@quorate/core/internal";
 import { expandData, parseNamedFile } from "@quorate/sdk/internal/node";
 import type { PackageOptions } from "../package/package-options.ts";
 

@@ -1,4 +1,4 @@
-import type { Hex, Package } from "@quorate/core";
+import type { Hex, Package } from "@quorate/core/internal";
 import { isUnpaid } from "@quorate/sdk/internal";
 import type { JobClient } from "@quorate/sdk/jobs";
 import { createToken, type Token } from "../chain/token.ts";

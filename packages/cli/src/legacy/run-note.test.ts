@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import type { Token } from "../chain/token.ts";
 import { parseJobOptions, type RequestOptions } from "../job/request/request.ts";

@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, encodePackage, type Hex, type Package, utf8 } from "@quorate/core";
-import { tryLock } from "@quorate/core/node";
-import { findProgram, TYPED_SEED } from "@quorate/programs";
-import { identifyProgram } from "@quorate/sdk/certificates";
-import type { JobOptions, Unlock } from "@quorate/sdk/jobs";
+import { type Address, encodePackage, type Hex, type Package, utf8 } from "@quorate/core/internal";
+import { tryLock } from "@quorate/core/internal/node";
+import { findProgram, TYPED_SEED } from "@quorate/programs/internal";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
+import type { JobOptions, Unlock } from "@quorate/sdk/internal/jobs";
 import * as z from "zod";
 import { toJson } from "../output/output.ts";
 import { toLegacyPackage } from "./legacy-package.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { KeyAccount } from "@quorate/service";
+import type { KeyAccount } from "@quorate/service/internal";
 import { loadKeystore } from "../account/keystores.ts";
 
 /**

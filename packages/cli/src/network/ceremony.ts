@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { TEST_CHAINS } from "@quorate/chain";
-import { FatalError, type Hex } from "@quorate/core";
+import { TEST_CHAINS } from "@quorate/chain/internal";
+import { FatalError, type Hex } from "@quorate/core/internal";
 import { isHex, keccak256 } from "viem";
 import * as z from "zod";
 import { listContributors, parseTranscript, sha256, TRANSCRIPT } from "../ceremony/transcript.ts";

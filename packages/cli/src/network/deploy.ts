@@ -1,10 +1,17 @@
 import { existsSync } from "node:fs";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
-import { chainOf, estimateGasLimit, formatGasMoney, readGasPrice } from "@quorate/chain";
-import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
-import type { NetworkFile } from "@quorate/sdk";
-import { DRAW_REGISTRY } from "@quorate/sdk/draws";
+import { chainOf, estimateGasLimit, formatGasMoney, readGasPrice } from "@quorate/chain/internal";
+import {
+  type Address,
+  FatalError,
+  isLoopbackUrl,
+  isQuorateError,
+  RetryableError,
+  shellWord,
+} from "@quorate/core/internal";
+import type { NetworkFile } from "@quorate/sdk/internal";
 import { addDeploymentBlock } from "@quorate/sdk/internal/directory";
+import { DRAW_REGISTRY } from "@quorate/sdk/internal/draws";
 import { RESULT_REGISTRY } from "@quorate/sdk/internal/links";
 import { formatEther, type Hex, isAddressEqual, size, zeroAddress } from "viem";
 import { listKeyNames } from "../account/key-files.ts";

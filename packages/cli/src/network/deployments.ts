@@ -1,8 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { getChainTimeouts } from "@quorate/chain";
-import { type Address, addressSetting, FatalError, type Hex, hashSetting } from "@quorate/core";
-import { deployContract, finishTransaction, type SignedTransaction, type WriteResult } from "@quorate/sdk/actions";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { type Address, addressSetting, FatalError, type Hex, hashSetting } from "@quorate/core/internal";
+import {
+  deployContract,
+  finishTransaction,
+  type SignedTransaction,
+  type WriteResult,
+} from "@quorate/sdk/internal/actions";
 import { getAddress, keccak256 } from "viem";
 import * as z from "zod";
 import { signedSchema } from "../chain/pay-once.ts";

@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk/draws";
+import type { Address } from "@quorate/core/internal";
+import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk/internal/draws";
 import { deployResultRegistry, RESULT_REGISTRY } from "@quorate/sdk/internal/links";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";

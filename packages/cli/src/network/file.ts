@@ -1,5 +1,5 @@
-import { FatalError, originSetting, projectIdSetting, urlSetting } from "@quorate/core";
-import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
+import { FatalError, originSetting, projectIdSetting, urlSetting } from "@quorate/core/internal";
+import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk/internal";
 import { listUrls } from "@quorate/sdk/internal/directory";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
 import { findDirectory } from "../directory/store.ts";
@@ -29,9 +29,9 @@ export function buildNetworkFile(network: Network, publicRpc: readonly string[] 
 const MAX_DOMAINS = 32;
 
 /** Imported lazily, because it's under the GPL and optional. */
-export async function loadWeb(): Promise<typeof import("@quorate/web")> {
+export async function loadWeb(): Promise<typeof import("@quorate/web/internal")> {
   try {
-    return await import("@quorate/web");
+    return await import("@quorate/web/internal");
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw cause;
     throw new FatalError("WEB_NOT_BUILT", "This installation lacks the web app. Install the release's full tarball.", {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { parseNetworkFile } from "@quorate/sdk";
+import { parseNetworkFile } from "@quorate/sdk/internal";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { getAddress, zeroAddress } from "viem";
 import { createOutput } from "../output/output.ts";

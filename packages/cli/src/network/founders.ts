@@ -1,5 +1,5 @@
-import { FatalError, foundingProvidersSetting } from "@quorate/core";
-import type { FoundingProvider } from "@quorate/sdk";
+import { FatalError, foundingProvidersSetting } from "@quorate/core/internal";
+import type { FoundingProvider } from "@quorate/sdk/internal";
 import { parseAddress } from "../input/units.ts";
 import type { Network } from "../state/config.ts";
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { download } from "@quorate/sdk/internal/node";
-import { startProgressTimer } from "@quorate/wire";
+import { startProgressTimer } from "@quorate/wire/internal";
 import { blake2b, PUBLIC_PHASE1 } from "../ceremony/phase1.ts";
 import { listContributors, parseTranscript, sha256, TRANSCRIPT } from "../ceremony/transcript.ts";
 import type { Context } from "../framework/context.ts";
@@ -44,7 +44,7 @@ export async function listKeyFiles(context: KeyContext): Promise<ReadonlyMap<str
   const { proofs } = await loadQueries();
   if (codeHash !== proofs.developmentVerifiers["sealed-answer"][0]) return new Map();
 
-  const { circuitArtifacts } = await import("@quorate/proofs/node");
+  const { circuitArtifacts } = await import("@quorate/proofs/internal/node");
   return new Map(Object.values(await circuitArtifacts()).map(({ zkey }) => [basename(zkey), zkey]));
 }
 
@@ -123,7 +123,7 @@ export async function fetchPhase1(
 }
 
 async function hasPublicPhase1(folder: string): Promise<boolean> {
-  const { isOnPublicPhase1, parseVerificationKey } = await import("@quorate/receipt-check/questions");
+  const { isOnPublicPhase1, parseVerificationKey } = await import("@quorate/receipt-check/internal/questions");
   return isOnPublicPhase1(parseVerificationKey(readJsonFile(join(folder, "sealed-answer.json"), "verification key")));
 }
 
@@ -171,7 +171,7 @@ async function store(home: string, files: ReadonlyMap<string, Uint8Array>): Prom
   const folder = getFolder(home, sha256(files.get(TRANSCRIPT) as Uint8Array));
 
   // Witness calculators are code that sees people's records, so they always come from this package.
-  const { circuitArtifacts } = await import("@quorate/proofs/node");
+  const { circuitArtifacts } = await import("@quorate/proofs/internal/node");
   for (const { wasm } of Object.values(await circuitArtifacts()))
     safeWriteFile(join(folder, basename(wasm)), readFileSync(wasm));
 

@@ -1,6 +1,6 @@
-import { chainOf, tokensOf } from "@quorate/chain";
-import { FatalError, type Hex, isQuorateError } from "@quorate/core";
-import { toContractError } from "@quorate/sdk";
+import { chainOf, tokensOf } from "@quorate/chain/internal";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
+import { toContractError } from "@quorate/sdk/internal";
 import { zeroAddress } from "viem";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
 import { type Context, createContext } from "../framework/context.ts";

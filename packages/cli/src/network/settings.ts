@@ -11,10 +11,10 @@ import {
   resolvePollingProfile,
   tokensOf,
   viemBlockSource,
-} from "@quorate/chain";
-import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
-import type { NetworkFile } from "@quorate/sdk";
-import { endpointName } from "@quorate/service";
+} from "@quorate/chain/internal";
+import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core/internal";
+import type { NetworkFile } from "@quorate/sdk/internal";
+import { endpointName } from "@quorate/service/internal";
 import { createPublicClient, getAbiItem, isAddressEqual, toFunctionSelector } from "viem";
 import * as z from "zod";
 import { type Caller, interactiveTransport } from "../chain/interactive-transport.ts";

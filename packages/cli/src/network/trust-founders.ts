@@ -1,4 +1,4 @@
-import type { FoundingProvider } from "@quorate/sdk";
+import type { FoundingProvider } from "@quorate/sdk/internal";
 import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";

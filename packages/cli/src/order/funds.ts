@@ -1,5 +1,5 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import { depositOrderFunds, getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/orders";
+import { depositOrderFunds, getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/internal/orders";
 import { type Address, isAddressEqual, parseAbi } from "viem";
 import { parseReceiver } from "../account/funds.ts";
 import { requireNonZero } from "../chain/deposit.ts";

@@ -1,4 +1,4 @@
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { ContractRefused } from "@quorate/sdk";
-import { readInstalledFile } from "@quorate/sdk/node";
-import { type KeeperEvent, keepOrder, retryOrderCallback } from "@quorate/sdk/orders";
+import { readInstalledFile } from "@quorate/sdk/internal/node";
+import { type KeeperEvent, keepOrder, retryOrderCallback } from "@quorate/sdk/internal/orders";
 import { formatUnits } from "viem";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,4 +1,4 @@
-import { type Block, FatalError, isQuorateError, ownFiles, shareFile, utf8 } from "@quorate/core";
+import { type Block, FatalError, isQuorateError, ownFiles, shareFile, utf8 } from "@quorate/core/internal";
 import {
   fetchOrderProgram,
   MAX_ORDER_RESULT_BYTES,
@@ -7,7 +7,7 @@ import {
   toOrderProgram,
   withAbiHelpers,
   withOrderInput,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
 import { bytesToHex, stringify } from "viem";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";

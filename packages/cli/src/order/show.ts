@@ -1,5 +1,5 @@
 import { jobOrdersAbi } from "@quorate/abi";
-import { type Address, FatalError, type Hex } from "@quorate/core";
+import { type Address, FatalError, type Hex } from "@quorate/core/internal";
 import {
   getOrder,
   getOrderBalance,
@@ -11,7 +11,7 @@ import {
   type OrderState,
   type OrderStatus,
   type PlacedOrder,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
 import { isHash, size } from "viem";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

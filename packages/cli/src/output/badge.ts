@@ -1,5 +1,5 @@
 import type { CheckedCertificate } from "@quorate/sdk";
-import type { Settlement } from "@quorate/sdk/certificates";
+import type { Settlement } from "@quorate/sdk/internal/certificates";
 import { escapeHtml } from "./escape-html.ts";
 
 /** Average character width in SVG units. The text is stretched to fit. */

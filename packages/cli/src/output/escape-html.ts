@@ -1,4 +1,4 @@
-import { visibleText } from "@quorate/core";
+import { visibleText } from "@quorate/core/internal";
 
 /** Escapes text for HTML or SVG, including attribute values. */
 export function escapeHtml(text: string): string {

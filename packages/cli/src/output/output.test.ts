@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { FatalError, RetryableError } from "@quorate/core";
-import { DOMAIN_DOCS_PATH, RELAY_DOCS_PATH } from "@quorate/wire";
+import { DOMAIN_DOCS_PATH, RELAY_DOCS_PATH } from "@quorate/wire/internal";
 import { createOutput, formatTable, type OutputOptions, toJson } from "./output.ts";
 
 function streams(isTTY: boolean, options: Partial<OutputOptions> = {}) {

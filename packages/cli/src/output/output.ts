@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { isQuorateError, visibleText } from "@quorate/core";
+import { isQuorateError, visibleText } from "@quorate/core/internal";
 import pc from "picocolors";
 import { packageFolder } from "../paths.ts";
 

@@ -1,5 +1,5 @@
-import { isQuorateError, type LogFields, type Logger, silentLogger } from "@quorate/core";
-import { redact } from "@quorate/service";
+import { isQuorateError, type LogFields, type Logger, silentLogger } from "@quorate/core/internal";
+import { redact } from "@quorate/service/internal";
 import type { Output } from "./output.ts";
 
 /** Messages for events whose error isn't worded for users. */

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { type PublishedProgram, signProgram } from "@quorate/sdk";
+import { type PublishedProgram, signProgram } from "@quorate/sdk/internal";
 import { testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { createOutput } from "../output/output.ts";

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
 import { findProgram, type Program, programs } from "@quorate/programs";
-import type { PublishedProgram } from "@quorate/sdk";
+import type { PublishedProgram } from "@quorate/sdk/internal";
 import { isAddressEqual } from "viem";
 import { safeWriteFile } from "../state/atomic-write.ts";
 

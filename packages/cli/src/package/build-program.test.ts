@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { fromUtf8 } from "@quorate/core";
+import { fromUtf8 } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { hashRules } from "@quorate/sdk";
+import { hashRules } from "@quorate/sdk/certificates";
 import { loadProgram } from "@quorate/sdk/node";
 import { createBundle } from "./build-program.ts";
 

@@ -4,7 +4,7 @@ import { builtinModules } from "node:module";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
-import { hasModule } from "@quorate/sandbox";
+import { hasModule } from "@quorate/sandbox/internal";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { adaptEntry, resolveIsMain } from "./adapt-entry.ts";
 import { BUNDLE_OPTIONS, bundleExactly, ESBUILD_VERSION } from "./bundle-exactly.ts";

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { delimiter, dirname, join } from "node:path";
-import { hasModule } from "@quorate/sandbox";
+import { hasModule } from "@quorate/sandbox/internal";
 import { createAbsentModule } from "./absent-modules.ts";
 import { IS_MAIN } from "./adapt-entry.ts";
 

@@ -1,6 +1,6 @@
 // What a mapping has to state, because no table shows it: which filters are public, and whether a total is usual.
-import { visibleText } from "@quorate/core";
-import type { MappingReview, ReviewedColumn, RowFilter, TableMapping } from "@quorate/tables";
+import { visibleText } from "@quorate/core/internal";
+import type { MappingReview, ReviewedColumn, RowFilter, TableMapping } from "@quorate/tables/internal";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type TestContext, test } from "node:test";
-import { readDataNote } from "@quorate/core";
+import { readDataNote } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { createOutput } from "../output/output.ts";
 import { loadAndConfirm } from "./confirm-mapping.ts";

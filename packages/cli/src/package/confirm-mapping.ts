@@ -1,7 +1,7 @@
-import { FatalError, shellWord } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core/internal";
 import { readTableRecord } from "@quorate/sdk/internal";
-import type { ConfirmMapping } from "@quorate/sdk/node";
-import type { MappingReview, TableMapping } from "@quorate/tables";
+import type { ConfirmMapping } from "@quorate/sdk/internal/node";
+import type { MappingReview, TableMapping } from "@quorate/tables/internal";
 import type { Context } from "../framework/context.ts";
 import { confirmOnScreen, type MappingEditor } from "../input/mapping-screen.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";

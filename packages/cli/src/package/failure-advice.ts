@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { normalize, relative } from "node:path";
-import { isSafeFileName, isSpacedFileName, type Package, shellWord } from "@quorate/core";
-import { isFolder, toPackageName } from "@quorate/core/node";
-import { explainScriptError } from "@quorate/runtimes";
+import { isSafeFileName, isSpacedFileName, type Package, shellWord } from "@quorate/core/internal";
+import { isFolder, toPackageName } from "@quorate/core/internal/node";
+import { explainScriptError } from "@quorate/runtimes/internal";
 import { readProject } from "@quorate/sandbox/internal/project";
 import { adviseProject, findMissingFile, mayBeSecret, nameInPackage } from "@quorate/sdk/internal/node";
 import { FLAG_SPELLING } from "./package-options.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FailureCause, fuelFor } from "@quorate/core";
+import { FailureCause, fuelFor } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
-import { measureLimits } from "@quorate/sdk/steps";
+import { measureLimits } from "@quorate/sdk/internal/steps";
 import { buildPackage } from "@quorate/testkit";
 import { adviseOnLimits } from "./limit-advice.ts";
 

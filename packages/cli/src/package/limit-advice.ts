@@ -1,5 +1,5 @@
-import { FailureCause, fuelFor, type RunLimits } from "@quorate/core";
-import { hitLimit, type MeasuredLimits } from "@quorate/sdk/steps";
+import { FailureCause, fuelFor, type RunLimits } from "@quorate/core/internal";
+import { hitLimit, type MeasuredLimits } from "@quorate/sdk/internal/steps";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
 
 const MIB = 2 ** 20;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { Package } from "@quorate/core";
 import { programs } from "@quorate/programs";
-import { withDrawnSeed } from "@quorate/sdk/node";
+import { withDrawnSeed } from "@quorate/sdk/internal/node";
 import { assertCode } from "@quorate/testkit";
 import { readTasks } from "../job/map/tasks.ts";
 import { loadPackage, rejectFixedSeed } from "./load-package.ts";

@@ -1,12 +1,12 @@
 import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
-import { settingsOf } from "@quorate/programs";
+import { settingsOf } from "@quorate/programs/internal";
 import type { FetchedOrigin } from "@quorate/sdk";
 import { type Fallback, getAutoLimits } from "@quorate/sdk/internal";
+import type { AutoLimits } from "@quorate/sdk/internal/jobs";
 import { loadFallback } from "@quorate/sdk/internal/node";
-import type { AutoLimits } from "@quorate/sdk/jobs";
 import { type LoadedProgram, type LoadOptions, loadProgram } from "@quorate/sdk/node";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import { parseTableOptions, parseWhere, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/request/origins.ts";
 import { needsBundling } from "../legacy/needs-bundling.ts";

@@ -1,8 +1,8 @@
-import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES, type Package } from "@quorate/core";
-import { findScriptWarnings } from "@quorate/runtimes";
+import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES, type Package } from "@quorate/core/internal";
+import { findScriptWarnings } from "@quorate/runtimes/internal";
+import type { LoadedProgram, OptionSpelling, ProgramSource } from "@quorate/sdk/internal/node";
 import { findGarbledTexts, findUnsetValues } from "@quorate/sdk/internal/node";
-import type { LoadedProgram, OptionSpelling, ProgramSource } from "@quorate/sdk/node";
-import { toFlag } from "@quorate/tables";
+import { toFlag } from "@quorate/tables/internal";
 import { parseDuration, parseInteger, parseSize } from "../input/units.ts";
 
 /** Options that build a package from files. */

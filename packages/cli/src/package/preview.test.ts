@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { FailureCause, FatalError, type Package, ReportCode } from "@quorate/core";
-import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
+import { FailureCause, FatalError, type Package, ReportCode } from "@quorate/core/internal";
+import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
 import { type LoadedPackage, loadPackage } from "./load-package.ts";
 import {

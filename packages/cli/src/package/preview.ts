@@ -6,9 +6,9 @@ import {
   type Package,
   ReportCode,
   type RunLimits,
-} from "@quorate/core";
-import { describeVersions } from "@quorate/runtimes";
-import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
+} from "@quorate/core/internal";
+import { describeVersions } from "@quorate/runtimes/internal";
+import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox/internal";
 import { runIsolated } from "@quorate/sandbox/node";
 import {
   type Fallback,
@@ -21,11 +21,10 @@ import {
   requireOutput,
   reuseRuns,
 } from "@quorate/sdk/internal";
-import { findRunWarnings, withFileLines } from "@quorate/sdk/internal/node";
-import type { AutoLimits } from "@quorate/sdk/jobs";
+import type { AutoLimits } from "@quorate/sdk/internal/jobs";
+import { findRunWarnings, previewOwn as preview, previewIsolated, withFileLines } from "@quorate/sdk/internal/node";
+import { hitLimit, measureLimits } from "@quorate/sdk/internal/steps";
 import type { LoadedProgram } from "@quorate/sdk/node";
-import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
-import { hitLimit, measureLimits } from "@quorate/sdk/steps";
 import { toDurationFlag, toSizeFlag } from "../input/units.ts";
 import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError, shellWord } from "@quorate/core";
-import { filesIn, isFolder } from "@quorate/core/node";
+import { FatalError, shellWord } from "@quorate/core/internal";
+import { filesIn, isFolder } from "@quorate/core/internal/node";
 import * as z from "zod";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { readJsonFile } from "../input/json-file.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { languages } from "@quorate/runtimes";
+import { languages } from "@quorate/runtimes/internal";
 import { runtimeNames } from "./runtime-names.ts";
 
 test("the help names every language", () => {

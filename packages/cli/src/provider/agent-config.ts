@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { findMembers } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { policyFile, providerFolder, readProvider, readRunning } from "./settings.ts";
 
 /** Imported lazily, because a requester never runs an agent. */
-export function loadAgent(): Promise<typeof import("@quorate/agent")> {
-  return import("@quorate/agent");
+export function loadAgent(): Promise<typeof import("@quorate/agent/internal")> {
+  return import("@quorate/agent/internal");
 }
 
 /** Where the agent keeps its journal. */
@@ -17,7 +17,7 @@ export function dataFolder(home: string): string {
 
 /** Warns if the local journal may be missing what another agent did. */
 export async function warnOfOldCopy({ home, output }: Context): Promise<void> {
-  const { readLink } = await import("@quorate/cluster");
+  const { readLink } = await import("@quorate/cluster/internal");
   if (readLink(dataFolder(home)) !== undefined && readRunning(home) === undefined)
     output.warn(
       "This shows the jobs from when the agent last ran here. For the latest, ask on a machine where it's running.",

@@ -1,8 +1,8 @@
 // A provider's agent keys, and the limits that carry over when one is replaced or changed.
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
-import { getAgentReserve, getAuthorization } from "@quorate/sdk/actions";
-import { profileSchema } from "@quorate/wire";
+import { getAgentReserve, getAuthorization } from "@quorate/sdk/internal/actions";
+import { profileSchema } from "@quorate/wire/internal";
 import { formatUnits, isAddressEqual } from "viem";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import type { Token } from "../chain/token.ts";

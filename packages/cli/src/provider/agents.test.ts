@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { tokensOf } from "@quorate/chain";
+import { tokensOf } from "@quorate/chain/internal";
 import { startLimitedNode, testAddress } from "@quorate/testkit";
 import { concat, numberToHex } from "viem";
 import { keyFile } from "../account/key-files.ts";

@@ -1,4 +1,4 @@
-import { type Address, FatalError, isQuorateError } from "@quorate/core";
+import { type Address, FatalError, isQuorateError } from "@quorate/core/internal";
 import {
   authorizeAgent,
   encodeAuthorizeAgent,
@@ -8,7 +8,7 @@ import {
   type ListAgentsReturnType,
   listAgents,
   revokeAgent,
-} from "@quorate/sdk/actions";
+} from "@quorate/sdk/internal/actions";
 import { Command } from "commander";
 import { isSafe } from "../account/external-accounts.ts";
 import { keyFile, listKeyNames, readKeyAddress } from "../account/key-files.ts";

@@ -1,7 +1,7 @@
 // When each coin rate was set. Operators edit their policy by hand, so a date only holds for the rate it was saved with.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import * as z from "zod";
 import type { Token } from "../chain/token.ts";
 import { formatDuration } from "../input/units.ts";

@@ -1,4 +1,4 @@
-import { loadPolicyFile } from "@quorate/service";
+import { loadPolicyFile } from "@quorate/service/internal";
 import { readKeyAddress } from "../account/key-files.ts";
 import type { Context } from "../framework/context.ts";
 import { showEarnings } from "../server/earnings-table.ts";

@@ -1,8 +1,8 @@
 // An agent reads its relays and known providers when it starts, so it restarts when they change.
 import { isDeepStrictEqual } from "node:util";
-import type { Agent, Policy } from "@quorate/agent";
+import type { Agent, Policy } from "@quorate/agent/internal";
 import { listAdmitted } from "@quorate/sdk/internal/directory";
-import { loadPolicyFile } from "@quorate/service";
+import { loadPolicyFile } from "@quorate/service/internal";
 import { isAddressEqual } from "viem";
 import { followDirectory } from "../directory/follow.ts";
 import { findProposedFounders } from "../directory/founders.ts";

@@ -1,8 +1,15 @@
 import { existsSync } from "node:fs";
-import { chainOf, getWait, isLocalChain, resolvePollingProfile, viemBlockSource, type WaitKind } from "@quorate/chain";
-import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
-import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
-import { loadPolicyFile, parsePolicy } from "@quorate/service";
+import {
+  chainOf,
+  getWait,
+  isLocalChain,
+  resolvePollingProfile,
+  viemBlockSource,
+  type WaitKind,
+} from "@quorate/chain/internal";
+import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core/internal";
+import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/internal/node";
+import { loadPolicyFile, parsePolicy } from "@quorate/service/internal";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import { hasServiceKey } from "../account/service-key.ts";

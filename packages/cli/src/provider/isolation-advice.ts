@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { availableIsolations } from "@quorate/sandbox/node";
+import { availableIsolations } from "@quorate/sandbox/internal/node";
 
 /** What decides whether bubblewrap can run on a machine. */
 export type SandboxHost = {

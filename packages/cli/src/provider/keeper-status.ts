@@ -1,6 +1,6 @@
-import type { Policy } from "@quorate/agent";
-import type { Address } from "@quorate/core";
-import { getOrderBalance, getOrderStake, getOrderState } from "@quorate/sdk/orders";
+import type { Policy } from "@quorate/agent/internal";
+import type { Address } from "@quorate/core/internal";
+import { getOrderBalance, getOrderStake, getOrderState } from "@quorate/sdk/internal/orders";
 import { formatUnits } from "viem";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { type Address, addressSetting, decodeText } from "@quorate/core";
-import type { FoundingProvider } from "@quorate/sdk";
-import { parsePolicy, setJsonValue } from "@quorate/service";
+import { type Address, addressSetting, decodeText } from "@quorate/core/internal";
+import type { FoundingProvider } from "@quorate/sdk/internal";
+import { parsePolicy, setJsonValue } from "@quorate/service/internal";
 import { isAddressEqual } from "viem";
 import * as z from "zod";
 import { safeWriteFile } from "../state/atomic-write.ts";

@@ -1,5 +1,5 @@
-import type { Address, ProviderTerms } from "@quorate/core";
-import { listProviders } from "@quorate/sdk/steps";
+import type { Address, ProviderTerms } from "@quorate/core/internal";
+import { listProviders } from "@quorate/sdk/internal/steps";
 import { chooseToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { formatDuration, toSizeFlag } from "../input/units.ts";

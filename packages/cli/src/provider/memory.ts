@@ -1,6 +1,6 @@
 import { totalmem } from "node:os";
-import type { Policy } from "@quorate/agent";
-import { loadPolicyFile } from "@quorate/service";
+import type { Policy } from "@quorate/agent/internal";
+import { loadPolicyFile } from "@quorate/service/internal";
 import { toSizeFlag } from "../input/units.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { loadAgent } from "./agent-config.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { judgePanel, type Policy, policySchema } from "@quorate/agent";
-import { getMinQuorum } from "@quorate/core";
-import type { FoundingProvider } from "@quorate/sdk";
+import { judgePanel, type Policy, policySchema } from "@quorate/agent/internal";
+import { getMinQuorum } from "@quorate/core/internal";
+import type { FoundingProvider } from "@quorate/sdk/internal";
 import { buildPlaces, buildTerms, testAddress } from "@quorate/testkit";
 import { createToken } from "../chain/token.ts";
 import { createDefaultPolicy } from "./init.ts";

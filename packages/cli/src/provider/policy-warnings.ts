@@ -1,5 +1,5 @@
-import type { Policy } from "@quorate/agent";
-import type { Address } from "@quorate/core";
+import type { Policy } from "@quorate/agent/internal";
+import type { Address } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { isLocal, type Network } from "../state/config.ts";
 import { findPanelWarning } from "./panel.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { examplePolicy, policySchema } from "@quorate/agent";
+import { examplePolicy, policySchema } from "@quorate/agent/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import type { Context } from "../framework/context.ts";

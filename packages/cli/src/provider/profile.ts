@@ -1,7 +1,7 @@
-import type { Policy } from "@quorate/agent";
-import type { Address } from "@quorate/core";
-import { engines } from "@quorate/sandbox";
-import { encodeProfile, parseWire, profileSchema, signProfile } from "@quorate/wire";
+import type { Policy } from "@quorate/agent/internal";
+import type { Address } from "@quorate/core/internal";
+import { engines } from "@quorate/sandbox/internal";
+import { encodeProfile, parseWire, profileSchema, signProfile } from "@quorate/wire/internal";
 import { zeroAddress } from "viem";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";

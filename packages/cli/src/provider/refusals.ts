@@ -1,4 +1,4 @@
-import type { Refusals } from "@quorate/agent";
+import type { Refusals } from "@quorate/agent/internal";
 import { formatDuration } from "../input/units.ts";
 import { AGENT_TIMEOUT_MS } from "../server/running.ts";
 

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { createLogger } from "@quorate/service";
+import { createLogger } from "@quorate/service/internal";
 import { requireKeyFile } from "../account/external-accounts.ts";
 import type { Context } from "../framework/context.ts";
 import { warnUnlessReady } from "../server/read-health.ts";

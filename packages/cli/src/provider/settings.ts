@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, addressSetting, FatalError } from "@quorate/core";
+import { type Address, addressSetting, FatalError } from "@quorate/core/internal";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
 import { clearProcess, findProcess, type RunningAgent, recordProcess, runsWithOtherKey } from "../server/running.ts";

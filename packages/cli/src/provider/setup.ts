@@ -1,9 +1,9 @@
-import type { Policy } from "@quorate/agent";
-import { isTestnet, readGasPrice } from "@quorate/chain";
-import { type Address, FatalError, isQuorateError } from "@quorate/core";
-import { checkHost } from "@quorate/sandbox/node";
+import type { Policy } from "@quorate/agent/internal";
+import { isTestnet, readGasPrice } from "@quorate/chain/internal";
+import { type Address, FatalError, isQuorateError } from "@quorate/core/internal";
+import { checkHost } from "@quorate/sandbox/internal/node";
 import { getAccount } from "@quorate/sdk/actions";
-import { isLeaving, loadPolicyFile, setLeaving } from "@quorate/service";
+import { isLeaving, loadPolicyFile, setLeaving } from "@quorate/service/internal";
 import { formatUnits } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { readKeyAddress } from "../account/key-files.ts";

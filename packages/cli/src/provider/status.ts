@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { formatGasMoney, readGasPrice } from "@quorate/chain";
-import type { Address } from "@quorate/core";
-import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk/actions";
-import { endpointName, loadPolicyFile, RUNWAY_WARNING_DAYS, type WaitingCall } from "@quorate/service";
+import { formatGasMoney, readGasPrice } from "@quorate/chain/internal";
+import type { Address } from "@quorate/core/internal";
+import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk/internal/actions";
+import { endpointName, loadPolicyFile, RUNWAY_WARNING_DAYS, type WaitingCall } from "@quorate/service/internal";
 import { readKeyAddress } from "../account/key-files.ts";
 import { withRpcTimeout } from "../chain/rpc-timeout.ts";
 import { chooseToken } from "../chain/token.ts";
@@ -120,7 +120,7 @@ export async function status(context: Context, options: { token?: string }): Pro
 /** Where the data is stored and who computes, unless both are local. */
 async function readMachines(home: string, isWaiting: boolean) {
   const { connectPostgres, databaseError, databaseName, describeWorkers, listWorkers, readLink } = await import(
-    "@quorate/cluster"
+    "@quorate/cluster/internal"
   );
   const [link, queue] = [readLink(dataFolder(home)), readWorkers(home)];
   const database = link && databaseName(link.url);

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import type { Policy } from "@quorate/agent";
-import { isLocalChain, isTestnet } from "@quorate/chain";
-import { type Address, decodeText, FatalError } from "@quorate/core";
-import { parsePolicy, setJsonValue } from "@quorate/service";
+import type { Policy } from "@quorate/agent/internal";
+import { isLocalChain, isTestnet } from "@quorate/chain/internal";
+import { type Address, decodeText, FatalError } from "@quorate/core/internal";
+import { parsePolicy, setJsonValue } from "@quorate/service/internal";
 import * as z from "zod";
 import { chooseToken, getDefaultAmounts, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

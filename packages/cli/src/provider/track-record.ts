@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Policy } from "@quorate/agent";
-import type { Address } from "@quorate/core";
+import type { Policy } from "@quorate/agent/internal";
+import type { Address } from "@quorate/core/internal";
 import { PROVING_JOBS } from "@quorate/sdk/internal";
 import { isAddressEqual } from "viem";
 import { findMembers } from "../directory/store.ts";

@@ -1,6 +1,13 @@
 import { existsSync } from "node:fs";
-import { FatalError, type Hex, jobIdOf, type Request, type Requirements, requirementsSchema } from "@quorate/core";
-import { REQUESTS_TOPIC, requestSchema } from "@quorate/wire";
+import {
+  FatalError,
+  type Hex,
+  jobIdOf,
+  type Request,
+  type Requirements,
+  requirementsSchema,
+} from "@quorate/core/internal";
+import { REQUESTS_TOPIC, requestSchema } from "@quorate/wire/internal";
 import { readKeyAddress } from "../account/key-files.ts";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

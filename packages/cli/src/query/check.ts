@@ -1,4 +1,4 @@
-import { FatalError, type Hex, shellWord } from "@quorate/core";
+import { FatalError, type Hex, shellWord } from "@quorate/core/internal";
 import type { CheckResult, StartCheckParameters, StartedCheck } from "@quorate/sdk";
 import type { CheckHooks } from "@quorate/sdk/internal";
 import type { TestPersonName } from "@quorate/sdk/internal/checks";

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import type { QueryClient } from "@quorate/sdk/queries";
 import { openCommandConnection } from "../chain/command-connection.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";

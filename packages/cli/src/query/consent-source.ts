@@ -1,5 +1,5 @@
-import type { ConsentRequest } from "@quorate/proofs";
-import type { ConsentFile, SubjectClient } from "@quorate/sdk/queries";
+import type { ConsentRequest } from "@quorate/proofs/internal";
+import type { ConsentFile, SubjectClient } from "@quorate/sdk/internal/queries";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { loadQueries } from "./queries.ts";

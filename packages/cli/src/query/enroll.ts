@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import { hasPrivateSignatures, isQuorateError } from "@quorate/core";
+import { hasPrivateSignatures, isQuorateError } from "@quorate/core/internal";
 import type { SubjectClient } from "@quorate/sdk/queries";
 import { readPassphrase } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, type Quote } from "@quorate/core";
+import { FatalError, isQuorateError, type Quote } from "@quorate/core/internal";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import * as proofs from "@quorate/proofs";
-import { buildStatement } from "@quorate/sdk/queries";
+import * as proofs from "@quorate/proofs/internal";
+import { buildStatement } from "@quorate/sdk/internal/queries";
 import { assertCode } from "@quorate/testkit";
 import { parseIdentityDocument, parseStatementOptions, type StatementOptions } from "./statement-options.ts";
 

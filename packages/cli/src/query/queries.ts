@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
-import type { FetchedDataset } from "@quorate/sdk/queries";
-import { createDomainClient } from "@quorate/wire";
+import type { FetchedDataset } from "@quorate/sdk/internal/queries";
+import { createDomainClient } from "@quorate/wire/internal";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 
 /**
@@ -10,11 +10,14 @@ import { type Context, requireQueryMarket } from "../framework/context.ts";
  * @throws FatalError `QUERIES_NOT_INSTALLED`
  */
 export async function loadQueries(): Promise<{
-  readonly proofs: typeof import("@quorate/proofs");
-  readonly sdk: typeof import("@quorate/sdk/queries");
+  readonly proofs: typeof import("@quorate/proofs/internal");
+  readonly sdk: typeof import("@quorate/sdk/internal/queries");
 }> {
   try {
-    const [proofs, sdk] = await Promise.all([import("@quorate/proofs"), import("@quorate/sdk/queries")]);
+    const [proofs, sdk] = await Promise.all([
+      import("@quorate/proofs/internal"),
+      import("@quorate/sdk/internal/queries"),
+    ]);
     return { proofs, sdk };
   } catch (error) {
     throw explainMissingPackage(error, "@quorate/proofs");

@@ -1,17 +1,19 @@
 // Where the selected key's queries are: in the command line's own folder, and in those of the SDK's `connect`.
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { FatalError, type Hex } from "@quorate/core";
+import { FatalError, type Hex } from "@quorate/core/internal";
 import type { LifecycleClient } from "@quorate/sdk/internal/checks";
 import {
   type AccountFolder,
+  type FileQueryStoreOptions,
   fileCheckStore,
+  fileQueryStore,
+  fileRunStore,
   getQueryProtection,
   listAccountFolders,
   toSendingStore,
   toStoreKey,
 } from "@quorate/sdk/internal/node";
-import { type FileQueryStoreOptions, fileQueryStore, fileRunStore } from "@quorate/sdk/node";
 import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { isAddressEqual } from "viem";
 import { type Context, getPassphrase } from "../framework/context.ts";

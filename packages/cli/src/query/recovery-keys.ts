@@ -1,7 +1,7 @@
 // A subject's recovery keys in the state folder, encrypted with the account's storage key.
 import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, FatalError, isQuorateError, openNote, sealNote } from "@quorate/core";
+import { type Address, FatalError, isQuorateError, openNote, sealNote } from "@quorate/core/internal";
 import { bytesToHex } from "viem";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";

@@ -1,6 +1,6 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import type { IdentityDocument } from "@quorate/proofs";
-import type { StatementInput } from "@quorate/sdk/queries";
+import type { IdentityDocument } from "@quorate/proofs/internal";
+import type { StatementInput } from "@quorate/sdk/internal/queries";
 import type { Command } from "commander";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { readJsonFile } from "../input/json-file.ts";

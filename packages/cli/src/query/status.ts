@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import type { QueryClient, QueryStatus, QueryView } from "@quorate/sdk/queries";
+import type { QueryClient, QueryStatus, QueryView } from "@quorate/sdk/internal/queries";
 import { isAddressEqual } from "viem";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { connectQueries } from "./connect-queries.ts";

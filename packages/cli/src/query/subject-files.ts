@@ -8,7 +8,7 @@ import {
   hashSetting,
   isQuorateError,
   urlSetting,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { fileSubjectStore } from "@quorate/sdk/node";
 import type { SubjectClient } from "@quorate/sdk/queries";
 import * as z from "zod";

@@ -1,6 +1,6 @@
-import { quorumRead } from "@quorate/chain";
-import { type Address, FatalError, type Hex, RetryableError } from "@quorate/core";
-import type { Receipt, Statement } from "@quorate/proofs";
+import { quorumRead } from "@quorate/chain/internal";
+import { type Address, FatalError, type Hex, RetryableError } from "@quorate/core/internal";
+import type { Receipt, Statement } from "@quorate/proofs/internal";
 import { numberToHex } from "viem";
 import { openPublicClient } from "../chain/rpc-clients.ts";
 import { openMarket } from "../directory/market.ts";
@@ -34,7 +34,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const receipt = readJsonFile(file, "receipt", proofs.parseReceipt);
   const identity = parseIdentityDocument(options);
   requireSignedChallenge(options);
-  const chinese = receipt.spelling && (await import("@quorate/proofs/chinese"));
+  const chinese = receipt.spelling && (await import("@quorate/proofs/internal/chinese"));
 
   const { network, market } = await resolveTrustedMarket(context, receipt, options);
   // Without a network file, only the built-in verifiers are known.
@@ -151,7 +151,7 @@ async function expectedStatement(
   file: string,
   shown: Receipt,
   providers: readonly string[],
-  proofs: typeof import("@quorate/proofs"),
+  proofs: typeof import("@quorate/proofs/internal"),
 ): Promise<Statement> {
   const { isByName, resolveExpected } = await import("@quorate/receipt-check/internal");
   return readJsonFile(file, "statement", (json) => {

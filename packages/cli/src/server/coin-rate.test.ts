@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { tokensOf } from "@quorate/chain";
+import { tokensOf } from "@quorate/chain/internal";
 import { testAddress } from "@quorate/testkit";
 import { createToken } from "../chain/token.ts";
 import { createDefaultTerms, getChangedPrices } from "../provider/tokens.ts";

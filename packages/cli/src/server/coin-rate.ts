@@ -1,4 +1,4 @@
-import { chainOf, isLocalChain, isTestnet, tokensOf } from "@quorate/chain";
+import { chainOf, isLocalChain, isTestnet, tokensOf } from "@quorate/chain/internal";
 import { isAddressEqual, parseUnits } from "viem";
 import { getDefaultAmounts, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

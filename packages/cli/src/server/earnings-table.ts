@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { writeForSpreadsheets } from "@quorate/tables";
+import type { Address } from "@quorate/core/internal";
+import { writeForSpreadsheets } from "@quorate/tables/internal";
 import { formatEther, formatUnits } from "viem";
 import { withRpcTimeout } from "../chain/rpc-timeout.ts";
 import { readToken, type Token } from "../chain/token.ts";

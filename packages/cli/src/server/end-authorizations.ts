@@ -1,12 +1,12 @@
 // Ends the agent keys' right to sign. Their limits stay on chain, so that `setup` can renew them. A key that its owner
 // revoked has none, and stays revoked.
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import {
   type AuthorizeAgentParameters,
   authorizeAgent,
   encodeAuthorizeAgent,
   getAuthorization,
-} from "@quorate/sdk/actions";
+} from "@quorate/sdk/internal/actions";
 import { getAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import type { Context } from "../framework/context.ts";

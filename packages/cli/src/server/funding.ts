@@ -1,5 +1,5 @@
-import { chainOf, formatGasMoney, readGasPrice } from "@quorate/chain";
-import { type Address, FatalError, RetryableError } from "@quorate/core";
+import { chainOf, formatGasMoney, readGasPrice } from "@quorate/chain/internal";
+import { type Address, FatalError, RetryableError } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import {
   type AuthorizeAgentParameters,
@@ -11,7 +11,7 @@ import {
   getAuthorization,
   getFunds,
   sendGasMoney,
-} from "@quorate/sdk/actions";
+} from "@quorate/sdk/internal/actions";
 import { formatEther, getAddress, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import { planDeposit } from "../chain/deposit.ts";

@@ -1,4 +1,4 @@
-import { type Address, FatalError } from "@quorate/core";
+import { type Address, FatalError } from "@quorate/core/internal";
 import type { Command } from "commander";
 import { findKey, keyFile, listKeyNames } from "../account/key-files.ts";
 import { askTerminal } from "../account/passphrase.ts";

@@ -1,7 +1,7 @@
 import { chownSync, existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { FatalError, shellWord } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core/internal";
 import type { Command } from "commander";
 import { createServiceKey, isServicePassphrase } from "../account/service-key.ts";
 import { type Context, isPassphraseTyped, reloadContext } from "../framework/context.ts";

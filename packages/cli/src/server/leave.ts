@@ -1,5 +1,5 @@
-import { type Address, FatalError, pause } from "@quorate/core";
-import { type OpenWork, setLeaving } from "@quorate/service";
+import { type Address, FatalError, pause } from "@quorate/core/internal";
+import { type OpenWork, setLeaving } from "@quorate/service/internal";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
@@ -121,7 +121,7 @@ async function requireControl(context: Context, { provider, dataDir }: LeavingSe
       `The chosen key is ${context.address()}, the provider is ${provider}. Name the provider's key with --account.`,
     );
 
-  const { readLink } = await import("@quorate/cluster");
+  const { readLink } = await import("@quorate/cluster/internal");
   if (readLink(dataDir) !== undefined)
     throw new FatalError(
       "USAGE_COMMAND_LINE",

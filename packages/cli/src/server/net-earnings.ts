@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { convertGasCost } from "@quorate/service";
+import type { Address } from "@quorate/core/internal";
+import { convertGasCost } from "@quorate/service/internal";
 
 /** The token that gas is counted against, and what one native coin is worth in its base units. */
 export type GasToken = { readonly token: Address; readonly coinRate: bigint };

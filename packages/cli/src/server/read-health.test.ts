@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { startHealthServer } from "@quorate/service";
+import { startHealthServer } from "@quorate/service/internal";
 import { readHealth } from "./read-health.ts";
 
 test("a status shows a server's warnings, whether or not it's ready", async (t) => {

@@ -1,4 +1,4 @@
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { AGENT_TIMEOUT_MS } from "./running.ts";
 

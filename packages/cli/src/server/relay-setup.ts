@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isQuorateError } from "@quorate/core";
-import type { RelayConfig } from "@quorate/relay";
+import type { RelayConfig } from "@quorate/relay/internal";
 import type { Command } from "commander";
 import { findDirectory } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
@@ -56,7 +56,7 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
       8,
     ),
   };
-  const { parseRelayConfig } = await import("@quorate/relay");
+  const { parseRelayConfig } = await import("@quorate/relay/internal");
   const markets = [{ chainId: network.chainId, market: network.market }];
   const config = parseRelayConfig({ markets, dataDir: join(home, "relay"), ...settings });
   const url = await tryRelay(config);

@@ -1,6 +1,6 @@
 // Moves a server's tokens and gas back to its owner. Every step reads the chain first, so it's safe to repeat.
-import { formatGasMoney } from "@quorate/chain";
-import type { Address } from "@quorate/core";
+import { formatGasMoney } from "@quorate/chain/internal";
+import type { Address } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import {
   claimQuarantine,
@@ -12,8 +12,8 @@ import {
   getQuarantine,
   getStanding,
   withdraw,
-} from "@quorate/sdk/actions";
-import { getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/actions";
+import { getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/internal/orders";
 import { getAddress, isAddressEqual, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
 import { payShortfall } from "../chain/pay-once.ts";

@@ -1,10 +1,10 @@
 // Checks that all guided setups share.
 
 import { viemBlockSource } from "@quorate/chain";
-import { type Address, FatalError, RetryableError } from "@quorate/core";
+import { type Address, FatalError, RetryableError } from "@quorate/core/internal";
 import { limitSignal } from "@quorate/sdk/internal";
-import { endpointName } from "@quorate/service";
-import { MAX_CLOCK_SKEW_S } from "@quorate/wire";
+import { endpointName } from "@quorate/service/internal";
+import { MAX_CLOCK_SKEW_S } from "@quorate/wire/internal";
 import { describeEndpointFailure } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";
 import { getRelayClient } from "../network/relay-client.ts";

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
-import { FatalError, pause, RetryableError } from "@quorate/core";
+import { FatalError, pause, RetryableError } from "@quorate/core/internal";
 import type { Context } from "../framework/context.ts";
 import { withoutResult } from "../framework/subcommand.ts";
 import { homeFolder } from "../state/config.ts";

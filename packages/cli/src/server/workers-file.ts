@@ -28,7 +28,7 @@ export function writeWorkers(home: string, database: string | undefined): void {
 
 /** Validates a database URL, without repeating it in the error. */
 export async function parseDatabase(text: string, what: string): Promise<string> {
-  const { postgresSetting } = await import("@quorate/cluster");
+  const { postgresSetting } = await import("@quorate/cluster/internal");
   const [issue] = postgresSetting.safeParse(text).error?.issues ?? [];
   if (issue === undefined) return text;
   throw new FatalError(
@@ -44,7 +44,7 @@ export async function warnOfSharedDatabase(
   data: readonly (string | undefined)[],
 ): Promise<void> {
   if (queue === undefined) return;
-  const { databaseName } = await import("@quorate/cluster");
+  const { databaseName } = await import("@quorate/cluster/internal");
   const name = databaseName(queue);
   if (data.some((url) => url !== undefined && databaseName(url) === name))
     output.warn(
@@ -56,7 +56,7 @@ export async function warnOfSharedDatabase(
 
 /** Warns that a saved URL depends on `PG*` variables, which a service won't have. */
 export async function warnOfVariables(output: Pick<Output, "warn">, url: string): Promise<void> {
-  const { variables } = (await import("@quorate/cluster")).embedVariables(url);
+  const { variables } = (await import("@quorate/cluster/internal")).embedVariables(url);
   if (variables.length > 0)
     output.warn(
       `The saved URL doesn't include ${variables.join(", ")}. Set the same wherever your servers start: ` +

@@ -1,4 +1,4 @@
-import { classifyBroadcastError } from "@quorate/chain";
+import { classifyBroadcastError } from "@quorate/chain/internal";
 import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 import { isDeclinedByUser } from "@quorate/sdk/internal";
 import { formatEndpoint, SignerRpcError } from "./rpc.ts";

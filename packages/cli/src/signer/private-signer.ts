@@ -1,4 +1,4 @@
-import { requirePrivateSignatures } from "@quorate/core";
+import { requirePrivateSignatures } from "@quorate/core/internal";
 import type { LocalAccount } from "viem";
 import type { Context } from "../framework/context.ts";
 

@@ -1,6 +1,6 @@
 // A viem account that signs at an external signer, and believes nothing that it gets back.
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { FatalError, type Hex, markSignaturesPrivate, recoverSigner } from "@quorate/core";
+import { FatalError, type Hex, markSignaturesPrivate, recoverSigner } from "@quorate/core/internal";
 import {
   type Abi,
   bytesToHex,

@@ -5,7 +5,7 @@ import { request as requestHttps } from "node:https";
 import { connect } from "node:net";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { FatalError, isLoopbackUrl } from "@quorate/core";
+import { FatalError, isLoopbackUrl } from "@quorate/core/internal";
 import * as z from "zod";
 
 /** The signer answered with an error. */

@@ -1,10 +1,9 @@
 // Pays exactly once through a wallet that sends by itself. There's no signed transaction to record beforehand, so the
 // request is recorded with its nonce.
 
-import { getChainTimeouts } from "@quorate/chain";
-import { type Address, FatalError, type Hex, pause, RetryableError } from "@quorate/core";
-import { toContractError } from "@quorate/sdk";
-import { awaitVisible, findMinedByNonce } from "@quorate/sdk/internal";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { type Address, FatalError, type Hex, pause, RetryableError } from "@quorate/core/internal";
+import { awaitVisible, findMinedByNonce, toContractError } from "@quorate/sdk/internal";
 import { isAddressEqual, type Transaction, TransactionNotFoundError, toFunctionSelector } from "viem";
 import * as z from "zod";
 import type { Context, SigningClient } from "../framework/context.ts";

@@ -1,6 +1,6 @@
 // A wallet such as Frame signs and broadcasts in one step, so its reply can be lost after money has moved. Each request
 // therefore names its nonce: a request and its repetition can't both be mined.
-import { estimateGasLimit } from "@quorate/chain";
+import { estimateGasLimit } from "@quorate/chain/internal";
 import {
   type Address,
   FatalError,
@@ -10,8 +10,8 @@ import {
   markSignaturesPrivate,
   pause,
   RetryableError,
-} from "@quorate/core";
-import { toContractError } from "@quorate/sdk";
+} from "@quorate/core/internal";
+import { toContractError } from "@quorate/sdk/internal";
 import {
   createWalletClient,
   custom,

@@ -1,6 +1,6 @@
 import { existsSync, lchownSync, mkdirSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { writeFileAtomicSync } from "@quorate/core/node";
+import { writeFileAtomicSync } from "@quorate/core/internal/node";
 
 /** Readable only by the owner. */
 const PRIVATE = 0o600;

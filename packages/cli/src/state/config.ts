@@ -2,7 +2,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { isLocalChain } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
-import { NETWORK_NAME, type Network, networkSchema } from "@quorate/sdk";
+import { NETWORK_NAME, type Network, networkSchema } from "@quorate/sdk/internal";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
 import { safeWriteFile } from "./atomic-write.ts";

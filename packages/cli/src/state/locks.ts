@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { getChainTimeouts } from "@quorate/chain";
-import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core";
-import { type FileLock, lockFile } from "@quorate/service";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core/internal";
+import { type FileLock, lockFile } from "@quorate/service/internal";
 import type { Network } from "./config.ts";
 
 /** The least time that a command waits for another one in the same state folder. */

@@ -1,7 +1,7 @@
 // Multi-writer data folders. Nothing here uses them, but 0.1.0 exported them.
 import { join } from "node:path";
-import { type Logger, pause, untilAborted } from "@quorate/core";
-import type { OpenDatabaseOptions, StateDatabase } from "@quorate/service";
+import { type Logger, pause, untilAborted } from "@quorate/core/internal";
+import type { OpenDatabaseOptions, StateDatabase } from "@quorate/service/internal";
 import { RECONNECT_MS } from "../state/leader.ts";
 import { type Link, unfinished } from "../state/link.ts";
 import { Member } from "../state/member.ts";

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
-import { generateEncryptionKeyPair, type Hex, isQuorateError, pause, RetryableError } from "@quorate/core";
-import { docsPath, isRefusal } from "@quorate/postgres/driver";
+import { generateEncryptionKeyPair, type Hex, isQuorateError, pause, RetryableError } from "@quorate/core/internal";
+import { docsPath, isRefusal } from "@quorate/postgres/internal/driver";
 import { NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./task-board.ts";
 
 /** A live worker. */

@@ -1,4 +1,4 @@
-import type { CheckResult, Metrics } from "@quorate/service";
+import type { CheckResult, Metrics } from "@quorate/service/internal";
 import type { WorkerState, Workers } from "./client.ts";
 
 const sum = (workers: readonly WorkerState[], what: "slots" | "busy"): number =>

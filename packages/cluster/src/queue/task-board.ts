@@ -1,8 +1,8 @@
 // State that clients and workers share besides graphile-worker's queue: membership, and encrypted task inputs and
 // outputs.
-import { type Hex, type Logger, openSealed, pause, sealTo } from "@quorate/core";
-import { connectSession, databaseError, openPool } from "@quorate/postgres/driver";
-import { decodeState, encodeState } from "@quorate/service";
+import { type Hex, type Logger, openSealed, pause, sealTo } from "@quorate/core/internal";
+import { connectSession, databaseError, openPool } from "@quorate/postgres/internal/driver";
+import { decodeState, encodeState } from "@quorate/service/internal";
 import type { Client, Pool } from "pg";
 
 /** A dedicated schema for graphile-worker, since the database may have another queue. */

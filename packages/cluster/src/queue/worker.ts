@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
-import { generateEncryptionKeyPair, type Hex, pause, untilAborted } from "@quorate/core";
-import { databaseError } from "@quorate/postgres/driver";
+import { generateEncryptionKeyPair, type Hex, pause, untilAborted } from "@quorate/core/internal";
+import { databaseError } from "@quorate/postgres/internal/driver";
 import { NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./task-board.ts";
 
 /** Task handlers by kind. Inputs and outputs are serializable. The signal aborts when the client stops waiting. */

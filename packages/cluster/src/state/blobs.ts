@@ -1,6 +1,6 @@
 // Blob storage for a data folder, in an S3 bucket or in PostgreSQL.
 
-import { databaseError, openPool } from "@quorate/postgres/driver";
+import { databaseError, openPool } from "@quorate/postgres/internal/driver";
 import type { Pool } from "pg";
 import type { Blobs } from "./blob-store.ts";
 import { createBucketBlobs } from "./bucket.ts";

@@ -1,6 +1,6 @@
 // Blobs in an S3-compatible bucket.
-import { FatalError, getBackoffMs, isQuorateError, pause, RetryableError } from "@quorate/core";
-import { docsPath as guide } from "@quorate/postgres/driver";
+import { FatalError, getBackoffMs, isQuorateError, pause, RetryableError } from "@quorate/core/internal";
+import { docsPath as guide } from "@quorate/postgres/internal/driver";
 import { AwsV4Signer } from "aws4fetch";
 import type { Blobs } from "./blob-store.ts";
 import type { BucketOptions } from "./link.ts";

@@ -1,7 +1,7 @@
 // The worker thread that owns a session's connection, so that the main thread can block on queries as it does on disk
 // I/O.
 import { parentPort, workerData } from "node:worker_threads";
-import { connectSession } from "@quorate/postgres/driver";
+import { connectSession } from "@quorate/postgres/internal/driver";
 import type { Failure, Notice, Reply, SqlQuery, ThreadSettings } from "./messages.ts";
 
 const { url, leaseMs, port, replied } = workerData as ThreadSettings;

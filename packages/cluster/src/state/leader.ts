@@ -1,14 +1,14 @@
 // Leader election for single-writer data folders, which agents and data providers use.
 import { join } from "node:path";
-import { type Logger, pause, untilAborted } from "@quorate/core";
-import { databaseName, isRefusal } from "@quorate/postgres/driver";
+import { type Logger, pause, untilAborted } from "@quorate/core/internal";
+import { databaseName, isRefusal } from "@quorate/postgres/internal/driver";
 import {
   checkpointWal,
   type OpenDatabaseOptions,
   openDatabase,
   type StateDatabase,
   startHealthServer,
-} from "@quorate/service";
+} from "@quorate/service/internal";
 import { type Link, readUsableLink } from "./link.ts";
 import { Member } from "./member.ts";
 import { type HealthAddress, RoleHealth, type StartHealth } from "./role-health.ts";

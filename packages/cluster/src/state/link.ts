@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { decodeText, FatalError } from "@quorate/core";
-import { docsPath, postgresSetting } from "@quorate/postgres/driver";
-import { parsePolicy } from "@quorate/service";
+import { decodeText, FatalError } from "@quorate/core/internal";
+import { docsPath, postgresSetting } from "@quorate/postgres/internal/driver";
+import { parsePolicy } from "@quorate/service/internal";
 import * as z from "zod";
 
 /** A bucket of an S3-compatible store. */

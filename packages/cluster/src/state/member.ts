@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { databaseName, docsPath } from "@quorate/postgres/driver";
+import { databaseName, docsPath } from "@quorate/postgres/internal/driver";
 import type { Link } from "./link.ts";
 import { Session, type SessionOptions } from "./session.ts";
 import { behindError, type Store } from "./store.ts";

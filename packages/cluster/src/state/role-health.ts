@@ -7,7 +7,7 @@ import {
   type HealthThread,
   type Metrics,
   startHealthThread,
-} from "@quorate/service";
+} from "@quorate/service/internal";
 
 /** Where a service serves its health, and the `info` of its `/health`. */
 export type HealthAddress = Pick<HealthOptions, "host" | "port" | "info">;

@@ -1,5 +1,5 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { databaseError } from "@quorate/postgres/driver";
+import { databaseError } from "@quorate/postgres/internal/driver";
 import type { Failure, Notice, Reply, SqlQuery, ThreadSettings } from "./messages.ts";
 
 /** A command waits this much longer than the time for which a frozen process can block it. */

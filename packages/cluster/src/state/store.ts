@@ -1,6 +1,6 @@
 // The PostgreSQL side of a working copy. Callers that read rows must be in a transaction.
 import { FatalError } from "@quorate/core";
-import { docsPath } from "@quorate/postgres/driver";
+import { docsPath } from "@quorate/postgres/internal/driver";
 import type { Session } from "./session.ts";
 import type { Frame, Position, Row } from "./tables.ts";
 

@@ -1,6 +1,6 @@
 // The SQLite side of a working copy: converts any database to a list of rows and back.
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite";
-import { COPY_TABLE, decodeState, encodeState } from "@quorate/service";
+import { COPY_TABLE, decodeState, encodeState } from "@quorate/service/internal";
 
 /** A row of any table. `body` is null for one that was deleted. */
 export type Row = { readonly tbl: string; readonly key: string; readonly body: string | null };

@@ -1,7 +1,7 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { FatalError } from "@quorate/core";
-import { docsPath } from "@quorate/postgres/driver";
-import { inTransaction, type OpenDatabaseOptions, openDatabase, StateDatabase } from "@quorate/service";
+import { docsPath } from "@quorate/postgres/internal/driver";
+import { inTransaction, type OpenDatabaseOptions, openDatabase, StateDatabase } from "@quorate/service/internal";
 import { behindError, hasPassed, markBehind, readHead, readSince, type Store, writeCommit } from "./store.ts";
 import { type Frame, type Position, Tables } from "./tables.ts";
 

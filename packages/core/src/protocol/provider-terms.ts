@@ -342,6 +342,3 @@ function checkLimits(terms: ProviderTerms, asked: AskedTerms, against: AddObject
       most: max,
     });
 }
-
-/** @deprecated Use {@link evaluateProviderTerms}. */
-export const judgeByTerms: typeof evaluateProviderTerms = evaluateProviderTerms;

@@ -141,6 +141,3 @@ function checkExtras({ flags, callback, callbackGas, nonce }: Request): void {
   }
   if (nonce < 0n || nonce >= 1n << 256n) refuse("NONCE", "nonce does not fit 256 bits.", {});
 }
-
-/** @deprecated Use {@link getMinQuorum}. */
-export const leastQuorum: typeof getMinQuorum = getMinQuorum;

@@ -170,6 +170,3 @@ function isSameAnswer(
 function answerKey(outcome: number, resultHash: Hex): string {
   return `${outcome}:${resultHash.toLowerCase()}`;
 }
-
-/** @deprecated Use {@link tallyVotes}. */
-export const tallyOf: typeof tallyVotes = tallyVotes;

@@ -1,8 +1,7 @@
 import { batchAuctionAbi, testTokenAbi } from "@quorate/abi";
 import { batchAuctionArtifact } from "@quorate/abi/artifacts";
-import { type Address, type Hex, pause } from "@quorate/core";
+import { type Address, type Hex, pause } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
-import { loadProgram } from "@quorate/sdk/node";
 import {
   depositOrderFunds,
   getOrderLogs,
@@ -16,7 +15,8 @@ import {
   toOrderProgram,
   toPlacedOrder,
   withAbiHelpers,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
+import { loadProgram } from "@quorate/sdk/node";
 import { type Account, createWalletClient, http, parseEther, type TransactionReceipt } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { batchAuctionSource } from "../generated/batch-auction-source.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import type { LocalMarket } from "../market.ts";
 import type { QueryServices } from "../queries/services.ts";
 import type { SiteSettings } from "../queries/site-settings.ts";

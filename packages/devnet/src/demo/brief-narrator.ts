@@ -1,5 +1,5 @@
-import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/core";
-import { getBondFate } from "@quorate/sdk/jobs";
+import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/core/internal";
+import { getBondFate } from "@quorate/sdk/internal/jobs";
 import { getMoneyFlow, type ObservedJob } from "../observer.ts";
 import { createNarrator, describeBond, formatGas, formatMoney, type Narrator, sumGas } from "./narrator.ts";
 import type { OutputStream } from "./ordered-output.ts";

@@ -1,5 +1,5 @@
 import { jobMarketAbi, jobOrdersAbi, queryMarketAbi } from "@quorate/abi";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { getAbiItem, type PublicClient } from "viem";
 
 /**

@@ -1,5 +1,5 @@
-import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/core";
-import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
+import { type Address, JobStatus, nameOf, roleOfPlace, Verdict } from "@quorate/core/internal";
+import { type BondFate, getBondFate } from "@quorate/sdk/internal/jobs";
 import pc from "picocolors";
 import { formatUnits } from "viem";
 import { getMoneyFlow, type MoneyFlow, type ObservedJob } from "../observer.ts";

@@ -1,4 +1,4 @@
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import type { Address } from "viem";
 import type { LocalMarket } from "../market.ts";
 

@@ -1,5 +1,5 @@
-import { FatalError, type Hex, isQuorateError, nameOf, pause, Verdict } from "@quorate/core";
-import { getQuarantine, getStanding } from "@quorate/sdk/actions";
+import { FatalError, type Hex, isQuorateError, nameOf, pause, Verdict } from "@quorate/core/internal";
+import { getQuarantine, getStanding } from "@quorate/sdk/internal/actions";
 import { createRelayClient } from "@quorate/wire";
 import { listenToRequester, type RequesterEventQueue } from "../event-queue.ts";
 import type { LocalMarket, Provider } from "../market.ts";

@@ -1,4 +1,4 @@
-import type { Verdict } from "@quorate/core";
+import type { Verdict } from "@quorate/core/internal";
 import type { JobOptions } from "@quorate/sdk/jobs";
 import { BOND, dollars } from "../organizations.ts";
 

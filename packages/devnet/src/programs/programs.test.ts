@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { promisify } from "node:util";
-import { decodePackage, encodePackage } from "@quorate/core";
+import { decodePackage, encodePackage } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
-import { availableIsolations, runIsolated } from "@quorate/sandbox/node";
+import { availableIsolations, runIsolated } from "@quorate/sandbox/internal/node";
 import { findProgram, programs } from "./index.ts";
 
 for (const program of programs) {

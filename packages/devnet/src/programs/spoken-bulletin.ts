@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { type DemoProgram, readDataset, readInstalled, runCheck } from "./program.ts";
 import { stripCustomSections } from "./strip.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { type DemoProgram, readDataset, runCheck } from "./program.ts";
 import { stockVolatilitySource } from "./stock-volatility-source.ts";
 

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import type { Address, Hex } from "@quorate/core";
-import { attributeOf, encodeValue, type IdentityDocument, type PublicKey } from "@quorate/proofs";
-import { depositWithPermit } from "@quorate/sdk/actions";
-import { keyAccountFrom } from "@quorate/service";
+import type { Address, Hex } from "@quorate/core/internal";
+import { attributeOf, encodeValue, type IdentityDocument, type PublicKey } from "@quorate/proofs/internal";
+import { depositWithPermit } from "@quorate/sdk/internal/actions";
+import { keyAccountFrom } from "@quorate/service/internal";
 import type { PublicClient } from "viem";
 import { generatePrivateKey } from "viem/accounts";
 import { serializeSettings } from "../channel.ts";

@@ -4,12 +4,12 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { deriveSubjectSecret } from "@quorate/proofs";
 import { signBlindly } from "@quorate/sdk/internal/checks";
 import { fileSubjectStore } from "@quorate/sdk/node";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
-import { createLogger, keyAccountFrom, runService } from "@quorate/service";
+import { createLogger, keyAccountFrom, runService } from "@quorate/service/internal";
 import { createPublicClient, http, type PublicClient } from "viem";
 import { parseSettings, serveCommands } from "../channel.ts";
 import type { ApplicantCommand, ApplicantConfig, ApplicantEvent, KnownProvider } from "./messages.ts";

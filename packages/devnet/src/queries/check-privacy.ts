@@ -1,6 +1,6 @@
 import { queryMarketAbi } from "@quorate/abi";
-import type { Hex } from "@quorate/core";
-import { attributeOf, encodeStatement, personOf, type Statement, schemaOf } from "@quorate/proofs";
+import type { Hex } from "@quorate/core/internal";
+import { attributeOf, encodeStatement, personOf, type Statement, schemaOf } from "@quorate/proofs/internal";
 import type { DemoNarrator } from "../demo/brief-narrator.ts";
 import { expect } from "../demo/expect.ts";
 import { formatGas } from "../demo/narrator.ts";

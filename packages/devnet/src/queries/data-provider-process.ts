@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { runDomain } from "@quorate/domain";
 import { createProver } from "@quorate/proofs/node";
-import { createLogger, runService } from "@quorate/service";
+import { createLogger, runService } from "@quorate/service/internal";
 import { parseSettings } from "../channel.ts";
 import type { DataProviderEvent } from "./messages.ts";
 

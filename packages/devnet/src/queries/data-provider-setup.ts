@@ -1,9 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Address } from "@quorate/core";
-import { type DomainConfig, importRecords, initDomain, registerSubject, signDomainProfile } from "@quorate/domain";
-import type { KeyAccount } from "@quorate/service";
-import { encodeProfile } from "@quorate/wire";
+import type { Address } from "@quorate/core/internal";
+import {
+  type DomainConfig,
+  importRecords,
+  initDomain,
+  registerSubject,
+  signDomainProfile,
+} from "@quorate/domain/internal";
+import type { KeyAccount } from "@quorate/service/internal";
+import { encodeProfile } from "@quorate/wire/internal";
 import { dollars } from "../organizations.ts";
 import type { DataProviderConfig, QuerySite } from "./messages.ts";
 import { getIdentityDocument, type Person } from "./people.ts";

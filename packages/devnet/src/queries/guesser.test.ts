@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cipherOf, hash } from "@quorate/proofs";
+import { cipherOf, hash } from "@quorate/proofs/internal";
 import { guess, type Knowledge } from "./guesser.ts";
 
 const knowledge: Knowledge = {

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { cipherOf, hash, SECRET_BITS } from "@quorate/proofs";
+import { cipherOf, hash, SECRET_BITS } from "@quorate/proofs/internal";
 
 /** What an attacker knows: every person and every statement, but no secret. */
 export type Knowledge = {

@@ -5,11 +5,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { mortgageDeskAbi } from "@quorate/abi";
-import { type Hex, isQuorateError } from "@quorate/core";
-import { subjectIdOf, subjectRefOf } from "@quorate/proofs";
-import { fileQueryStore } from "@quorate/sdk/node";
-import { getAsker, type QueryClient, type QueryEvent, runQuery } from "@quorate/sdk/queries";
-import { createLogger, type KeyAccount, loadKeystore, runService } from "@quorate/service";
+import { type Hex, isQuorateError } from "@quorate/core/internal";
+import { subjectIdOf, subjectRefOf } from "@quorate/proofs/internal";
+import { fileQueryStore } from "@quorate/sdk/internal/node";
+import { getAsker, type QueryClient, type QueryEvent, runQuery } from "@quorate/sdk/internal/queries";
+import { createLogger, type KeyAccount, loadKeystore, runService } from "@quorate/service/internal";
 import { createPublicClient, http, type PublicClient, type WalletClient } from "viem";
 import { parseSettings, serveCommands } from "../channel.ts";
 import { createSigningClient } from "../keys.ts";

@@ -1,5 +1,5 @@
-import type { Address, Hex } from "@quorate/core";
-import type { ConsentRequest, IdentityDocument, Statement } from "@quorate/proofs";
+import type { Address, Hex } from "@quorate/core/internal";
+import type { ConsentRequest, IdentityDocument, Statement } from "@quorate/proofs/internal";
 import type { FailedEvent } from "../channel.ts";
 
 /** How to reach the local query market. */

@@ -1,5 +1,5 @@
-import type { Hex } from "@quorate/core";
-import type { Statement } from "@quorate/proofs";
+import type { Hex } from "@quorate/core/internal";
+import type { Statement } from "@quorate/proofs/internal";
 import type { DemoClock } from "../demo/demo-clock.ts";
 import type { QueryActors } from "./actors.ts";
 import type { QueryOutcome, QueryScenario } from "./scenarios.ts";

@@ -1,4 +1,4 @@
-import type { IdentityDocument } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { readDataset } from "../programs/program.ts";

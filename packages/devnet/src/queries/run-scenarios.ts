@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { FatalError, type Hex, QuestionStatus } from "@quorate/core";
-import { describeStatement } from "@quorate/proofs";
-import { readQuestion } from "@quorate/sdk/actions";
+import { FatalError, type Hex, QuestionStatus } from "@quorate/core/internal";
+import { describeStatement } from "@quorate/proofs/internal";
+import { readQuestion } from "@quorate/sdk/internal/actions";
 import type { PublicClient } from "viem";
 import type { DemoNarrator } from "../demo/brief-narrator.ts";
 import { expect, fail } from "../demo/expect.ts";

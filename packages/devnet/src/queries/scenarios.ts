@@ -1,4 +1,4 @@
-import type { DatasetDefinition, Statement } from "@quorate/proofs";
+import type { DatasetDefinition, Statement } from "@quorate/proofs/internal";
 import { testCreditFile, testIncome } from "@quorate/sdk/internal/checks";
 import { generatePeople, type Person } from "./people.ts";
 

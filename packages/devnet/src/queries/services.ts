@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Address, Hex } from "@quorate/core";
-import { definitionHash, generateSubjectSecret } from "@quorate/proofs";
-import { authorizeAgent, depositWithPermit, registerDataset } from "@quorate/sdk/actions";
-import type { KeyAccount } from "@quorate/service";
-import type { DemoPerson } from "@quorate/web";
+import type { Address, Hex } from "@quorate/core/internal";
+import { definitionHash, generateSubjectSecret } from "@quorate/proofs/internal";
+import { authorizeAgent, depositWithPermit, registerDataset } from "@quorate/sdk/internal/actions";
+import type { KeyAccount } from "@quorate/service/internal";
+import type { DemoPerson } from "@quorate/web/internal";
 import { bytesToHex, keccak256, type PublicClient } from "viem";
 import { awaitBoth } from "../await-both.ts";
 import { serializeSettings } from "../channel.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Address, Hex } from "@quorate/core";
-import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs";
+import type { Address, Hex } from "@quorate/core/internal";
+import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs/internal";
 import type { LocalMarket } from "../market.ts";
 import { getIdentityDocument } from "./people.ts";
 import { getStatement, VISITOR } from "./scenarios.ts";

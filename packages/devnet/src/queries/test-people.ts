@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { developmentVerifiers } from "@quorate/proofs";
+import type { Address } from "@quorate/core/internal";
+import { developmentVerifiers } from "@quorate/proofs/internal";
 import type { MarketClient } from "@quorate/sdk";
 import {
   getTestRecord,
@@ -8,7 +8,7 @@ import {
   type TestPersonName,
   testPeople,
 } from "@quorate/sdk/internal/checks";
-import { createSubject, memorySubjectStore } from "@quorate/sdk/queries";
+import { createSubject, memorySubjectStore } from "@quorate/sdk/internal/queries";
 import type { Person } from "./people.ts";
 
 /** The SDK's test people, as both data providers have them on file. */

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, rmSync } from "node:fs";
 import { createServer, request } from "node:http";
 import { join } from "node:path";
 import { FatalError, isQuorateError, type Logger, RetryableError } from "@quorate/core";
-import { decodeState, encodeState, type KeyAccount } from "@quorate/service";
+import { decodeState, encodeState, type KeyAccount } from "@quorate/service/internal";
 import type { RowProblem } from "./import/mapper.ts";
 import { ImportError, type ImportProgress } from "./import/report.ts";
 import { type SocketPath, shortenSocketPath } from "./socket-path.ts";

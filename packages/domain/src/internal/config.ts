@@ -1,5 +1,5 @@
-import { CHAINS_PACE_MS } from "@quorate/chain";
-import { postgresSetting } from "@quorate/cluster";
+import { CHAINS_PACE_MS } from "@quorate/chain/internal";
+import { postgresSetting } from "@quorate/cluster/internal";
 import {
   type Address,
   addressSetting,
@@ -8,8 +8,8 @@ import {
   type NodeLimits,
   nodeLimitsSetting,
   urlSetting,
-} from "@quorate/core";
-import { line, type Profile, profileSchema } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { line, type Profile, profileSchema } from "@quorate/wire/internal";
 import { getAddress } from "viem";
 import * as z from "zod";
 

@@ -1,6 +1,6 @@
-import { type Address, FatalError, type Hex, type MarketDomain } from "@quorate/core";
-import { type DatasetDefinition, parseDatasetDefinition } from "@quorate/proofs";
-import type { StateDatabase } from "@quorate/service";
+import { type Address, FatalError, type Hex, type MarketDomain } from "@quorate/core/internal";
+import { type DatasetDefinition, parseDatasetDefinition } from "@quorate/proofs/internal";
+import type { StateDatabase } from "@quorate/service/internal";
 
 /** A dataset in the local state. */
 export type Dataset = {

@@ -10,10 +10,10 @@ import {
   pathRoot,
   personOf,
   subjectFromSecret,
-} from "@quorate/proofs";
-import { keyAccountFrom } from "@quorate/service";
+} from "@quorate/proofs/internal";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, recordingLogger, testAddress, testHash } from "@quorate/testkit";
-import type { SubjectReply } from "@quorate/wire";
+import type { SubjectReply } from "@quorate/wire/internal";
 import { stubProver } from "../testing/stub-prover.ts";
 import { asker, day, incomeTopic, papers, payroll, startS, World } from "../testing/world.ts";
 import { auditLog, initDomain } from "./offline.ts";

@@ -7,8 +7,8 @@ import {
   type Follower,
   type FollowerOptions,
   getWait,
-} from "@quorate/chain";
-import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
+} from "@quorate/chain/internal";
+import { afterCommit, sqliteStore } from "@quorate/chain/internal/sqlite";
 import {
   type Clock,
   type Hex,
@@ -18,10 +18,10 @@ import {
   pauseUnlessAborted,
   unixSeconds,
   untilAborted,
-} from "@quorate/core";
-import { isNonMalleable } from "@quorate/proofs";
-import { encodePublishRoot } from "@quorate/sdk/actions";
-import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service";
+} from "@quorate/core/internal";
+import { isNonMalleable } from "@quorate/proofs/internal";
+import { encodePublishRoot } from "@quorate/sdk/internal/actions";
+import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service/internal";
 import type {
   DomainInfo,
   KeyExpiry,
@@ -32,7 +32,7 @@ import type {
   SignedQuote,
   SubjectAction,
   SubjectMessage,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { isAddressEqual } from "viem";
 import { type ChainDataset, type ChainReader, isZeroAddress } from "./chain/chain-reader.ts";
 import { type ChainState, createChainState } from "./chain/chain-state.ts";

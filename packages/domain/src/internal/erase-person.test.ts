@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it, type TestContext } from "node:test";
-import { keyAccountFrom } from "@quorate/service";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { papers, World } from "../testing/world.ts";
 import type { EraseCommand } from "./erase-person.ts";

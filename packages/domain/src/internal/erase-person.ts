@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import { inTransaction } from "@quorate/chain/sqlite";
-import type { IdentityDocument } from "@quorate/proofs";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import { readDatasets } from "./context.ts";
 import type { MaintenanceWindow } from "./import/maintenance-window.ts";
 import { getReference, requireSubject } from "./references.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { nullifierOf, personOf, type Subject, subjectFromSecret } from "@quorate/proofs";
-import { createLogger } from "@quorate/service";
+import { nullifierOf, personOf, type Subject, subjectFromSecret } from "@quorate/proofs/internal";
+import { createLogger } from "@quorate/service/internal";
 import { assertCode, recordingLogger } from "@quorate/testkit";
 import { day, incomeTopic, papers, startS, World } from "../testing/world.ts";
 import { domainStatus } from "./offline.ts";

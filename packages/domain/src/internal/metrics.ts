@@ -1,5 +1,5 @@
-import { type Clock, unixSeconds } from "@quorate/core";
-import type { Metrics } from "@quorate/service";
+import { type Clock, unixSeconds } from "@quorate/core/internal";
+import type { Metrics } from "@quorate/service/internal";
 import { readDatasets } from "./context.ts";
 import type { DomainStatus } from "./domain.ts";
 import { countUnconfirmed } from "./storage/freshness.ts";

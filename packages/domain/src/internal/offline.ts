@@ -9,10 +9,10 @@ import {
   silentLogger,
   systemClock,
   unixSeconds,
-} from "@quorate/core";
-import { definitionHash, type IdentityDocument, parseDatasetDefinition } from "@quorate/proofs";
-import { encodePublishRoot } from "@quorate/sdk/actions";
-import { type KeyAccount, type OpenWork, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
+} from "@quorate/core/internal";
+import { definitionHash, type IdentityDocument, parseDatasetDefinition } from "@quorate/proofs/internal";
+import { encodePublishRoot } from "@quorate/sdk/internal/actions";
+import { type KeyAccount, type OpenWork, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service/internal";
 import { type AdminCommand, callAdmin } from "./admin.ts";
 import {
   type AuditLogEntry,

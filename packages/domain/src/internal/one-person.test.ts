@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { QuorateError } from "@quorate/core";
-import type { Statement } from "@quorate/proofs";
+import type { Statement } from "@quorate/proofs/internal";
 import { ConsentSite } from "../testing/consent-site.ts";
 import { day, income, mapping, papers, startS, World } from "../testing/world.ts";
 import type { ImportReport } from "./import/report.ts";

@@ -1,5 +1,5 @@
-import { openFolder, type StateFolder, type StorageLayout } from "@quorate/cluster";
-import type { KeyAccount } from "@quorate/service";
+import { openFolder, type StateFolder, type StorageLayout } from "@quorate/cluster/internal";
+import type { KeyAccount } from "@quorate/service/internal";
 import { readDatasets } from "./context.ts";
 import { dropDraft } from "./import/draft.ts";
 import { recoverImport } from "./import/journal.ts";

@@ -1,7 +1,7 @@
-import { inTransaction } from "@quorate/chain/sqlite";
-import type { Hex } from "@quorate/core";
-import { FatalError, systemClock, unixSeconds } from "@quorate/core";
-import type { DatasetDefinition, IdentityDocument } from "@quorate/proofs";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import type { Hex } from "@quorate/core/internal";
+import { FatalError, systemClock, unixSeconds } from "@quorate/core/internal";
+import type { DatasetDefinition, IdentityDocument } from "@quorate/proofs/internal";
 import { type Dataset, findDataset, readDatasets } from "./context.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportReport, ImportSettings } from "./import/report.ts";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { leafOf, personOf, type Subject, subjectFromSecret, subjectIdOf } from "@quorate/proofs";
+import { leafOf, personOf, type Subject, subjectFromSecret, subjectIdOf } from "@quorate/proofs/internal";
 import { assertCode } from "@quorate/testkit";
-import type { ImportReport } from "../index.ts";
+import type { ImportReport } from "../internal.ts";
 import { day, income, mapping, papers, startS, World } from "../testing/world.ts";
 import { domainStatus, importRecords, registerSubject, renameSubject } from "./offline.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { openCipher } from "@quorate/proofs";
+import { openCipher } from "@quorate/proofs/internal";
 import { day, startS, World } from "../testing/world.ts";
 
 const from = day(startS - 86_400 * 30);

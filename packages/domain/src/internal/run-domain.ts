@@ -6,9 +6,15 @@ import {
   resolvePollingProfile,
   rpcEndpoints,
   viemBlockSource,
-} from "@quorate/chain";
-import { connectWorkers, type StartHealth, type StateFolder, watchWorkers, whileLeading } from "@quorate/cluster";
-import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quorate/core";
+} from "@quorate/chain/internal";
+import {
+  connectWorkers,
+  type StartHealth,
+  type StateFolder,
+  watchWorkers,
+  whileLeading,
+} from "@quorate/cluster/internal";
+import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quorate/core/internal";
 import { createProver } from "@quorate/proofs/node";
 import {
   type CheckResult,
@@ -23,7 +29,7 @@ import {
   type Runway,
   readOutbox,
   watchRunway,
-} from "@quorate/service";
+} from "@quorate/service/internal";
 import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
 import { serveAdmin } from "./admin.ts";
 import { type AuditCommand, type AuditPageCommand, readAuditEntries, readAuditPage } from "./audit.ts";

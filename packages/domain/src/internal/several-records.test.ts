@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { attributeOf } from "@quorate/proofs";
+import { attributeOf } from "@quorate/proofs/internal";
 import { createDataset, createPay, createRecord, createScore } from "../testing/careers.ts";
 import { askIncome, askScore } from "../testing/payroll-service.ts";
 import { income, payroll } from "../testing/world.ts";

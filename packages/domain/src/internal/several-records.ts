@@ -1,6 +1,6 @@
 // An answer is about a person, so none is given while they have several current records of an attribute. Nothing here
 // reads a value.
-import { attributeOf, encodeStatement, listAttributes, type Statement } from "@quorate/proofs";
+import { attributeOf, encodeStatement, listAttributes, type Statement } from "@quorate/proofs/internal";
 import type { Dataset } from "./context.ts";
 import { isUnsourced, isValidAt, type Records, type StoredRecord, toRecordData } from "./storage/records.ts";
 import type { StoredSubject, Subjects } from "./storage/subjects.ts";

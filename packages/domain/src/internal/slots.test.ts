@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { createTree, pathRoot, subjectFromSecret } from "@quorate/proofs";
+import { createTree, pathRoot, subjectFromSecret } from "@quorate/proofs/internal";
 import { day, startS, World } from "../testing/world.ts";
 
 const from = day(startS - 86_400 * 30);

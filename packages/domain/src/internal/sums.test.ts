@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { attributeOf, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
+import { attributeOf, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs/internal";
 import { createPay, createScore } from "../testing/careers.ts";
 import { income, payroll } from "../testing/world.ts";
 import { sumAmounts, sumOverlaps } from "./sums.ts";

@@ -1,5 +1,5 @@
 // Adds up a person's amounts, for imports with and without a source. Times are in Unix seconds.
-import { attributeOf, type DatasetDefinition, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
+import { attributeOf, type DatasetDefinition, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs/internal";
 import type { RecordBody } from "./storage/records.ts";
 
 type Period = Pick<RecordBody, "validFrom" | "validUntil">;

@@ -1,5 +1,5 @@
 // Jobs and records as plain values, for tests that need no database. Times are in Unix seconds.
-import { type DatasetDefinition, NO_END, type ScorecardDefinition, schemaOf } from "@quorate/proofs";
+import { type DatasetDefinition, NO_END, type ScorecardDefinition, schemaOf } from "@quorate/proofs/internal";
 import type { Dataset } from "../internal/context.ts";
 import type { Job } from "../internal/sources/career.ts";
 import type { RecordBody, StoredRecord } from "../internal/storage/records.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
-import { FatalError, type Logger, RetryableError, silentLogger } from "@quorate/core";
+import { FatalError, type Logger, RetryableError, silentLogger } from "@quorate/core/internal";
 import {
   generateAnswerKey,
   generateNonce,
@@ -9,11 +9,11 @@ import {
   keyHashOf,
   personOf,
   type Statement,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { type Invitation, type Reply, sealNamedIdentity } from "@quorate/sdk/internal/checks";
-import type { ConsentFile } from "@quorate/sdk/queries";
+import type { ConsentFile } from "@quorate/sdk/internal/queries";
 import { testHash } from "@quorate/testkit";
-import { handoverSecret, type SignedQuote, sealQuestion } from "@quorate/wire";
+import { handoverSecret, type SignedQuote, sealQuestion } from "@quorate/wire/internal";
 import express, { type RequestHandler } from "express";
 import { sendAgreements } from "../internal/consent/decide.ts";
 import type { Mailbox } from "../internal/consent/mailbox.ts";

@@ -1,10 +1,17 @@
 /** A fake query market for tests, on a chain that only advances on request. */
 import { existsSync, readFileSync } from "node:fs";
 import { queryMarketAbi } from "@quorate/abi";
-import type { Batch, FollowedBlock, RawLog } from "@quorate/chain";
-import { type Address, type Hex, type MarketDomain, QuestionStatus, type Quote, quoteDigest } from "@quorate/core";
-import { writeFileAtomicSync } from "@quorate/core/node";
-import { decodeState, encodeState, type Intent, type Outbox, type OutboxItem } from "@quorate/service";
+import type { Batch, FollowedBlock, RawLog } from "@quorate/chain/internal";
+import {
+  type Address,
+  type Hex,
+  type MarketDomain,
+  QuestionStatus,
+  type Quote,
+  quoteDigest,
+} from "@quorate/core/internal";
+import { writeFileAtomicSync } from "@quorate/core/internal/node";
+import { decodeState, encodeState, type Intent, type Outbox, type OutboxItem } from "@quorate/service/internal";
 import { decodeFunctionData, encodeAbiParameters, encodeEventTopics, keccak256, toHex, zeroAddress } from "viem";
 import type { ChainReader, NullifierState } from "../internal/chain/chain-reader.ts";
 import type { State } from "../internal/storage/state.ts";

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/useNamingConvention: OpenID Connect names its parameters.
 import { generateKeyPairSync, sign } from "node:crypto";
 import type { TestContext } from "node:test";
-import { listenHttp } from "@quorate/service";
+import { listenHttp } from "@quorate/service/internal";
 import express from "express";
 
 /** How an issuer treats its one client, and the browser's session. */

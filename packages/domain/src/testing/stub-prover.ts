@@ -1,5 +1,5 @@
 /** A test prover that computes the public signals without a real proof. */
-import { FIELD_MODULUS, hash, pathRoot } from "@quorate/proofs";
+import { FIELD_MODULUS, hash, pathRoot } from "@quorate/proofs/internal";
 import type { ProverPort } from "../internal/serving/answer-context.ts";
 
 /** Recomputes the signals from the inputs of the single-attribute circuit. */

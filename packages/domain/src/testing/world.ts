@@ -14,7 +14,7 @@ import {
   sealedQuestionTypes,
   silentLogger,
   typedDomain,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   attributeOf,
@@ -30,8 +30,8 @@ import {
   type Statement,
   type Subject,
   subjectFromSecret,
-} from "@quorate/proofs";
-import { decodeState, type KeyAccount, keyAccountFrom } from "@quorate/service";
+} from "@quorate/proofs/internal";
+import { decodeState, type KeyAccount, keyAccountFrom } from "@quorate/service/internal";
 import { fakeClock, testAddress, testDomain, testHash } from "@quorate/testkit";
 import {
   openSubjectReply,
@@ -45,7 +45,7 @@ import {
   sealQuestion,
   sealSubjectRequest,
   subjectRequestHash,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { keccak256, recoverAddress, zeroAddress } from "viem";
 import { type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
 import { type DomainConfig, parseDomainConfig } from "../internal/config.ts";

@@ -10,7 +10,7 @@ import {
   evaluateStatement,
   type Statement,
   VALUE_LIMIT,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import type { Address } from "viem";
 import {
   ALL_VALUES,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { CIRCUITS, parseVerificationKey, verificationKeyOf } from "@quorate/receipt-check/questions";
+import { CIRCUITS, parseVerificationKey, verificationKeyOf } from "@quorate/receipt-check/internal/questions";
 import { circuitArtifacts, withVerificationKeys } from "./artifacts.ts";
 
 test("this package's proving keys come with its own verification keys", async () => {

@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError, readJson } from "@quorate/core";
+import { FatalError, readJson } from "@quorate/core/internal";
 import {
   CIRCUITS,
   type Circuit,
   parseVerificationKey,
   type VerificationKey,
   verificationKeyOf,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import type { CircuitFiles } from "./messages.ts";
 
 /** The artifacts of all circuits. */

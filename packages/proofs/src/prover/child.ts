@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Circuit } from "@quorate/receipt-check/questions";
+import type { Circuit } from "@quorate/receipt-check/internal/questions";
 import { type WitnessCalculator, WitnessCalculatorBuilder } from "circom_runtime";
 import { groth16 } from "snarkjs";
 import type { CircuitInputs } from "../inputs.ts";

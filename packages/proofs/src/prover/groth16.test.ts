@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FIELD_MODULUS } from "@quorate/receipt-check/questions";
+import { FIELD_MODULUS } from "@quorate/receipt-check/internal/questions";
 import { seededRandom } from "@quorate/testkit";
 import { readProvingKey } from "./groth16.ts";
 

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Circuit } from "@quorate/receipt-check/questions";
+import type { Circuit } from "@quorate/receipt-check/internal/questions";
 import { readConstraints, runSetupStep, type SetupSteps } from "./setup.ts";
 
 type KeyVerifierOptions = {

@@ -1,4 +1,4 @@
-import type { Circuit } from "@quorate/receipt-check/questions";
+import type { Circuit } from "@quorate/receipt-check/internal/questions";
 import type { CircuitInputs } from "../inputs.ts";
 
 /** The paths of one circuit's artifacts. */

@@ -1,4 +1,4 @@
-import { type AttributeDefinition, encodeValue } from "@quorate/receipt-check/questions";
+import { type AttributeDefinition, encodeValue } from "@quorate/receipt-check/internal/questions";
 import { buildInputs } from "../inputs.ts";
 import { consentMessage, type Question, queryOfQuestion } from "../query.ts";
 import { leafOf, type RecordData } from "../record.ts";

@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliDecompressSync } from "node:zlib";
 import { FatalError } from "@quorate/core";
-import type { Circuit } from "@quorate/receipt-check/questions";
+import type { Circuit } from "@quorate/receipt-check/internal/questions";
 
 /** A contribution that a proving key records. Its name is self-reported. */
 export type Contribution = { readonly name: string; readonly hash: string; readonly beacon?: string };

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { FatalError } from "@quorate/core";
-import { CIRCUITS, type Circuit } from "@quorate/receipt-check/questions";
+import { CIRCUITS, type Circuit } from "@quorate/receipt-check/internal/questions";
 import { circuitArtifacts, withVerificationKeys } from "./artifacts.ts";
 import { createKeyVerifier } from "./key-verifier.ts";
 import { readConstraints, type runSetupStep } from "./setup.ts";

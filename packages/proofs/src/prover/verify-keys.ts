@@ -6,7 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError, type Logger } from "@quorate/core";
-import { CIRCUITS, type Circuit, parseVerificationKey, verificationKeyOf } from "@quorate/receipt-check/questions";
+import {
+  CIRCUITS,
+  type Circuit,
+  parseVerificationKey,
+  verificationKeyOf,
+} from "@quorate/receipt-check/internal/questions";
 import { type CircuitArtifacts, circuitArtifacts } from "./artifacts.ts";
 import { createKeyVerifier } from "./key-verifier.ts";
 import { readConstraints, runSetupStep } from "./setup.ts";

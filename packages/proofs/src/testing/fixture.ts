@@ -1,12 +1,12 @@
 // A minimal data provider for tests: one subject, one record and one valid question.
-import { datasetIdOf } from "@quorate/core";
+import { datasetIdOf } from "@quorate/core/internal";
 import type {
   AttributeDefinition,
   DatasetDefinition,
   ScorecardDefinition,
   Statement,
-} from "@quorate/receipt-check/questions";
-import { definitionHash, encodeValue, keyHashOf } from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
+import { definitionHash, encodeValue, keyHashOf } from "@quorate/receipt-check/internal/questions";
 import type { Address } from "viem";
 import type { Consent } from "../consent.ts";
 import type { BuildInputsParameters } from "../inputs.ts";

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, numberReadings } from "@quorate/core";
+import { FatalError, isQuorateError, numberReadings } from "@quorate/core/internal";
 import { buildStatement, type StatementInput } from "../build-statement.ts";
 import type { AttributeDefinition, DatasetDefinition } from "../dataset.ts";
 import { describeStatement } from "../describe.ts";

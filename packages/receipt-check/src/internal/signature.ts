@@ -1,5 +1,5 @@
 import { secp256k1 } from "@noble/curves/secp256k1.js";
-import { revertData } from "@quorate/chain";
+import { revertData } from "@quorate/chain/internal";
 import {
   type Address,
   type Client,

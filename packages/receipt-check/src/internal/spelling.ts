@@ -2,7 +2,7 @@
 // it's about as hard to guess as the receipt's identity hash, and a slow key derivation would add nothing.
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { canonicalJson, readJson, utf8 } from "@quorate/core";
+import { canonicalJson, readJson, utf8 } from "@quorate/core/internal";
 import { bytesToHex, concatBytes, type Hex, hexToBytes } from "viem";
 import { type IdentityDocument, normalizeIdentity } from "../person.ts";
 

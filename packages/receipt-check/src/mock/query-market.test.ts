@@ -10,9 +10,9 @@ import {
   personOf,
   receiptLink,
   returnedReceipt,
-} from "../index.ts";
+} from "../internal.ts";
 import { verifyReceipt } from "../receipt.ts";
-import { type MockReceiptKind, mockQueryMarket } from "./index.ts";
+import { type MockReceiptKind, mockQueryMarket } from "./internal.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };
 const statement = { kind: "attribute", attribute: income, relation: "at-least", value: "100000" } as const;

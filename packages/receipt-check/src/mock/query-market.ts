@@ -1,4 +1,4 @@
-import { FatalError, fromLinkPart, QuestionStatus } from "@quorate/core";
+import { FatalError, fromLinkPart, QuestionStatus } from "@quorate/core/internal";
 import {
   type Client,
   createClient,

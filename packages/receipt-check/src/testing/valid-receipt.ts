@@ -1,5 +1,5 @@
 // A receipt and a chain that pass every check, so that a test can change one thing.
-import { QuestionStatus } from "@quorate/core";
+import { QuestionStatus } from "@quorate/core/internal";
 import { type Client, createClient, decodeFunctionData, encodeFunctionResult, type Hex, toHex } from "viem";
 import { answersAbi, verifierAbi } from "../internal/abi.ts";
 import type { ExpectedStatement, VerifyReceiptParameters } from "../internal/accepts.ts";

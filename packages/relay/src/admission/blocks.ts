@@ -1,4 +1,4 @@
-import { relayError } from "@quorate/wire";
+import { relayError } from "@quorate/wire/internal";
 import { findShareSlack, type Ledger, type Slack, shareSlack } from "../store/quotas.ts";
 import type { LinkPool } from "../store/tables.ts";
 import {

@@ -1,5 +1,5 @@
 // How much a relay holds in all, and whom it refuses first as it fills up.
-import { relayError } from "@quorate/wire";
+import { relayError } from "@quorate/wire/internal";
 import type { RelayConfig } from "../config.ts";
 import type { Usage } from "../store/quotas.ts";
 

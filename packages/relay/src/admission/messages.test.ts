@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { testHash } from "@quorate/testkit";
-import { CANCELLATIONS_TOPIC } from "@quorate/wire";
+import { CANCELLATIONS_TOPIC } from "@quorate/wire/internal";
 import { Ledger } from "../store/quotas.ts";
 import { buildQuotas, fill } from "../testing/quotas.ts";
 import type { Quotas } from "./capacity.ts";

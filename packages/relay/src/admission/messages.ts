@@ -1,4 +1,4 @@
-import { CANCELLATIONS_TOPIC, type Envelope, relayError } from "@quorate/wire";
+import { CANCELLATIONS_TOPIC, type Envelope, relayError } from "@quorate/wire/internal";
 import { findShareSlack, type Ledger, type Slack, shareSlack, type Unit } from "../store/quotas.ts";
 import {
   assertDiskRoom,

@@ -1,4 +1,4 @@
-import { relayError } from "@quorate/wire";
+import { relayError } from "@quorate/wire/internal";
 import type { RelayLimits } from "../config.ts";
 import { findShareSlack } from "../store/quotas.ts";
 

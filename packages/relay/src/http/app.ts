@@ -1,5 +1,5 @@
-import { createRateLimiter, limitCalls, measure } from "@quorate/service";
-import { relayError, routes } from "@quorate/wire";
+import { createRateLimiter, limitCalls, measure } from "@quorate/service/internal";
+import { relayError, routes } from "@quorate/wire/internal";
 import express, { type Express, type Request, type RequestHandler, type Response } from "express";
 import helmet from "helmet";
 import { isAddress, zeroAddress } from "viem";

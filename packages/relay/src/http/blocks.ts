@@ -1,8 +1,8 @@
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { isCid, MAX_BLOCK_BYTES, unixSeconds } from "@quorate/core";
-import { createConcurrencyLimiter, readBody } from "@quorate/service";
-import { relayError, routes, verifyUpload } from "@quorate/wire";
+import { isCid, MAX_BLOCK_BYTES, unixSeconds } from "@quorate/core/internal";
+import { createConcurrencyLimiter, readBody } from "@quorate/service/internal";
+import { relayError, routes, verifyUpload } from "@quorate/wire/internal";
 import type { Request, RequestHandler, Response, Router } from "express";
 import type { Uploader } from "../admission/blocks.ts";
 import { type RelayContext, spendRead } from "./context.ts";

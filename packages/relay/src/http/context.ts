@@ -1,6 +1,6 @@
-import type { Clock, Logger, MarketDomain } from "@quorate/core";
-import type { Call, RateLimiter } from "@quorate/service";
-import { type Profile, relayError } from "@quorate/wire";
+import type { Clock, Logger, MarketDomain } from "@quorate/core/internal";
+import type { Call, RateLimiter } from "@quorate/service/internal";
+import { type Profile, relayError } from "@quorate/wire/internal";
 import type { BlockStore } from "../blocks.ts";
 import type { RelayConfig } from "../config.ts";
 import type { MessageStore } from "../messages.ts";

@@ -1,6 +1,12 @@
-import { isDiskFull, isQuorateError, type Logger } from "@quorate/core";
-import { readBody } from "@quorate/service";
-import { RELAY_DOCS_PATH, type RelayErrorBody, type RelayErrorCode, relayError, relayErrors } from "@quorate/wire";
+import { isDiskFull, isQuorateError, type Logger } from "@quorate/core/internal";
+import { readBody } from "@quorate/service/internal";
+import {
+  RELAY_DOCS_PATH,
+  type RelayErrorBody,
+  type RelayErrorCode,
+  relayError,
+  relayErrors,
+} from "@quorate/wire/internal";
 import type { ErrorRequestHandler, Request, RequestHandler, Response } from "express";
 
 /** `Retry-After` seconds by error code. */

@@ -1,6 +1,6 @@
 import { once as event } from "node:events";
-import type { Hex, MarketDomain } from "@quorate/core";
-import { unixSeconds } from "@quorate/core";
+import type { Hex, MarketDomain } from "@quorate/core/internal";
+import { unixSeconds } from "@quorate/core/internal";
 import {
   assertFresh,
   type Cursor,
@@ -14,7 +14,7 @@ import {
   relayError,
   routes,
   verifiedDigest,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { Request, Response, Router } from "express";
 import type { StoredPage } from "../messages.ts";
 import { type RelayContext, spendRead } from "./context.ts";

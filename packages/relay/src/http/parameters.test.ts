@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
-import { relayErrorBodySchema } from "@quorate/wire";
+import { relayErrorBodySchema } from "@quorate/wire/internal";
 import fc from "fast-check";
 import { startRelay } from "../relay.ts";
 

@@ -1,5 +1,5 @@
-import { type Address, type MarketDomain, unixSeconds } from "@quorate/core";
-import { createRateLimiter } from "@quorate/service";
+import { type Address, type MarketDomain, unixSeconds } from "@quorate/core/internal";
+import { createRateLimiter } from "@quorate/service/internal";
 import {
   assertFresh,
   MAX_PRESENCE_LIFETIME_S,
@@ -15,7 +15,7 @@ import {
   termsStatementSchema,
   verifyAgentProfile,
   verifyProfile,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { Request, Response, Router } from "express";
 import { getAddress, isAddressEqual } from "viem";
 import type { ProviderPage } from "../profiles.ts";

@@ -1,7 +1,7 @@
 // Imports what earlier releases stored: a SQLite file of version 1 to 3, or its rows as text in PostgreSQL.
 import type { DatabaseSync } from "node:sqlite";
-import type { Hex } from "@quorate/core";
-import { decodeState } from "@quorate/service";
+import type { Hex } from "@quorate/core/internal";
+import { decodeState } from "@quorate/service/internal";
 import { sql } from "kysely";
 import { type Connection, setLastSeq } from "../store/database.ts";
 

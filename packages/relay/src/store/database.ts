@@ -1,5 +1,5 @@
-import { pause } from "@quorate/core";
-import { relayError } from "@quorate/wire";
+import { pause } from "@quorate/core/internal";
+import { relayError } from "@quorate/wire/internal";
 import {
   type Compilable,
   type CompiledQuery,

@@ -1,6 +1,6 @@
 // The relay's part of `quorate migrate`: its rows. The cluster package moves the blocks, and tracks the progress.
 import { createHash } from "node:crypto";
-import type { OwnTables } from "@quorate/cluster";
+import type { OwnTables } from "@quorate/cluster/internal";
 import { FatalError } from "@quorate/core";
 import { type Kysely, sql } from "kysely";
 import { deleteReleasedStore, lockReleasedStore } from "../legacy/released-store.ts";

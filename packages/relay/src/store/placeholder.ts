@@ -1,7 +1,7 @@
 // While a relay's data is in PostgreSQL, its file is an empty placeholder. That locks the folder, and keeps the relay
 // from starting without any data if `database.json` goes missing.
 import type { DatabaseSync } from "node:sqlite";
-import { COPY_TABLE, inTransaction } from "@quorate/service";
+import { COPY_TABLE, inTransaction } from "@quorate/service/internal";
 import { dropTables, FILE_VERSION } from "./sqlite.ts";
 
 const has = (file: DatabaseSync, table: string): boolean =>

@@ -1,8 +1,8 @@
 // A process's standing connection. It receives notifications, notices outages, and holds a shared lock on the relay's
 // data, so that `quorate migrate` can't move it away.
 import { randomBytes } from "node:crypto";
-import { connectSession, type Link } from "@quorate/cluster";
-import { FatalError, type Logger, pause } from "@quorate/core";
+import { connectSession, type Link } from "@quorate/cluster/internal";
+import { FatalError, type Logger, pause } from "@quorate/core/internal";
 import { createNewerError, SCHEMA_VERSION } from "./migrations.ts";
 import {
   type Client,

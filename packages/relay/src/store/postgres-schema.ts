@@ -1,5 +1,5 @@
 // Where a relay's tables are in PostgreSQL, and how they're created and upgraded there.
-import { connectSession, databaseError, databaseName, type Link } from "@quorate/cluster";
+import { connectSession, databaseError, databaseName, type Link } from "@quorate/cluster/internal";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { sql } from "kysely";
 import { importReleasedStore, lockReleasedStore } from "../legacy/released-store.ts";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { type Link, openPool } from "@quorate/cluster";
-import type { Hex } from "@quorate/core";
-import { relayError } from "@quorate/wire";
+import { type Link, openPool } from "@quorate/cluster/internal";
+import type { Hex } from "@quorate/core/internal";
+import { relayError } from "@quorate/wire/internal";
 import { CompiledQuery } from "kysely";
 import { Conflict, createConnection, type Database } from "./database.ts";
 import { joinRelay, type MembershipOptions } from "./postgres-membership.ts";

@@ -5,7 +5,7 @@
 // transaction locks both. Relay-wide counters can: they're split into lanes, and a transaction only locks its own. It
 // therefore leaves a margin for what the other lanes may be writing, or locks all lanes if there's no room for that.
 import { randomInt } from "node:crypto";
-import { hasShare } from "@quorate/service";
+import { hasShare } from "@quorate/service/internal";
 import { type Compilable, sql } from "kysely";
 import type { Database } from "./database.ts";
 

@@ -1,6 +1,6 @@
 import type { DatabaseSync, SQLInputValue } from "node:sqlite";
 import { FatalError } from "@quorate/core";
-import { inTransaction } from "@quorate/service";
+import { inTransaction } from "@quorate/service/internal";
 import type { Compilable, CompiledQuery } from "kysely";
 import { importReleasedFile, setAsideReleasedTables } from "../legacy/released-store.ts";
 import { Conflict, type Connection, createConnection, type Database } from "./database.ts";

@@ -1,5 +1,5 @@
 // The relay's tables, the same on SQLite and PostgreSQL. Addresses are in lowercase, and times are Unix seconds.
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import type { ColumnType, Generated } from "kysely";
 
 /** SQLite returns booleans as numbers. */

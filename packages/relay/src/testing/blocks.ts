@@ -1,7 +1,7 @@
 // Blocks of one size that are all different: those of jobs, and those of links.
-import { type Block, blocksOf, type Hex, utf8 } from "@quorate/core";
+import { type Block, blocksOf, type Hex, utf8 } from "@quorate/core/internal";
 import { buildRequest, testHash } from "@quorate/testkit";
-import { encodeLinkBlock, type LinkHeader } from "@quorate/wire";
+import { encodeLinkBlock, type LinkHeader } from "@quorate/wire/internal";
 import { sha256 } from "viem";
 
 /** What the quotas count for each block here. */

@@ -1,7 +1,7 @@
 // How long a relay keeps links, their quotas and their removal. Every storage must pass these too.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Block } from "@quorate/core";
+import type { Block } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { BLOCK_BYTES, createAnnouncement, createBlock, createResult } from "./blocks.ts";
 import { call, nowS, type World, type Worlds } from "./world.ts";

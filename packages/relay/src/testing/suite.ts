@@ -10,7 +10,7 @@ import {
   jobIdOf,
   MAX_BLOCK_BYTES,
   requirementsOf,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildManifest, buildRequest, testAddress, testDomain, testHash, until } from "@quorate/testkit";
 import {
   type Envelope,
@@ -27,7 +27,7 @@ import {
   signPresence,
   signProfile,
   signTerms,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { PrivateKeyAccount } from "viem/accounts";
 import { testLinks } from "./link-suite.ts";
 import { testTrust } from "./trust-suite.ts";

@@ -1,7 +1,7 @@
 // What trusted senders get, and what a relay refuses first as it fills up. Every storage must pass these too.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Address, type Block, blocksOf, type QuorateError } from "@quorate/core";
+import { type Address, type Block, blocksOf, type QuorateError } from "@quorate/core/internal";
 import { testDomain, testHash } from "@quorate/testkit";
 import {
   createRelayClient,
@@ -10,7 +10,7 @@ import {
   signAgentProfile,
   signEnvelope,
   signProfile,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { PrivateKeyAccount } from "viem/accounts";
 import { call, key, message, metric, nowS, post, type World, type Worlds } from "./world.ts";
 

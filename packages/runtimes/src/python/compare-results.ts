@@ -1,4 +1,4 @@
-import { equalBytes, readProgramResult } from "@quorate/core";
+import { equalBytes, readProgramResult } from "@quorate/core/internal";
 
 /** A line in which two results differ. */
 export type Difference = {

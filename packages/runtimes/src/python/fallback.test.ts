@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodePackage, FatalError, type Package } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
-import { describeVersions, findFallback } from "../index.ts";
+import { describeVersions, findFallback } from "../internal.ts";
 import { loadScript, packageScript, toHeader } from "../testing/python-package.ts";
 
 const [OLDER, NEWER] = ["Python 3.11.2", "Python 3.13.5"];

@@ -1,4 +1,4 @@
-import { FailureCause, type Package, readTaskResults } from "@quorate/core";
+import { FailureCause, type Package, readTaskResults } from "@quorate/core/internal";
 
 /** A local run: its package with the final limits, and part of the sandbox's `RunResult`. */
 export type PreviewRun = {

@@ -1,4 +1,4 @@
-import { ownFiles, type Package } from "@quorate/core";
+import { ownFiles, type Package } from "@quorate/core/internal";
 import { runtimes } from "../catalog.ts";
 import { chooseRuntime } from "../choose-runtime.ts";
 import { readOwnCode } from "../own-code.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, utf8 } from "@quorate/core";
-import { findScriptWarnings } from "../index.ts";
+import { type Package, utf8 } from "@quorate/core/internal";
+import { findScriptWarnings } from "../internal.ts";
 import { createScriptRunner } from "../testing/script-runner.ts";
 import { readSqlColumns } from "./columns.ts";
 

@@ -1,4 +1,4 @@
-import { ownFiles, type Package } from "@quorate/core";
+import { ownFiles, type Package } from "@quorate/core/internal";
 import { readSqlColumns, type SqlColumn } from "./columns.ts";
 
 /** Quoted names, and then what holds no code: strings, comments and dot commands. */

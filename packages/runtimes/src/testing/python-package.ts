@@ -1,5 +1,5 @@
-import { type Package, utf8 } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { type Package, utf8 } from "@quorate/core/internal";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { chooseRuntime, interpretedBy, loadRuntime } from "../index.ts";
 
 const limits = { fuel: 20_000_000_000, memoryBytes: 2 ** 28, outputBytes: 2 ** 20, wallTimeMs: 60_000 };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { utf8 } from "@quorate/core";
-import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
+import { utf8 } from "@quorate/core/internal";
+import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox/internal";
 import { chooseRuntime, interpretedBy, loadRuntime } from "../index.ts";
 
 const engine = newestEngine("wasi-p1");

@@ -1,4 +1,4 @@
-import type { FailureCause, Manifest, ReportCode } from "@quorate/core";
+import type { FailureCause, Manifest, ReportCode } from "@quorate/core/internal";
 import type { Needs } from "../result.ts";
 
 /**

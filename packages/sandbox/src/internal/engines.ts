@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 
 /** The default versions, plus spaces in file names, and streams in JavaScript. Only packages that need them get them. */
 export const EXTENDED_ENGINES: Readonly<Record<Engine["name"], Engine>> = {

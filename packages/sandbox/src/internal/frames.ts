@@ -1,4 +1,4 @@
-import type { Manifest } from "@quorate/core";
+import type { Manifest } from "@quorate/core/internal";
 import type { EngineResult } from "./engine.ts";
 import type { PackageWithHeadroom } from "./headroom.ts";
 import type { ModuleWithImage } from "./wasm/memory-image.ts";

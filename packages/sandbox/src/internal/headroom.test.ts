@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FailureCause, type Package, type RunLimits } from "@quorate/core";
+import { FailureCause, type Package, type RunLimits } from "@quorate/core/internal";
 import { runIsolated } from "../node/run-isolated.ts";
 import type { Needs, RunResult } from "../result.ts";
 import { runPackage } from "../run-package.ts";

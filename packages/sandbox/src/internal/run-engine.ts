@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 import { type EngineInput, type EngineResult, NO_USAGE } from "./engine.ts";
 import { isKnownEngine } from "./engines.ts";
 import { runTasks } from "./run-tasks.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { describe, it } from "node:test";
-import { FailureCause, readTaskResults, type TaskResult } from "@quorate/core";
+import { FailureCause, readTaskResults, type TaskResult } from "@quorate/core/internal";
 import type { RunResult } from "../result.ts";
 import { runPackage } from "../run-package.ts";
 import { command, type PackageOptions, quickjsPackage, wasiPackage } from "../testing/build.ts";

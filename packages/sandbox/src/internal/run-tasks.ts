@@ -1,4 +1,4 @@
-import type { Manifest } from "@quorate/core";
+import type { Manifest } from "@quorate/core/internal";
 import type { Headroom, Needs } from "../result.ts";
 import { ARCHIVE_END_BYTES, createArchive, type Entry, entryBytes } from "./archive.ts";
 import { DIAGNOSTICS_BYTES, type EngineInput, type EngineResult, type EngineUsage, NO_USAGE } from "./engine.ts";

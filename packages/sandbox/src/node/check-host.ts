@@ -1,4 +1,4 @@
-import type { Engine, Package } from "@quorate/core";
+import type { Engine, Package } from "@quorate/core/internal";
 import { newestEngine } from "../internal/engines.ts";
 import { type Isolation, unavailable } from "./isolation.ts";
 import { type HostLimits, runIsolated } from "./run-isolated.ts";

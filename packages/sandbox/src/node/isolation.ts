@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { accessSync, constants, existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Engine, FatalError } from "@quorate/core";
+import { type Engine, FatalError } from "@quorate/core/internal";
 import { findVerifiedNode, getNodePin, isOwnBinaryCurrent } from "./pinned-node.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Engine, Manifest, RunLimits } from "@quorate/core";
+import type { Engine, Manifest, RunLimits } from "@quorate/core/internal";
 import { isKnownEngine } from "../internal/engines.ts";
 import { childEntry, findTool, type Isolation } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";

@@ -3,7 +3,7 @@ import { type FileHandle, mkdir, open, readdir, rm, stat } from "node:fs/promise
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import type { Package } from "@quorate/core";
-import { writeFileAtomic } from "@quorate/core/node";
+import { writeFileAtomic } from "@quorate/core/internal/node";
 import { PAGE_BYTES } from "../internal/engine.ts";
 import { readFunctionNames } from "../internal/wasm/names.ts";
 import { CHECKSUM_BYTES, FRAME_START } from "./cached-program.ts";

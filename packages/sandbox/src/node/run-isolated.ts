@@ -6,7 +6,7 @@ import {
   ReportCode,
   type RunLimits,
   systemClock,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { NO_USAGE } from "../internal/engine.ts";
 import { isKnownEngine } from "../internal/engines.ts";
 import {

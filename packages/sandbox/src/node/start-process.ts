@@ -1,6 +1,6 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
-import type { Engine, Manifest } from "@quorate/core";
+import type { Engine, Manifest } from "@quorate/core/internal";
 import { PAGE_BYTES } from "../internal/engine.ts";
 import { buildCommand, type Isolation, type ProcessLimits } from "./isolation.ts";
 

@@ -1,6 +1,6 @@
 // A project's program is a fixed launcher, and a call of it with all of the project's code as JSON. To providers and to
 // earlier checkers, that's an ordinary script.
-import { type Package, utf8 } from "@quorate/core";
+import { type Package, utf8 } from "@quorate/core/internal";
 import { LAUNCHER_FILES } from "../internal/trace.ts";
 import type { Content, Project } from "./types.ts";
 

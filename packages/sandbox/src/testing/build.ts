@@ -1,4 +1,4 @@
-import type { Engine, Manifest, Package } from "@quorate/core";
+import type { Engine, Manifest, Package } from "@quorate/core/internal";
 import binaryen from "binaryen";
 import { newestEngine } from "../internal/engines.ts";
 

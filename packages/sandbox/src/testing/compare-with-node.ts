@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { readProgramResult } from "@quorate/core";
+import { readProgramResult } from "@quorate/core/internal";
 import { buildSync } from "esbuild";
 import { runPackage } from "../run-package.ts";
 import { type PackageOptions, quickjsPackage } from "./build.ts";

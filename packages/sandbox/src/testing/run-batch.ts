@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
-import type { Engine, Package } from "@quorate/core";
+import type { Engine, Package } from "@quorate/core/internal";
 import { type EngineResult, hostFailure, NO_USAGE } from "../internal/engine.ts";
 import { decodeResult, encodeInput, frameLength, PREFIX_BYTES } from "../internal/frames.ts";
 import { buildCommand, type Isolation } from "../node/isolation.ts";

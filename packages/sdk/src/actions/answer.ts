@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import type { Quote } from "@quorate/core";
+import type { Quote } from "@quorate/core/internal";
 import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,

@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import type { Quote } from "@quorate/core";
+import type { Quote } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import type { Request, SignedOffer } from "@quorate/core";
+import type { Request, SignedOffer } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { offerFaultName, type RefusedOffer } from "../errors/errors.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,4 +1,4 @@
-import { type Hex, isQuorateError, pause } from "@quorate/core";
+import { type Hex, isQuorateError, pause } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import type { ContractRefused } from "../errors/errors.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";

@@ -1,4 +1,4 @@
-import { estimateGasLimit, readOpStackFee } from "@quorate/chain";
+import { estimateGasLimit, readOpStackFee } from "@quorate/chain/internal";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";

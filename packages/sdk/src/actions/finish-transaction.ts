@@ -1,4 +1,4 @@
-import { silentLogger, systemClock } from "@quorate/core";
+import { silentLogger, systemClock } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { resolveTransaction } from "../internal/sending/resolve-pending.ts";
 import type { SendProgress } from "../internal/sending/send-journal.ts";

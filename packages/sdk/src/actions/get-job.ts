@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, JobStatus, type Terms } from "@quorate/core";
+import { FatalError, JobStatus, type Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { decodeMarketLog, type MarketEvent } from "@quorate/chain";
+import { decodeMarketLog, type MarketEvent } from "@quorate/chain/internal";
 import { isQuorateError } from "@quorate/core";
 import {
   type Address,

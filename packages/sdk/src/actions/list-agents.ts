@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { decodeMarketLog } from "@quorate/chain";
+import { decodeMarketLog } from "@quorate/chain/internal";
 import { type Address, getAbiItem, pad, toEventSelector } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { findLogs } from "../internal/reading/find-log.ts";

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { escrowOf, type Request, type SignedOffer, termsOf } from "@quorate/core";
+import { escrowOf, type Request, type SignedOffer, termsOf } from "@quorate/core/internal";
 import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {
   createEncoder,

@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { type DecodedEvent, decodeLog, type RawLog } from "@quorate/chain";
+import { type DecodedEvent, decodeLog, type RawLog } from "@quorate/chain/internal";
 
 /** A query market event with typed arguments, discriminated by `name`. */
 export type QueryMarketEvent = DecodedEvent<typeof queryMarketAbi>;

@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import type { Quote } from "@quorate/core";
+import type { Quote } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "../internal/sending/types.ts";

@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import type { QuestionStatus } from "@quorate/core";
+import type { QuestionStatus } from "@quorate/core/internal";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import type { Opening, PlacedCommitment, Terms } from "@quorate/core";
+import type { Opening, PlacedCommitment, Terms } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { WriteOptions, WriteResult } from "../internal/sending/types.ts";
 import {

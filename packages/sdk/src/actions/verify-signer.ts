@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
-import type { QuorumReadResult } from "@quorate/chain";
-import { recoverSigner } from "@quorate/core";
-import { type Profile, verifyProfile } from "@quorate/wire";
+import type { QuorumReadResult } from "@quorate/chain/internal";
+import { recoverSigner } from "@quorate/core/internal";
+import { type Profile, verifyProfile } from "@quorate/wire/internal";
 import {
   type Address,
   decodeFunctionData,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findProgram, type Program, programs } from "@quorate/programs";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import { loadProgram } from "../load/load-program.ts";
 import { hashRules } from "../rules/hash-rules.ts";
 import { readAnnouncement, writeAnnouncement } from "./announcement.ts";

@@ -1,8 +1,8 @@
 // A ready program's rules in words. Readers compute the rules hash from these words, so the two can't disagree.
 // Published announcements depend on every label here, and on the programs' titles.
 import { isQuorateError } from "@quorate/core";
-import { getSettingName, type Program, programs } from "@quorate/programs";
-import type { PrepareOptions, TableMapping } from "@quorate/tables";
+import { getSettingName, type Program, programs } from "@quorate/programs/internal";
+import type { PrepareOptions, TableMapping } from "@quorate/tables/internal";
 import { type Address, type Hex, isAddress } from "viem";
 import { parseDrawName } from "../draws/draw-name.ts";
 import { listDecidingSettings } from "../rules/coverage.ts";

@@ -1,5 +1,5 @@
-import { type Package, Verdict } from "@quorate/core";
-import { findProgram, parseSeedSource, settingsOf } from "@quorate/programs";
+import { type Package, Verdict } from "@quorate/core/internal";
+import { findProgram, parseSeedSource, settingsOf } from "@quorate/programs/internal";
 import { isSurelyAfter } from "../draws/not-before.ts";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { OriginFindings } from "../origins/check-origins.ts";

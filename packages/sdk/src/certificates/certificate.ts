@@ -8,8 +8,8 @@ import {
   type Package,
   type Request,
   type ShownParts,
-} from "@quorate/core";
-import { requestSchema } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { requestSchema } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 import { blocksSchema, type CertificateEvidence, evidenceSchema } from "../evidence/evidence.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { FailureCause, type Manifest, shareFile, utf8 } from "@quorate/core";
+import { FailureCause, type Manifest, shareFile, utf8 } from "@quorate/core/internal";
 import { findProgram, type Program } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import { assertCode } from "@quorate/testkit";

@@ -1,8 +1,8 @@
 // How the steps after the settlement decide a verdict. Their own rules are tested beside them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jobIdOf, type Package, readDataNote, utf8, withDataNote } from "@quorate/core";
-import { findProgram, type Program, type SeedSource } from "@quorate/programs";
+import { jobIdOf, type Package, readDataNote, utf8, withDataNote } from "@quorate/core/internal";
+import { findProgram, type Program, type SeedSource } from "@quorate/programs/internal";
 import { buildPackage, startRpcNode, testHash } from "@quorate/testkit";
 import { mockJobMarket } from "../mock/index.ts";
 import { encodeOrigins } from "../origins/recipe.ts";

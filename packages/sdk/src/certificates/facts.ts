@@ -1,4 +1,4 @@
-import { type Package, type Request, visibleText } from "@quorate/core";
+import { type Package, type Request, visibleText } from "@quorate/core/internal";
 import { getAddress } from "viem";
 import { listOwnVariables } from "../origins/variables.ts";
 import type { IdentifiedProgram } from "./identify-program.ts";

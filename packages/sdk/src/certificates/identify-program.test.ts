@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Manifest, type Package, utf8 } from "@quorate/core";
+import { type Manifest, type Package, utf8 } from "@quorate/core/internal";
 import { findProgram, type Program, programs } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import { examplePackage } from "../testing/example-package.ts";

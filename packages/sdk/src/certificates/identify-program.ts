@@ -1,4 +1,4 @@
-import { isSafeFileName, type Manifest, type Package, withDataNote } from "@quorate/core";
+import { isSafeFileName, type Manifest, type Package, withDataNote } from "@quorate/core/internal";
 import { type Program, programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import { listOwnVariables } from "../origins/variables.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Manifest, utf8 } from "@quorate/core";
+import { type Manifest, utf8 } from "@quorate/core/internal";
 import { buildManifest, buildPackage, buildRequest, testDomain, testHash } from "@quorate/testkit";
 import { findUnmetRequirement } from "./accepts.ts";
 import { type IdentifiedProgram, identifyProgram } from "./identify-program.ts";

@@ -1,4 +1,4 @@
-import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core";
+import { fromLinkPart, toDenseLinkPart, utf8 } from "@quorate/core/internal";
 
 /** The prefix of links since version 2. */
 const PREFIX = "2";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { derivePackageKeys, encodePackage, type ShownParts, shareFile, showParts, utf8 } from "@quorate/core";
+import { derivePackageKeys, encodePackage, type ShownParts, shareFile, showParts, utf8 } from "@quorate/core/internal";
 import { findProgram, type Program } from "@quorate/programs";
 import { buildManifest, buildRequest, testHash } from "@quorate/testkit";
 import { concat, keccak256, sha256, stringToHex } from "viem";

@@ -11,7 +11,7 @@ import {
   readJson,
   shareFile,
   utf8,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import { hexToBytes } from "viem";
 import type { Certificate, ShownPackage } from "./certificate.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { JobStatus, Outcome, Verdict } from "@quorate/core";
+import { JobStatus, Outcome, Verdict } from "@quorate/core/internal";
 import { buildPlaces, testAddress, testHash } from "@quorate/testkit";
 import {
   createPublicClient,

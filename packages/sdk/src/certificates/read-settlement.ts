@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { type QuorumReadResult, quorumRead } from "@quorate/chain";
-import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core";
+import { type QuorumReadResult, quorumRead } from "@quorate/chain/internal";
+import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core/internal";
 import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
 import type { Certificate } from "./certificate.ts";
 import { type JobEvents, searchEvents } from "./search-events.ts";

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { decodePackage, Outcome, resultHashOf, showParts, toDenseLinkPart } from "@quorate/core";
-import { drawNote, findProgram } from "@quorate/programs";
+import { decodePackage, Outcome, resultHashOf, showParts, toDenseLinkPart } from "@quorate/core/internal";
+import { drawNote, findProgram } from "@quorate/programs/internal";
 import {
   createPublicClient,
   custom,

@@ -1,4 +1,4 @@
-import { type QuorumReadResult, quorumRead } from "@quorate/chain";
+import { type QuorumReadResult, quorumRead } from "@quorate/chain/internal";
 import type { Hex, PublicClient } from "viem";
 import { findJobLogAfter, findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
 import type { MarketClient } from "../client/market-client.ts";

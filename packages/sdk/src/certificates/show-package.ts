@@ -8,7 +8,7 @@ import {
   programFileOf,
   type SharedFile,
   showParts,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import type { CertificateShows, ShownPackage } from "./certificate.ts";

@@ -1,5 +1,5 @@
 // Where a check's link leads.
-import { withTimeout } from "@quorate/chain";
+import { withTimeout } from "@quorate/chain/internal";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import type { FetchedDataset } from "../queries/fetch-dataset.ts";
 import { findApp } from "./find-app.ts";

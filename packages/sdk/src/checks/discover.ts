@@ -1,5 +1,5 @@
-import type { StatementInput } from "@quorate/proofs";
-import { createDomainClient } from "@quorate/wire";
+import type { StatementInput } from "@quorate/proofs/internal";
+import { createDomainClient } from "@quorate/wire/internal";
 import { getMarketDomain } from "../client/market-client.ts";
 import { getQueryMarket } from "../queries/client.ts";
 import { fetchDataset } from "../queries/fetch-dataset.ts";

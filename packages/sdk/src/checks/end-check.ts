@@ -1,4 +1,4 @@
-import { systemClock, unixSeconds } from "@quorate/core";
+import { systemClock, unixSeconds } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { createAskerContext } from "../queries/asker/create-asker.ts";
 import { findQuote } from "../queries/asker/find-quote.ts";

@@ -1,5 +1,5 @@
 // Defaults that come from a web app's `config.json`. The main entry uses this, so it mustn't load the proofs.
-import { withTimeout } from "@quorate/chain";
+import { withTimeout } from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import type { Network } from "../client/network.ts";

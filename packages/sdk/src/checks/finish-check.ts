@@ -1,6 +1,6 @@
-import { FatalError, getBackoffMs, type Hex, isQuorateError, pause } from "@quorate/core";
-import { type Receipt, receiptToJson } from "@quorate/proofs";
-import type { JsonObject } from "@quorate/wire";
+import { FatalError, getBackoffMs, type Hex, isQuorateError, pause } from "@quorate/core/internal";
+import { type Receipt, receiptToJson } from "@quorate/proofs/internal";
+import type { JsonObject } from "@quorate/wire/internal";
 import { type RunQueryOptions, type RunQueryParameters, runQuery } from "../queries/asker/run-query.ts";
 import { getAsker, getTrustedProofs } from "../queries/client.ts";
 import { endCheck, getCheck, isAnswer, isLate, requireCheck } from "./end-check.ts";

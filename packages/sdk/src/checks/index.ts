@@ -1,6 +1,5 @@
-// For `connect`, the command line, data providers, the local market and the web app. Any release may change these.
+// For Quorate's own packages. Any release may change these.
 
-export { getCheck } from "./end-check.ts";
 export { findApp } from "./find-app.ts";
 export { finishCheck } from "./finish-check.ts";
 export { fetchInvitation, type Invitation } from "./invitation.ts";

@@ -1,9 +1,9 @@
 // The asker's message: a consent request that the person completes with their own key. See "Checks" in
 // docs/protocol/queries.md.
-import { FatalError, utf8 } from "@quorate/core";
-import { type ConsentRequest, parseConsentRequest } from "@quorate/proofs";
-import { checkReturnAddress } from "@quorate/receipt-check/links";
-import { type CallOptions, handoverSecret, listHandovers, type RelayClient } from "@quorate/wire";
+import { FatalError, utf8 } from "@quorate/core/internal";
+import { type ConsentRequest, parseConsentRequest } from "@quorate/proofs/internal";
+import { checkReturnAddress } from "@quorate/receipt-check/internal/links";
+import { type CallOptions, handoverSecret, listHandovers, type RelayClient } from "@quorate/wire/internal";
 import { type Hex, isHex } from "viem";
 import * as z from "zod";
 import { countSchema, hexSchema } from "../internal/schemas.ts";

@@ -1,4 +1,4 @@
-import type { CallOptions } from "@quorate/wire";
+import type { CallOptions } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import type { CheckStore } from "./check-store.ts";
 import { endCheck, getStarted, isAnswer, isLate, requireCheck, withCheckLock } from "./end-check.ts";

@@ -1,6 +1,6 @@
 // The ID details that an asker names, encrypted to the data provider. Others who have the link can't read them.
-import { openSealed, readJson, sealAad, sealTo, utf8 } from "@quorate/core";
-import { type IdentityDocument, normalizeIdentity } from "@quorate/proofs";
+import { openSealed, readJson, sealAad, sealTo, utf8 } from "@quorate/core/internal";
+import { type IdentityDocument, normalizeIdentity } from "@quorate/proofs/internal";
 import { bytesToHex, type Hex, hexToBytes } from "viem";
 import type { Invitation } from "./invitation.ts";
 

@@ -1,4 +1,4 @@
-import { createDomainClient } from "@quorate/wire";
+import { createDomainClient } from "@quorate/wire/internal";
 import type { QueryDraft } from "../queries/storage/record.ts";
 import type { CheckClient } from "./types.ts";
 

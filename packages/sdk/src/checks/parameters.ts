@@ -1,7 +1,7 @@
 // What the real calls and the mock have in common.
-import { addressSetting, canonicalJson, FatalError, hashSetting, urlSetting } from "@quorate/core";
-import { checkReturnAddress } from "@quorate/receipt-check/links";
-import { personOf } from "@quorate/receipt-check/questions";
+import { addressSetting, canonicalJson, FatalError, hashSetting, urlSetting } from "@quorate/core/internal";
+import { checkReturnAddress } from "@quorate/receipt-check/internal/links";
+import { personOf } from "@quorate/receipt-check/internal/questions";
 import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
 import { checkOptions } from "../internal/check-options.ts";

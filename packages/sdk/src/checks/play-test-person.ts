@@ -1,4 +1,4 @@
-import { personOf } from "@quorate/proofs";
+import { personOf } from "@quorate/proofs/internal";
 import { getQueryMarket, getTrustedProofs } from "../queries/client.ts";
 import { memorySubjectStore } from "../queries/storage/subject-store.ts";
 import { createSubject } from "../queries/subject/create-subject.ts";

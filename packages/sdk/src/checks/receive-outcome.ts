@@ -1,5 +1,5 @@
-import { isQuorateError, systemClock } from "@quorate/core";
-import { handedOver, listHandovers } from "@quorate/wire";
+import { isQuorateError, systemClock } from "@quorate/core/internal";
+import { handedOver, listHandovers } from "@quorate/wire/internal";
 import { completeDraft, resolvePerson } from "../queries/asker/prepare-query.ts";
 import type { QueryRecord } from "../queries/storage/record.ts";
 import { parseConsentFile } from "../queries/subject/handover.ts";

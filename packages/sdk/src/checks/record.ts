@@ -1,6 +1,6 @@
-import { describeStatement, type IdentityDocument, parseStatement } from "@quorate/proofs";
-import { linkTo } from "@quorate/receipt-check/links";
-import type { JsonObject } from "@quorate/wire";
+import { describeStatement, type IdentityDocument, parseStatement } from "@quorate/proofs/internal";
+import { linkTo } from "@quorate/receipt-check/internal/links";
+import type { JsonObject } from "@quorate/wire/internal";
 import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
 import { countSchema, hexSchema, jsonObjectSchema } from "../internal/schemas.ts";

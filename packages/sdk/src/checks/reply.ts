@@ -8,9 +8,9 @@ import {
   systemClock,
   unixSeconds,
   utf8,
-} from "@quorate/core";
-import { isPublicKey } from "@quorate/proofs";
-import { type CallOptions, handOver, type RelayClient, type SubjectKey } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { isPublicKey } from "@quorate/proofs/internal";
+import { type CallOptions, handOver, type RelayClient, type SubjectKey } from "@quorate/wire/internal";
 import { bytesToHex, type Hex, hexToBytes, keccak256, zeroAddress } from "viem";
 import * as z from "zod";
 import { bigSchema } from "../internal/schemas.ts";

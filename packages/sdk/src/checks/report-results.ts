@@ -1,5 +1,5 @@
 // The loop behind `finishChecks`, for the real calls and the mock.
-import { createSemaphore, getBackoffMs, isQuorateError, pause } from "@quorate/core";
+import { createSemaphore, getBackoffMs, isQuorateError, pause } from "@quorate/core/internal";
 import { validateFinishAll } from "./parameters.ts";
 import type { CheckResult, FinishChecksOptions } from "./types.ts";
 

@@ -1,7 +1,7 @@
 // The person's side of a check.
-import { isQuorateError, pause } from "@quorate/core";
-import { type ConsentRequest, openIdentity, sealIdentity } from "@quorate/proofs";
-import type { CallOptions, RelayClient } from "@quorate/wire";
+import { isQuorateError, pause } from "@quorate/core/internal";
+import { type ConsentRequest, openIdentity, sealIdentity } from "@quorate/proofs/internal";
+import type { CallOptions, RelayClient } from "@quorate/wire/internal";
 import { readDataset } from "../actions/read-dataset.ts";
 import type { MarketClient } from "../client/market-client.ts";
 import { isSamePerson } from "../queries/asker/is-same-person.ts";

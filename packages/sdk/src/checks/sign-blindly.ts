@@ -5,8 +5,8 @@ import {
   queryOfQuestion,
   subjectFromSecret,
   subjectIdOf,
-} from "@quorate/proofs";
-import { sealConsent } from "@quorate/wire";
+} from "@quorate/proofs/internal";
+import { sealConsent } from "@quorate/wire/internal";
 import type { SealedConsent, SubjectClient } from "../queries/subject/subject-client.ts";
 
 /** Signs without a review, as a careless or cheating client would. For test people and the demo. */

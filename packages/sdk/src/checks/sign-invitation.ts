@@ -1,6 +1,6 @@
 // Anyone can put an address into an invitation. A data provider that answers only listed askers wants it signed.
-import { FatalError, typedDomain, utf8 } from "@quorate/core";
-import type { ConsentRequest } from "@quorate/proofs";
+import { FatalError, typedDomain, utf8 } from "@quorate/core/internal";
+import type { ConsentRequest } from "@quorate/proofs/internal";
 import { BaseError, type Hex, hashTypedData, keccak256, type TypedDataDefinition } from "viem";
 import type { SigningWallet } from "../client/market-client.ts";
 import { requireAccount } from "../internal/sending/send-call.ts";

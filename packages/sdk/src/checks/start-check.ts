@@ -1,7 +1,13 @@
 import { isLocalChain } from "@quorate/chain";
-import { FatalError, generateEncryptionKeyPair, systemClock, unixSeconds } from "@quorate/core";
-import { AS_OF_TOLERANCE_S, consentRequestToJson, generateSubjectNonce, personOf, sealIdentity } from "@quorate/proofs";
-import { type CallOptions, handOver } from "@quorate/wire";
+import { FatalError, generateEncryptionKeyPair, systemClock, unixSeconds } from "@quorate/core/internal";
+import {
+  AS_OF_TOLERANCE_S,
+  consentRequestToJson,
+  generateSubjectNonce,
+  personOf,
+  sealIdentity,
+} from "@quorate/proofs/internal";
+import { type CallOptions, handOver } from "@quorate/wire/internal";
 import { createAskerContext } from "../queries/asker/create-asker.ts";
 import { buildConsentRequest, draftQuery, requireAnswerable } from "../queries/asker/prepare-query.ts";
 import { resolveTerms } from "../queries/asker/request-consent.ts";

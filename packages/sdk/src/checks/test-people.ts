@@ -1,4 +1,8 @@
-import type { AttributeDefinition, IdentityDocument, ScorecardDefinition } from "@quorate/receipt-check/questions";
+import type {
+  AttributeDefinition,
+  IdentityDocument,
+  ScorecardDefinition,
+} from "@quorate/receipt-check/internal/questions";
 import { keccak256, stringToBytes } from "viem";
 
 /** `above` earns 120,000 USD and `below` 60,000. The record of `expired` has ended, and `declines` never agrees. */

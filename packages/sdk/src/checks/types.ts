@@ -1,13 +1,13 @@
 // `connect` imports these types, so they can't depend on the GPL packages.
-import type { Quote } from "@quorate/core";
+import type { Quote } from "@quorate/core/internal";
 import type {
   ExpectedStatement,
   IdentityDocument,
   KeyRisk,
   KnownVerifiers,
   StatementInput,
-} from "@quorate/receipt-check/questions";
-import type { JsonObject, RelayClient } from "@quorate/wire";
+} from "@quorate/receipt-check/internal/questions";
+import type { JsonObject, RelayClient } from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import type { QueryClient } from "../queries/types.ts";
 import type { CheckStore } from "./check-store.ts";

@@ -1,4 +1,4 @@
-import { FatalError, hasPrivateSignatures, isLoopbackUrl, markSignaturesPrivate } from "@quorate/core";
+import { FatalError, hasPrivateSignatures, isLoopbackUrl, markSignaturesPrivate } from "@quorate/core/internal";
 import {
   type Address,
   createWalletClient,

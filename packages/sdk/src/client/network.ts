@@ -8,7 +8,7 @@ import {
   type NodeLimits,
   nodeLimitsSetting,
   urlSetting,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import * as z from "zod";
 
 /** A provider that a network file recommends. Accounts with the same name count as one organization. */

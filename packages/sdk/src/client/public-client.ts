@@ -1,4 +1,4 @@
-import { chainOf, isLocalChain } from "@quorate/chain";
+import { chainOf, isLocalChain } from "@quorate/chain/internal";
 import { type Chain, createPublicClient, defineChain, type PublicClient, type Transport } from "viem";
 import type { Network } from "./network.ts";
 

@@ -1,4 +1,4 @@
-import { Mutex } from "@quorate/core";
+import { Mutex } from "@quorate/core/internal";
 
 /**
  * A lock and a journal of pending transactions for each account, so that no nonce or balance is used twice. Every

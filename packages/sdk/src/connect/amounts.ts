@@ -1,4 +1,4 @@
-import { isLocalChain, tokensOf } from "@quorate/chain";
+import { isLocalChain, tokensOf } from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
 import { type Address, formatUnits, isAddressEqual, parseUnits } from "viem";
 import { getToken } from "../actions/get-token.ts";

@@ -1,4 +1,4 @@
-import { FatalError, type Package, programHashOf, readProgramResult, type TaskResult } from "@quorate/core";
+import { FatalError, type Package, programHashOf, readProgramResult, type TaskResult } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import type { BatchOutput } from "../jobs/batch/types.ts";
 import { describeFailures } from "../jobs/prepare/size-batch.ts";

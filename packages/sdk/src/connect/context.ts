@@ -1,5 +1,12 @@
 import { resolve } from "node:path";
-import { type Address, addressSetting, type Logger, type Store, silentLogger, urlSetting } from "@quorate/core";
+import {
+  type Address,
+  addressSetting,
+  type Logger,
+  type Store,
+  silentLogger,
+  urlSetting,
+} from "@quorate/core/internal";
 import * as z from "zod";
 import type { CheckHooks } from "../checks/types.ts";
 import type { Paymaster } from "../client/market-client.ts";

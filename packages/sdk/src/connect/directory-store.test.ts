@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Store } from "@quorate/core";
+import type { Store } from "@quorate/core/internal";
 import { openDirectoryStore } from "./directory-store.ts";
 
 test("a saved directory moves into a store, whose later versions win", async (t) => {

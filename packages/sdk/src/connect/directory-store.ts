@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Store } from "@quorate/core";
+import type { Store } from "@quorate/core/internal";
 import { fileRunStore } from "../internal/storage/file-run-store.ts";
 import type { RunStore } from "../internal/storage/run-store.ts";
 import { getDefaultRoot } from "./account-folders.ts";

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { chainOf, isLocalChain } from "@quorate/chain";
-import { decodeText, FatalError } from "@quorate/core";
-import { readWrittenJson } from "@quorate/core/node";
+import { chainOf, isLocalChain } from "@quorate/chain/internal";
+import { decodeText, FatalError } from "@quorate/core/internal";
+import { readWrittenJson } from "@quorate/core/internal/node";
 import * as z from "zod";
 import { NETWORK_NAME, type Network, type NetworkFile, networkSchema, parseNetworkFile } from "../client/network.ts";
 

@@ -1,4 +1,4 @@
-import { type Hex, isQuorateError, type RunLimits, readProgramResult } from "@quorate/core";
+import { type Hex, isQuorateError, type RunLimits, readProgramResult } from "@quorate/core/internal";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { checkOptions } from "../internal/check-options.ts";
 import { toPackage } from "../internal/encode-files.ts";

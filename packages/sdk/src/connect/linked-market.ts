@@ -1,5 +1,5 @@
 // Joins a market by its link, with the checks of `quorate join`.
-import { rpcEndpoints } from "@quorate/chain";
+import { rpcEndpoints } from "@quorate/chain/internal";
 import type { PublicClient } from "viem";
 import type { Network, NetworkFile } from "../client/network.ts";
 import { createChainClient } from "../client/public-client.ts";

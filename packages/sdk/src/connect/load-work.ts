@@ -1,5 +1,5 @@
-import { programHashOf } from "@quorate/core";
-import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
+import { programHashOf } from "@quorate/core/internal";
+import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs/internal";
 import { describeReport } from "@quorate/tables";
 import type { JobClient } from "../jobs/client.ts";
 import { hashJson } from "../jobs/engine/identity.ts";

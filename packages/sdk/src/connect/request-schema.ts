@@ -1,4 +1,4 @@
-import { addressSetting, urlSetting } from "@quorate/core";
+import { addressSetting, urlSetting } from "@quorate/core/internal";
 import * as z from "zod";
 import type { RunOptions } from "../jobs/types.ts";
 import type { JobRequest } from "./job-request.ts";

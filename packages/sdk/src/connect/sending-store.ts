@@ -1,4 +1,4 @@
-import { waitForLock } from "@quorate/core";
+import { waitForLock } from "@quorate/core/internal";
 import { sha256, stringToBytes } from "viem";
 import { memorySendingStore, type SendingStore } from "../client/sending-store.ts";
 import type { RunStore } from "../internal/storage/run-store.ts";

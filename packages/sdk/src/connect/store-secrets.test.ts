@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { hasPrivateSignatures } from "@quorate/core";
+import { hasPrivateSignatures } from "@quorate/core/internal";
 import { testDomain, testHash } from "@quorate/testkit";
 import { createWalletClient, custom } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";

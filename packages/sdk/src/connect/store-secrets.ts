@@ -1,6 +1,6 @@
 import { hkdfSync } from "node:crypto";
 import { join } from "node:path";
-import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@quorate/core";
+import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@quorate/core/internal";
 import type { WalletClient } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { sealedFiles } from "../internal/storage/sealed-files.ts";

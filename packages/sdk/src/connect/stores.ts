@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Store } from "@quorate/core";
+import type { Store } from "@quorate/core/internal";
 import { fileCheckStore } from "../checks/file-check-store.ts";
 import type { LifecycleClient } from "../checks/types.ts";
 import type { MarketClient } from "../client/market-client.ts";

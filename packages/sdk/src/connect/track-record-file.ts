@@ -1,6 +1,6 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { writeFileAtomic } from "@quorate/core/node";
+import { writeFileAtomic } from "@quorate/core/internal/node";
 import type { MarketClient } from "../client/market-client.ts";
 import type { TrackRecordStore } from "../trust/read-track-record.ts";
 

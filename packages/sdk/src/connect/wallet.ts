@@ -1,5 +1,11 @@
 import { rpcTransport } from "@quorate/chain";
-import { FatalError, hasPrivateSignatures, type Logger, markSignaturesPrivate, RetryableError } from "@quorate/core";
+import {
+  FatalError,
+  hasPrivateSignatures,
+  type Logger,
+  markSignaturesPrivate,
+  RetryableError,
+} from "@quorate/core/internal";
 import {
   createPublicClient,
   createWalletClient,

@@ -1,4 +1,4 @@
-import { FailureCause } from "@quorate/core";
+import { FailureCause } from "@quorate/core/internal";
 import { requireSuccess } from "../jobs/local-run.ts";
 import type { PrepareHooks } from "../jobs/prepare/types.ts";
 import { explainRunError, findRunWarnings, withFileLines } from "../load/run-warnings.ts";

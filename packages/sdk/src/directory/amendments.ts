@@ -1,6 +1,6 @@
 // A listed market's network file is its deployment, followed by the amendments that its founders have adopted.
-import { TEST_CHAINS } from "@quorate/chain";
-import type { Hex } from "@quorate/core";
+import { TEST_CHAINS } from "@quorate/chain/internal";
+import type { Hex } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { getSharedSettings, type NetworkFile, parseNetworkFile } from "../client/network.ts";

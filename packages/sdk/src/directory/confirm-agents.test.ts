@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { testAddress } from "@quorate/testkit";
-import type { Profile } from "@quorate/wire";
+import type { Profile } from "@quorate/wire/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { FakeChain } from "../testing/fake-chain.ts";
 import { confirmAgents } from "./confirm-agents.ts";

@@ -1,6 +1,6 @@
 // A contract account can't sign a profile, so its agent does. Only the chain says whose agent a key is.
-import { pause } from "@quorate/core";
-import type { Profile } from "@quorate/wire";
+import { pause } from "@quorate/core/internal";
+import type { Profile } from "@quorate/wire/internal";
 import { type Address, isAddressEqual } from "viem";
 import { getAuthorization } from "../actions/get-authorization.ts";
 import type { MarketClient } from "../client/market-client.ts";

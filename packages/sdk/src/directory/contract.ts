@@ -1,6 +1,6 @@
 // The `MarketDirectory` contract, and the documents in it. Their IDs are hashes, so any endpoint may supply them.
 import { MARKET_DIRECTORY, marketDirectoryAbi } from "@quorate/abi";
-import { type Address, canonicalJson, type Hex, RetryableError } from "@quorate/core";
+import { type Address, canonicalJson, type Hex, RetryableError } from "@quorate/core/internal";
 import { decodeAbiParameters, encodeAbiParameters, getAbiItem, hexToString, sha256, slice, stringToHex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import type { FoundingProvider } from "../client/network.ts";

@@ -1,7 +1,7 @@
 // Only the account that created a job market can sign its deployments, and their sequence orders them.
 
 import { isDeepStrictEqual } from "node:util";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { getContractAddress, isAddressEqual, type LocalAccount, verifyTypedData } from "viem";
 import { parseNetworkFile } from "../client/network.ts";
 import { type Deployment, getNextSequence, toTypedData } from "./directory.ts";

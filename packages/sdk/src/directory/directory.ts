@@ -8,7 +8,7 @@ import {
   type Hex,
   typedDomain,
   urlSetting,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { isAddressEqual, type LocalAccount, type TypedDataDefinition, verifyTypedData } from "viem";
 import * as z from "zod";
 import { type FoundingProvider, NETWORK_NAME, type NetworkFile, parseNetworkFile } from "../client/network.ts";

@@ -1,5 +1,5 @@
 // Finds the transactions that deployed a network's contracts, also at an endpoint without a transaction index.
-import { type Hex, Mutex } from "@quorate/core";
+import { type Hex, Mutex } from "@quorate/core/internal";
 import { BaseError, type PublicClient, type Transaction } from "viem";
 import type { NetworkFile } from "../client/network.ts";
 

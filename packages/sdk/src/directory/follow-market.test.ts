@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, custom, getContractAddress, type Hex, numberToHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { Mutex } from "@quorate/core";
+import { Mutex } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import type { Network } from "../client/network.ts";
 import type { RunStore } from "../internal/storage/run-store.ts";

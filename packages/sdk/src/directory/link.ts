@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { canonicalJson, FatalError } from "@quorate/core";
+import { canonicalJson, FatalError } from "@quorate/core/internal";
 import type { Deployment } from "./directory.ts";
 import { isOrigin } from "./urls.ts";
 

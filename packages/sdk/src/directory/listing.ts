@@ -1,5 +1,5 @@
 // A market's entry in the `MarketDirectory` contract, as members keep it.
-import { type Address, addressSetting, foundingProvidersSetting, type Hex } from "@quorate/core";
+import { type Address, addressSetting, foundingProvidersSetting, type Hex } from "@quorate/core/internal";
 import * as z from "zod";
 import type { FoundingProvider } from "../client/network.ts";
 

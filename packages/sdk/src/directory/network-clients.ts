@@ -1,6 +1,6 @@
 // The one place where a network's settings become clients. `connect`, the command line and the web app build on it.
-import { type BlockSource, viemBlockSource } from "@quorate/chain";
-import { type Logger, silentLogger } from "@quorate/core";
+import { type BlockSource, viemBlockSource } from "@quorate/chain/internal";
+import { type Logger, silentLogger } from "@quorate/core/internal";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import type { PublicClient, WalletClient } from "viem";
 import type { MarketClient, Paymaster } from "../client/market-client.ts";

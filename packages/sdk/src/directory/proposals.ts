@@ -1,6 +1,6 @@
 // Reads the founders' open votes, and encodes the calls that change a listing.
 import { marketDirectoryAbi as abi } from "@quorate/abi";
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import { decodeFunctionData, encodeFunctionData } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import type { NetworkFile } from "../client/network.ts";

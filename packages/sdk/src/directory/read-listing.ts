@@ -1,6 +1,6 @@
 import { marketDirectoryAbi } from "@quorate/abi";
-import { isLocalChain, type QuorumReadResult } from "@quorate/chain";
-import { FatalError, type Hex } from "@quorate/core";
+import { isLocalChain, type QuorumReadResult } from "@quorate/chain/internal";
+import { FatalError, type Hex } from "@quorate/core/internal";
 import { decodeFunctionResult, encodeFunctionData } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { type NetworkFile, parseNetworkFile } from "../client/network.ts";

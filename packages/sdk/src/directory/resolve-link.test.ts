@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { assertCode } from "@quorate/testkit";
 import {
   buildDirectory,

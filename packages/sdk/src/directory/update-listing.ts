@@ -1,6 +1,6 @@
 // Which reading of the chain replaces the listing that a member has.
-import type { QuorumReadResult } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
+import type { QuorumReadResult } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { fetchDirectory, REFRESH_TIMEOUT_MS } from "./fetch-directory.ts";
 import type { Listing } from "./listing.ts";

@@ -1,4 +1,4 @@
-import { isLoopbackUrl } from "@quorate/core";
+import { isLoopbackUrl } from "@quorate/core/internal";
 
 /** The most that a provider's profile can list. */
 const MAX_RELAYS = 8;

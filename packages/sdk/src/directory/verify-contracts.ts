@@ -1,6 +1,6 @@
 import { jobMarketAbi, jobOrdersAbi, queryMarketAbi } from "@quorate/abi";
-import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
-import { type Address, FatalError, type Hex, pause } from "@quorate/core";
+import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain/internal";
+import { type Address, FatalError, type Hex, pause } from "@quorate/core/internal";
 import { BaseError, isAddressEqual, keccak256, type PublicClient } from "viem";
 import type { Network } from "../client/network.ts";
 import { jobOrdersV1Build } from "../legacy/markets.ts";

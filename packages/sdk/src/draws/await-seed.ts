@@ -1,6 +1,6 @@
-import { getChainTimeouts, quorumRead } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
-import type { DrawId, SeedSource } from "@quorate/programs";
+import { getChainTimeouts, quorumRead } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
+import type { DrawId, SeedSource } from "@quorate/programs/internal";
 import type { MarketClient } from "../client/market-client.ts";
 import { findConfirmedBlock } from "../internal/reading/confirmed-block.ts";
 import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";

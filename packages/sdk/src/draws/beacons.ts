@@ -1,5 +1,5 @@
 import { isLocalChain } from "@quorate/chain";
-import type { BeaconName } from "@quorate/programs";
+import type { BeaconName } from "@quorate/programs/internal";
 
 /** A randomness beacon with drand's scheme `bls-unchained-g1-rfc9380`. */
 export type Beacon = {

@@ -1,6 +1,6 @@
-import { quorumRead } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
-import type { FixedDraw, SeedSource } from "@quorate/programs";
+import type { FixedDraw, SeedSource } from "@quorate/programs/internal";
 import type { Address, PublicClient } from "viem";
 import { readHeader } from "../internal/reading/header.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,6 +1,6 @@
-import { quorumRead } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain/internal";
 import { FatalError, RetryableError } from "@quorate/core";
-import { DRAW_LATER, type DrawSource, drawNote, type FixedDraw, readDrawSource } from "@quorate/programs";
+import { DRAW_LATER, type DrawSource, drawNote, type FixedDraw, readDrawSource } from "@quorate/programs/internal";
 import { type Address, isAddressEqual, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
 import { getMinedTransaction } from "../internal/reading/mined-transaction.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Manifest, Package } from "@quorate/core";
-import { drawSource, findProgram } from "@quorate/programs";
+import type { Manifest, Package } from "@quorate/core/internal";
+import { drawSource, findProgram } from "@quorate/programs/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { examplePackage } from "../testing/example-package.ts";
 import { hangUp } from "../testing/fake-chain.ts";

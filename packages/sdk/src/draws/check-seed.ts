@@ -1,4 +1,4 @@
-import { FatalError, type Package, programHashOf, RetryableError } from "@quorate/core";
+import { FatalError, type Package, programHashOf, RetryableError } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import type { Address } from "viem";
 import type { MarketClient } from "../client/market-client.ts";

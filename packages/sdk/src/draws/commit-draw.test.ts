@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { DrawId } from "@quorate/programs";
+import type { DrawId } from "@quorate/programs/internal";
 import { assertCode } from "@quorate/testkit";
 import { failWith, rpcError } from "../testing/fake-chain.ts";
 import { LOCKED, serveDrand } from "../testing/locked-draw.ts";

@@ -1,7 +1,7 @@
 import { drawRegistryAbi } from "@quorate/abi";
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
-import type { DrawId, FixedDraw } from "@quorate/programs";
+import type { DrawId, FixedDraw } from "@quorate/programs/internal";
 import { encodeFunctionData } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { requireAccount, sendCall } from "../internal/sending/send-call.ts";

@@ -1,5 +1,5 @@
-import { chainOf, getChainFacts, isLocalChain } from "@quorate/chain";
-import type { SeedSource } from "@quorate/programs";
+import { chainOf, getChainFacts, isLocalChain } from "@quorate/chain/internal";
+import type { SeedSource } from "@quorate/programs/internal";
 import type { Address } from "viem";
 import type { CertificateWording } from "../certificates/wording.ts";
 import type { Commitment } from "./registry.ts";

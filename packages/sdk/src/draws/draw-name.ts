@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { DrawId } from "@quorate/programs";
+import type { DrawId } from "@quorate/programs/internal";
 import { type Hex, keccak256, stringToHex } from "viem";
 
 const MAX_LENGTH = 80;

@@ -1,4 +1,4 @@
-import type { BeaconName } from "@quorate/programs";
+import type { BeaconName } from "@quorate/programs/internal";
 
 /** The progress of a draw. */
 export type DrawProgress =

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatSeedSource } from "@quorate/programs";
+import { formatSeedSource } from "@quorate/programs/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { CREATE2_PROXY } from "../internal/sending/deploy-singleton.ts";
 import { hangUp } from "../testing/fake-chain.ts";

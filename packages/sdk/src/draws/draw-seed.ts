@@ -1,6 +1,6 @@
 import { isLocalChain } from "@quorate/chain";
 import { isQuorateError } from "@quorate/core";
-import { type DrawId, type FixedDraw, formatSeedSource } from "@quorate/programs";
+import { type DrawId, type FixedDraw, formatSeedSource } from "@quorate/programs/internal";
 import { sha256, stringToHex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";

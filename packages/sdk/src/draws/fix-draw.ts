@@ -1,5 +1,5 @@
-import { FatalError, silentLogger, systemClock } from "@quorate/core";
-import { drawNote, type FixedDraw } from "@quorate/programs";
+import { FatalError, silentLogger, systemClock } from "@quorate/core/internal";
+import { drawNote, type FixedDraw } from "@quorate/programs/internal";
 import { type Address, type Hex, sha256, stringToHex } from "viem";
 import * as z from "zod";
 import { sendJournaled } from "../actions/paying/pay-and-send.ts";

@@ -1,6 +1,6 @@
-import { quorumRead } from "@quorate/chain";
-import { pause } from "@quorate/core";
-import { DRAW_LATER, drawSource } from "@quorate/programs";
+import { quorumRead } from "@quorate/chain/internal";
+import { pause } from "@quorate/core/internal";
+import { DRAW_LATER, drawSource } from "@quorate/programs/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { findConfirmedBlock } from "../internal/reading/confirmed-block.ts";

@@ -1,6 +1,6 @@
 import { drawRegistryAbi } from "@quorate/abi";
-import { quorumRead } from "@quorate/chain";
-import type { BeaconName, DrawId, FixedDraw } from "@quorate/programs";
+import { quorumRead } from "@quorate/chain/internal";
+import type { BeaconName, DrawId, FixedDraw } from "@quorate/programs/internal";
 import { type Address, type Hex, keccak256, type PublicClient, stringToHex } from "viem";
 import { read } from "../internal/reading/read.ts";
 import { getNameKey } from "./draw-name.ts";

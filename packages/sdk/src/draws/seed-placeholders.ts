@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import type { ProgramOption } from "@quorate/programs";
+import type { ProgramOption } from "@quorate/programs/internal";
 
 /** A draw's unpredictable seed, and its source. */
 export type DrawnSeed = Readonly<Record<NonNullable<ProgramOption["comesLater"]>, string>>;

@@ -1,5 +1,5 @@
-import { type Package, programFileOf, programHashOf } from "@quorate/core";
-import type { FixedDraw } from "@quorate/programs";
+import { type Package, programFileOf, programHashOf } from "@quorate/core/internal";
+import type { FixedDraw } from "@quorate/programs/internal";
 import { sha256 } from "viem";
 
 /**

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DRAW_LATER, drawNote, drawSource, type SeedSource } from "@quorate/programs";
+import { DRAW_LATER, drawNote, drawSource, type SeedSource } from "@quorate/programs/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type Hex, numberToHex, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
 import { failWith, hangUp } from "../testing/fake-chain.ts";

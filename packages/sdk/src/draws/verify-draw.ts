@@ -1,5 +1,5 @@
-import { isQuorateError, untilAborted } from "@quorate/core";
-import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
+import { isQuorateError, untilAborted } from "@quorate/core/internal";
+import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs/internal";
 import type { Address } from "viem";
 import { type CertificateWording, certificateWording } from "../certificates/wording.ts";
 import type { AnyPublicClient } from "../client/viem-clients.ts";

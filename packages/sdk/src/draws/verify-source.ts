@@ -1,4 +1,4 @@
-import { type DrawSource, type SeedSource, settingsOf } from "@quorate/programs";
+import { type DrawSource, type SeedSource, settingsOf } from "@quorate/programs/internal";
 import type { Address, PublicClient } from "viem";
 import type { CertificateWording } from "../certificates/wording.ts";
 import { checkCommitment, checkSignature } from "./check-commitment.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { OfferFault } from "@quorate/core";
+import { OfferFault } from "@quorate/core/internal";
 import { encodeErrorResult, HttpRequestError, InvalidInputRpcError, RpcRequestError } from "viem";
 import { offerFaultReason } from "../trust/judge-offer.ts";
 import { contractErrors, tokenErrors } from "./contract-errors.ts";

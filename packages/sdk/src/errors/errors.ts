@@ -1,6 +1,6 @@
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { findEndpointAnswers, findQuorateError, revertDataIn } from "@quorate/chain";
-import { FatalError, OfferFault, QuorateError, RetryableError, visibleText } from "@quorate/core";
+import { findEndpointAnswers, findQuorateError, revertDataIn } from "@quorate/chain/internal";
+import { FatalError, OfferFault, QuorateError, RetryableError, visibleText } from "@quorate/core/internal";
 import { type Abi, type AbiParameter, BaseError, decodeErrorResult, type Hex, parseAbi } from "viem";
 import { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
 import { queryContractErrors } from "./query-contract-errors.ts";

@@ -1,4 +1,4 @@
-import { equalBytes, FailureCause, readTaskResults, type TaskResult } from "@quorate/core";
+import { equalBytes, FailureCause, readTaskResults, type TaskResult } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 
 /**

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { drawSeed, estimateJob, fixDraw, resumeRun, runBatch, runJob, runSeries, startRun } from "../index.ts";
+import { drawSeed, fixDraw } from "../draws/index.ts";
+import { estimateJob, resumeRun, runBatch, runJob, runSeries, startRun } from "../jobs/index.ts";
 import { keepOrder, placeOrder, publishOrderProgram } from "../orders/index.ts";
 import { requestConsent, runQuery } from "../queries/index.ts";
 import { checkArguments } from "./check-arguments.ts";

@@ -1,4 +1,4 @@
-import type { FailureCause } from "@quorate/core";
+import type { FailureCause } from "@quorate/core/internal";
 
 const DESCRIPTIONS: Readonly<Record<Exclude<keyof typeof FailureCause, "NonZeroExit">, string>> = {
   Trap: "it crashed",

@@ -1,4 +1,4 @@
-import { type Package, utf8 } from "@quorate/core";
+import { type Package, utf8 } from "@quorate/core/internal";
 
 type Content = Uint8Array | string;
 

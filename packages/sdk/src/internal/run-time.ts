@@ -1,4 +1,4 @@
-import type { Usage } from "@quorate/sandbox";
+import type { Usage } from "@quorate/sandbox/internal";
 
 /** A time limit has to be this multiple of the local run's time, because providers may be slower. */
 export const TIME_MARGIN = 2;

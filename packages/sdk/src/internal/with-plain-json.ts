@@ -1,4 +1,4 @@
-import { isQuorateError, withJson } from "@quorate/core";
+import { isQuorateError, withJson } from "@quorate/core/internal";
 import * as z from "zod";
 
 /** Returns a copy that `JSON.stringify` can write: bigints as decimal strings, and bytes in base64. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "@quorate/core";
+import { systemClock } from "@quorate/core/internal";
 import { assertCode } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { setUpRuns } from "../testing/saved-runs.ts";

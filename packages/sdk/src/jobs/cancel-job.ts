@@ -1,4 +1,4 @@
-import { systemClock } from "@quorate/core";
+import { systemClock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";
 import type { JobClient } from "./client.ts";

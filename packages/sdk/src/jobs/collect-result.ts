@@ -1,4 +1,4 @@
-import { isQuorateError, systemClock } from "@quorate/core";
+import { isQuorateError, systemClock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { JobClient } from "./client.ts";
 import { tryClaim } from "./engine/claim.ts";

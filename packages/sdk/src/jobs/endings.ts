@@ -6,7 +6,7 @@ import {
   settlementOf,
   termsOf,
   ZERO_ADDRESS,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { completeJobOptions } from "../requester/request/build-request.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";
 

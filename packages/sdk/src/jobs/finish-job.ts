@@ -1,4 +1,4 @@
-import { isQuorateError, readProgramResult } from "@quorate/core";
+import { isQuorateError, readProgramResult } from "@quorate/core/internal";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import { saveResult } from "../requester/results/saved-result.ts";
 import { requireRecord } from "../requester/tracking/recover-job.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Engine, FailureCause, fuelFor, type Package, ReportCode, type RunLimits } from "@quorate/core";
-import { newestEngine, type RunOptions, type RunResult, runPackage } from "@quorate/sandbox";
+import { type Engine, FailureCause, fuelFor, type Package, ReportCode, type RunLimits } from "@quorate/core/internal";
+import { newestEngine, type RunOptions, type RunResult, runPackage } from "@quorate/sandbox/internal";
 import type { Headroom } from "../programs/preview-package.ts";
 import { fitLimits } from "./fit-limits.ts";
 import { getAutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";

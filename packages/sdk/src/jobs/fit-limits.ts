@@ -9,8 +9,8 @@ import {
   type Package,
   ReportCode,
   type RunLimits,
-} from "@quorate/core";
-import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
+} from "@quorate/core/internal";
+import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox/internal";
 import { getIdleRunMs, TIME_MARGIN } from "../internal/run-time.ts";
 import type { Headroom } from "../programs/preview-package.ts";
 import type { AutoLimits } from "./limits.ts";

@@ -7,7 +7,7 @@ import {
   sealTo,
   systemClock,
   unixSeconds,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { signEnvelope } from "@quorate/wire";
 import type { Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

@@ -1,4 +1,4 @@
-import { fuelFor, type RunLimits } from "@quorate/core";
+import { fuelFor, type RunLimits } from "@quorate/core/internal";
 
 /** Limits that a caller sets. The others get their defaults. */
 export type LimitOptions = { readonly [Name in keyof RunLimits]?: number | undefined };

@@ -9,7 +9,7 @@ import {
   readSharedFile,
   resultHashOf,
   type Semaphore,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
 import { mayBeBrowserFault } from "../internal/browser-fault.ts";

@@ -1,5 +1,5 @@
 // Reads, cancels and erases the run of a job by its idempotency key.
-import { FatalError, isQuorateError, RetryableError, systemClock } from "@quorate/core";
+import { FatalError, isQuorateError, RetryableError, systemClock } from "@quorate/core/internal";
 import { type Hex, zeroHash } from "viem";
 import { withPlainJson } from "../internal/with-plain-json.ts";
 import type { CanceledRequest } from "../requester/request/cancel-request.ts";

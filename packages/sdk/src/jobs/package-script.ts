@@ -1,5 +1,5 @@
-import { FatalError, utf8 } from "@quorate/core";
-import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
+import { FatalError, utf8 } from "@quorate/core/internal";
+import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
 import { encodeFiles } from "../internal/encode-files.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 import { type LimitOptions, resolveLimits } from "./limits.ts";

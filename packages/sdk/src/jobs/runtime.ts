@@ -1,4 +1,4 @@
-import { type Hex, waitForLock } from "@quorate/core";
+import { type Hex, waitForLock } from "@quorate/core/internal";
 import type { Unlock } from "../internal/storage/run-store.ts";
 import type { RequesterContext } from "../requester/context.ts";
 import { type JobLock, JobOpener, type OnCanceled } from "../requester/payment/job-opener.ts";

@@ -1,4 +1,4 @@
-import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
+import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core/internal";
 import type { Address } from "viem";
 import { getStanding } from "../actions/get-standing.ts";
 import { findBidders } from "../requester/offers/find-bidders.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { utf8, Verdict } from "@quorate/core";
+import { utf8, Verdict } from "@quorate/core/internal";
 import { settleOutputs } from "./settle-outputs.ts";
 
 const settle = (...outputs: readonly string[]) =>

@@ -7,7 +7,7 @@ import {
   termsOf,
   type Verdict,
   ZERO_ADDRESS,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { completeJobOptions } from "../requester/request/build-request.ts";
 
 /** What the settlement rules make of one provider's result. Amounts are in base units. */

@@ -1,4 +1,4 @@
-import { escrowOf, Outcome, type Package, termsOf, Verdict, ZERO_HASH } from "@quorate/core";
+import { escrowOf, Outcome, type Package, termsOf, Verdict, ZERO_HASH } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { Hex } from "viem";
 import { explain } from "../requester/context.ts";

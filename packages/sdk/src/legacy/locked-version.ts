@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { programHashOf } from "@quorate/core";
+import { programHashOf } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import type { MarketClient } from "../client/market-client.ts";
 import { getBeacons } from "../draws/beacons.ts";

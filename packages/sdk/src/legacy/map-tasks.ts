@@ -1,4 +1,4 @@
-import type { Hex, TaskResult } from "@quorate/core";
+import type { Hex, TaskResult } from "@quorate/core/internal";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 import type { RequesterContext } from "../requester/context.ts";
 import { toBatchError } from "../requester/offers/choose-panel.ts";

@@ -1,4 +1,4 @@
-import { type Package, programHashOf, utf8 } from "@quorate/core";
+import { type Package, programHashOf, utf8 } from "@quorate/core/internal";
 import { findProgram, programOfHash } from "@quorate/programs";
 import { concatBytes } from "viem";
 

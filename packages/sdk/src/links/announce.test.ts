@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES } from "@quorate/core";
+import { cidOfRawHash, FatalError, MAX_BLOCK_BYTES } from "@quorate/core/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
-import { parseLinkBlock } from "@quorate/wire";
+import { parseLinkBlock } from "@quorate/wire/internal";
 import { createPublicClient, custom, fallback, getCreate2Address, type Hex, type PublicClient } from "viem";
 import { commitDraw } from "../draws/commit-draw.ts";
 import { REGISTRY_INIT_CODE } from "../draws/deploy-draw-registry.ts";

@@ -1,5 +1,5 @@
-import { cidOfRawHash, FatalError, isQuorateError, MAX_BLOCK_BYTES } from "@quorate/core";
-import { encodeLinkBlock, type RelayClient } from "@quorate/wire";
+import { cidOfRawHash, FatalError, isQuorateError, MAX_BLOCK_BYTES } from "@quorate/core/internal";
+import { encodeLinkBlock, type RelayClient } from "@quorate/wire/internal";
 import { sha256 } from "viem";
 import { readCommitment } from "../draws/registry.ts";
 import { encodeAnnouncement, isDraw, type LinkAnnouncement, parseAnnouncement } from "./announcement.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, utf8, withDataNote } from "@quorate/core";
-import type { TableMapping } from "@quorate/tables";
+import { type Package, utf8, withDataNote } from "@quorate/core/internal";
+import type { TableMapping } from "@quorate/tables/internal";
 import { encodeTableRecord } from "../tables/write-record.ts";
 import { examplePackage } from "../testing/example-package.ts";
 import { buildJob } from "../testing/identified-job.ts";

@@ -1,6 +1,6 @@
 // Compares a job with a link's announcement, before payment and for readers alike.
-import { canonicalJson, type Package } from "@quorate/core";
-import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs";
+import { canonicalJson, type Package } from "@quorate/core/internal";
+import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs/internal";
 import { type Address, getAddress, type Hex, isAddressEqual } from "viem";
 import { hashAnnouncement } from "../certificates/announcement.ts";
 import type { CertificateFact } from "../certificates/facts.ts";

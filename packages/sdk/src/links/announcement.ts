@@ -1,7 +1,7 @@
 // What a link announces: who runs which ready program, under which name and rules.
 import { FatalError, isQuorateError, type MarketDomain } from "@quorate/core";
 import { type Program, programOfHash, settingsProblem, takesCandidates } from "@quorate/programs";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import { type Address, getAddress } from "viem";
 import * as z from "zod";
 import type { Announcement } from "../certificates/announcement.ts";

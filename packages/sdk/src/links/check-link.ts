@@ -1,4 +1,4 @@
-import { parseSeedSource, settingsOf } from "@quorate/programs";
+import { parseSeedSource, settingsOf } from "@quorate/programs/internal";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence } from "../certificates/caveats.ts";
 import type { Certificate } from "../certificates/certificate.ts";

@@ -1,4 +1,5 @@
-// Announcement and rewards links, for the command line and the web app. Any release may change these.
+// For Quorate's own packages. Any release may change these.
+
 export { claimReward } from "../rewards/claim-reward.ts";
 export { isProposalDue } from "../rewards/read-distributor.ts";
 export { type RewardToken, readRewardToken } from "../rewards/reward-token.ts";
@@ -12,7 +13,6 @@ export { hasContactDetails, isDataPublic, planResult, type ResultPlan } from "./
 export { type LinkedRewards, planRewardClaim, type RewardClaimPlan } from "./plan-reward-claim.ts";
 export { keepLink, publishResult } from "./publish-result.ts";
 export {
-  fetchAnnouncement,
   fetchLinkContent,
   getKeptUntil,
   type LinkBlocks,

@@ -1,5 +1,5 @@
 // A link with its blocks, which outlasts the servers.
-import { FatalError, fromBase64Url, MAX_BLOCK_BYTES, readJson, toBase64Url } from "@quorate/core";
+import { FatalError, fromBase64Url, MAX_BLOCK_BYTES, readJson, toBase64Url } from "@quorate/core/internal";
 import * as z from "zod";
 import { formatLinkPart, type Link, parseLink } from "./link.ts";
 import { type LinkBlocks, type LinkSource, listBlocks } from "./read-link.ts";

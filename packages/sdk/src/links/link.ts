@@ -1,5 +1,5 @@
 // A link is the hash of an encrypted block, and its key. See docs/protocol/keys.md (Links).
-import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core";
+import { concatBytes, FatalError, fromBase64Url, hex, toBase64Url } from "@quorate/core/internal";
 import { type Hex, hexToBytes, keccak256 } from "viem";
 
 /** What a short link holds. */

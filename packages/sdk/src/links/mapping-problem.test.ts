@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import { DRAW } from "../testing/locked-draw.ts";
 import { COUNT } from "../testing/opened-link.ts";
 import { findMappingProblem } from "./mapping-problem.ts";

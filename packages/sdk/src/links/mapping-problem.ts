@@ -1,5 +1,5 @@
 // A link's rules can't be corrected once voting has begun. So whatever would stop its job is refused beforehand.
-import { isQuorateError, utf8 } from "@quorate/core";
+import { isQuorateError, utf8 } from "@quorate/core/internal";
 import { nameKey, splitNames, takesCandidates } from "@quorate/programs";
 import {
   type Cells,
@@ -10,7 +10,7 @@ import {
   readCells,
   type TableMapping,
   writeTable,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import type { LinkAnnouncement } from "./announcement.ts";
 
 type Rules = Pick<LinkAnnouncement, "program" | "settings" | "mapping" | "keepLines" | "skipLines">;

@@ -1,7 +1,7 @@
 // A rules hash doesn't say whether a table has a column that is named after its role, such as a draw's `tickets`. Such
 // a column changes who wins, so a link has to.
 import { nameKey } from "@quorate/programs";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import type { IdentifiedJob } from "../rules/coverage.ts";
 import { readChoices } from "../rules/table-rules.ts";
 import type { LinkAnnouncement } from "./announcement.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { utf8, withDataNote } from "@quorate/core";
+import { utf8, withDataNote } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { testAddress, testHash } from "@quorate/testkit";
 import { certificateWording } from "../certificates/wording.ts";

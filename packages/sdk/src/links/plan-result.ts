@@ -1,6 +1,13 @@
 // What has to be true before an organizer pays for a link's job.
-import { concatBytes, decodePackage, equalBytes, FatalError, MAX_BLOCK_BYTES, type Package } from "@quorate/core";
-import { settingsOf } from "@quorate/programs";
+import {
+  concatBytes,
+  decodePackage,
+  equalBytes,
+  FatalError,
+  MAX_BLOCK_BYTES,
+  type Package,
+} from "@quorate/core/internal";
+import { settingsOf } from "@quorate/programs/internal";
 import type { Address } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { certificateWording } from "../certificates/wording.ts";

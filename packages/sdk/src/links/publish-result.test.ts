@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { MAX_BLOCK_BYTES } from "@quorate/core";
+import { MAX_BLOCK_BYTES } from "@quorate/core/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { certifyJob, FIRST_COUNT, listStates, OWN_ELECTION, RECOUNT, setUpLink } from "../testing/announced-link.ts";

@@ -6,8 +6,8 @@ import {
   type Package,
   pause,
   RetryableError,
-} from "@quorate/core";
-import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire/internal";
 import { type Hex, isAddressEqual, sha256 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { type Certificate, certificateToJson } from "../certificates/certificate.ts";

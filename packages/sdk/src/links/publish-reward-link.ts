@@ -8,8 +8,8 @@ import {
   utf8,
   ZERO_ADDRESS,
   ZERO_HASH,
-} from "@quorate/core";
-import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { encodeLinkBlock, MAX_LINK_HEADER_BYTES } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual, sha256 } from "viem";
 import { findApp } from "../checks/find-app.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jobIdOf, Outcome, utf8 } from "@quorate/core";
+import { jobIdOf, Outcome, utf8 } from "@quorate/core/internal";
 import { assertCode, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
-import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire";
+import { encodeLinkBlock, parseLinkBlock } from "@quorate/wire/internal";
 import { sha256 } from "viem";
 import { FIRST_COUNT, listStates, OWN_ELECTION, setUpLink } from "../testing/announced-link.ts";
 import { failWith } from "../testing/fake-chain.ts";

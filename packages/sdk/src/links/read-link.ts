@@ -1,5 +1,12 @@
-import { cidOfRawHash, FatalError, isQuorateError, jobIdOf, type MarketDomain, RetryableError } from "@quorate/core";
-import { parseLinkBlock, type RelayClient } from "@quorate/wire";
+import {
+  cidOfRawHash,
+  FatalError,
+  isQuorateError,
+  jobIdOf,
+  type MarketDomain,
+  RetryableError,
+} from "@quorate/core/internal";
+import { parseLinkBlock, type RelayClient } from "@quorate/wire/internal";
 import { type Hex, isAddressEqual, sha256 } from "viem";
 import { type Certificate, parseCertificate } from "../certificates/certificate.ts";
 import { unpackContents } from "../certificates/link.ts";

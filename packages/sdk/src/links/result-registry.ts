@@ -1,8 +1,8 @@
 // The chain lists a link's results, so that every reader sees the same ones. See docs/protocol/keys.md (Links).
 import { drawRegistryAbi, jobMarketAbi } from "@quorate/abi";
-import { isLocalChain, quorumRead } from "@quorate/chain";
-import { FatalError, jobIdOf, type MarketDomain, Outcome, type Request } from "@quorate/core";
-import { parseLinkBlock } from "@quorate/wire";
+import { isLocalChain, quorumRead } from "@quorate/chain/internal";
+import { FatalError, jobIdOf, type MarketDomain, Outcome, type Request } from "@quorate/core/internal";
+import { parseLinkBlock } from "@quorate/wire/internal";
 import {
   type Address,
   encodeFunctionData,

@@ -1,7 +1,7 @@
 // Reads a rewards link: the contract names the roots, and the registry their lists. See docs/protocol/keys.md (Links).
-import { ZERO_ADDRESS } from "@quorate/core";
+import { ZERO_ADDRESS } from "@quorate/core/internal";
 import { type Reward, rewardOf } from "@quorate/programs";
-import { parseLinkBlock } from "@quorate/wire";
+import { parseLinkBlock } from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import { type DistributorState, readDistributor } from "../rewards/read-distributor.ts";

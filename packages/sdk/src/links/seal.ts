@@ -1,5 +1,5 @@
 // The encrypted content of a link's block: a nonce, then deflated JSON under AES-GCM.
-import { concatBytes, readJson, utf8 } from "@quorate/core";
+import { concatBytes, readJson, utf8 } from "@quorate/core/internal";
 import { type Hex, hexToBytes, sha256 } from "viem";
 
 /** A small block could otherwise fill a reader's memory. */

@@ -1,4 +1,4 @@
-import { equalBytes, FatalError, type Package } from "@quorate/core";
+import { equalBytes, FatalError, type Package } from "@quorate/core/internal";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
 import { encodeOrigins, invalidOrigin } from "../origins/recipe.ts";
 import { hasOrigins } from "../origins/variables.ts";

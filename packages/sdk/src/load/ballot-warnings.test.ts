@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
-import { fromUtf8 } from "@quorate/core";
-import type { TableMapping } from "@quorate/tables";
+import { fromUtf8 } from "@quorate/core/internal";
+import type { TableMapping } from "@quorate/tables/internal";
 import { loadProgram } from "./load-program.ts";
 
 const settings = { candidates: "Ada; Bela; Chidy", seats: "1" };

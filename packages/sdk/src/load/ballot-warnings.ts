@@ -1,7 +1,7 @@
 // What an organizer has to know about a count before they announce or pay for it.
 import type { Package } from "@quorate/core";
-import { nativeFormat, type Program, settingsOf, takesCandidates } from "@quorate/programs";
-import { createRowFilter } from "@quorate/tables";
+import { nativeFormat, type Program, settingsOf, takesCandidates } from "@quorate/programs/internal";
+import { createRowFilter } from "@quorate/tables/internal";
 import { quote } from "../tables/describe-choices.ts";
 import { areBallotsSorted, canShowBallots } from "../tables/sort-ballots.ts";
 import type { PreparedFile } from "../tables/write-record.ts";

@@ -1,7 +1,7 @@
 // Saved runs hold these hashes. Never change the hash of a source that was valid before.
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { isQuorateError, MAX_PACKAGE_BYTES, type Package } from "@quorate/core";
+import { isQuorateError, MAX_PACKAGE_BYTES, type Package } from "@quorate/core/internal";
 import { extraFiles, findProgram, type Program } from "@quorate/programs";
 import { hashFiles, hashJson } from "../jobs/engine/identity.ts";
 import { expandData, parseNamedFile } from "./read-files.ts";

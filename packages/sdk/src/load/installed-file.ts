@@ -1,4 +1,4 @@
-import type { SharedFile } from "@quorate/core";
+import type { SharedFile } from "@quorate/core/internal";
 import { importRuntimes } from "./import-runtimes.ts";
 
 /**

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8 } from "@quorate/core";
+import { fromUtf8 } from "@quorate/core/internal";
 import { programs } from "@quorate/programs";
 import { runPackage } from "@quorate/sandbox";
 import { encodePacked, keccak256 } from "viem";

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { FatalError, isSafeFileName } from "@quorate/core";
+import { FatalError, isSafeFileName } from "@quorate/core/internal";
 import {
   argumentsOf,
   extraFiles,
@@ -7,7 +7,7 @@ import {
   markTypedSeed,
   type Program,
   settingsProblem,
-} from "@quorate/programs";
+} from "@quorate/programs/internal";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { packageFiles, renameFiles } from "../legacy/loader/index.ts";
 import { requireHolders } from "../origins/require-holders.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8 } from "@quorate/core";
-import type { TableMapping } from "@quorate/tables";
+import { fromUtf8 } from "@quorate/core/internal";
+import type { TableMapping } from "@quorate/tables/internal";
 import { loadProgram } from "./load-program.ts";
 import type { TableOptions } from "./types.ts";
 

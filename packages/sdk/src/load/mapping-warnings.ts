@@ -1,5 +1,5 @@
 // What a mapping sends, and what it does to a certificate's verdict. The user has to know both before they pay.
-import type { PrepareOptions, RowFilter } from "@quorate/tables";
+import type { PrepareOptions, RowFilter } from "@quorate/tables/internal";
 import { quote } from "../tables/describe-choices.ts";
 import { hasDroppedRows, listPickingFilters } from "../tables/left-out.ts";
 import { type PreparedFile, recordTable } from "../tables/write-record.ts";

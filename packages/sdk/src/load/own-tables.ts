@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, ownFiles, utf8 } from "@quorate/core";
+import { FatalError, ownFiles, utf8 } from "@quorate/core/internal";
 import {
   type Answers,
   describeGuessedLines,
@@ -8,7 +8,7 @@ import {
   selectColumns,
   TableProblem,
   writeTable,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import { resolveAmbiguities } from "./table-ambiguities.ts";
 import type { FileReport, LoadContext, LoadedProgram } from "./types.ts";
 import { TEXT, WORKBOOK } from "./warnings.ts";

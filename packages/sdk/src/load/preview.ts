@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { isQuorateError, type Package, ReportCode } from "@quorate/core";
+import { isQuorateError, type Package, ReportCode } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
-import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/node";
+import { availableIsolations, ENGINE_STACK_KIB, runIsolated } from "@quorate/sandbox/internal/node";
 import type { Headroom } from "../programs/preview-package.ts";
 import { cacheFolder } from "./cache-folder.ts";
 

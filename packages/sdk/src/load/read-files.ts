@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { FatalError, isQuorateError, isSafeFileName, MAX_PACKAGE_BYTES, safeFileNames } from "@quorate/core";
-import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/node";
+import { FatalError, isQuorateError, isSafeFileName, MAX_PACKAGE_BYTES, safeFileNames } from "@quorate/core/internal";
+import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/internal/node";
 
 /**
  * Converts a file name to the characters that a package allows.

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, isQuorateError, type Package, withDataNote } from "@quorate/core";
+import { FatalError, isQuorateError, type Package, withDataNote } from "@quorate/core/internal";
 import {
   argumentsOf,
   extraFiles,
@@ -9,7 +9,7 @@ import {
   programOfHash,
   settingsOf,
   takesCandidates,
-} from "@quorate/programs";
+} from "@quorate/programs/internal";
 import {
   type Cells,
   expectTable,
@@ -19,7 +19,7 @@ import {
   readCells,
   requireTableSize,
   reviewMapping,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import { PLACEHOLDERS } from "../draws/seed-placeholders.ts";
 import { getFormatOptions } from "../tables/record.ts";
 import { encodeTableRecord, type PreparedFile, withoutTotalLine } from "../tables/write-record.ts";

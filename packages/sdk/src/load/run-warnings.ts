@@ -1,5 +1,5 @@
 import { parse } from "node:path";
-import { type Package, programHashOf } from "@quorate/core";
+import { type Package, programHashOf } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import type { RunResult } from "@quorate/sandbox";
 import { adviseProject } from "../legacy/loader/index.ts";
@@ -23,7 +23,7 @@ export async function findRunWarnings(pkg: Package, result: RunResult): Promise<
 export async function withFileLines(result: RunResult, tables: readonly FileReport[] = []): Promise<RunResult> {
   if (result.kind !== "failed" || tables.length === 0) return result;
 
-  const { toFileLines } = await import("@quorate/tables");
+  const { toFileLines } = await import("@quorate/tables/internal");
   const isNamed = ({ file }: FileReport): boolean => result.diagnostics.includes(`${parse(file).name}.`);
   return {
     ...result,

@@ -1,5 +1,5 @@
 import { isAscii } from "node:buffer";
-import { openText } from "@quorate/tables";
+import { openText } from "@quorate/tables/internal";
 
 /**
  * Compares a mapping's encoding with a file. Unicode shows itself beyond doubt, but among the older encodings the user

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { getSettingName, type ProgramDescription } from "@quorate/programs";
+import { getSettingName, type ProgramDescription } from "@quorate/programs/internal";
 
 /**
  * Translates settings to the names that the program reads, keeping their order.

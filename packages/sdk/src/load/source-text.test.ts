@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newestEngine, runPackage } from "@quorate/sandbox";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
 import { withAbiHelpers } from "../orders/abi/with-abi-helpers.ts";
 import { loadProgram } from "./load-program.ts";
 

@@ -1,4 +1,4 @@
-import { withAnswer } from "@quorate/tables";
+import { withAnswer } from "@quorate/tables/internal";
 import type { OptionSpelling } from "./types.ts";
 
 const TOP_LEVEL = ["data", "args", "runtime", "settings", "project", "stdin", "env"];

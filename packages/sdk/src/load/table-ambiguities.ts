@@ -1,5 +1,5 @@
 import { type FatalError, isQuorateError } from "@quorate/core";
-import { type Answers, type AnyDoubt, type TableDoubt, withAnswer } from "@quorate/tables";
+import { type Answers, type AnyDoubt, type TableDoubt, withAnswer } from "@quorate/tables/internal";
 import type { AskAboutTable, OptionSpelling } from "./types.ts";
 
 /** Phrases an ambiguity in a table as a question, with the text that caused it. */

@@ -1,5 +1,5 @@
-import { decodeText, FatalError, readJson } from "@quorate/core";
-import type { PrepareOptions } from "@quorate/tables";
+import { decodeText, FatalError, readJson } from "@quorate/core/internal";
+import type { PrepareOptions } from "@quorate/tables/internal";
 import { getFormatOptions, parseTableMapping } from "../tables/record.ts";
 import { readInput } from "./read-files.ts";
 import type { OptionSpelling, TableOptions } from "./types.ts";

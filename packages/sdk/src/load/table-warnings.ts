@@ -1,5 +1,5 @@
 // What a script is told about a ready program's table, where nobody can be asked.
-import { describeGuessedLines } from "@quorate/tables";
+import { describeGuessedLines } from "@quorate/tables/internal";
 import type { PreparedFile } from "../tables/write-record.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import type { OptionSpelling } from "./types.ts";

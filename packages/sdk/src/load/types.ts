@@ -1,7 +1,7 @@
 import type { Package } from "@quorate/core";
 import type { Program } from "@quorate/programs";
 import type { RunResult } from "@quorate/sandbox";
-import type { Answers, AnyDoubt, Cells, MappingReview, TableMapping, TableReport } from "@quorate/tables";
+import type { Answers, AnyDoubt, Cells, MappingReview, TableMapping, TableReport } from "@quorate/tables/internal";
 import type { LimitOptions } from "../jobs/limits.ts";
 import type { FetchedOrigin } from "../origins/fetch-origins.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";

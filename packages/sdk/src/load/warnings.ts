@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { ownFiles, type Package } from "@quorate/core";
+import { ownFiles, type Package } from "@quorate/core/internal";
 import { decodeName, readProject } from "@quorate/sandbox/internal/project";
 import { importRuntimes } from "./import-runtimes.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
@@ -12,7 +12,7 @@ export const WORKBOOK: RegExp = /\.(xlsx|ods)$/i;
 
 /** Lists what behaves differently in the sandbox than outside it, as far as the installed packages can tell. */
 export async function findSandboxWarnings(pkg: LoadedProgram): Promise<readonly string[]> {
-  return (await importRuntimes())?.cautionsOf(pkg) ?? [];
+  return (await importRuntimes())?.findScriptWarnings(pkg) ?? [];
 }
 
 /**

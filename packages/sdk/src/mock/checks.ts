@@ -1,4 +1,4 @@
-import { FatalError, pause, readAmount, systemClock, unixSeconds } from "@quorate/core";
+import { FatalError, pause, readAmount, systemClock, unixSeconds } from "@quorate/core/internal";
 import {
   buildStatement,
   checkStatement,
@@ -10,7 +10,7 @@ import {
   personOf,
   SCORECARD_FIELDS,
   type Statement,
-} from "@quorate/receipt-check/questions";
+} from "@quorate/receipt-check/internal/questions";
 import { type MockQueryMarket, mockQueryMarket } from "@quorate/receipt-check/testing";
 import {
   checkAlreadyPaid,

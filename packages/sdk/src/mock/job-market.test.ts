@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { assertCode } from "@quorate/testkit";
-import { certificateLinkPart, checkCertificate, makePackage, parseCertificate } from "../index.ts";
+import { certificateLinkPart } from "../certificates/index.ts";
+import { checkCertificate, parseCertificate } from "../index.ts";
+import { makePackage } from "../steps.ts";
 import { mockJobMarket } from "./index.ts";
 
 test("each kind of certificate gets the matching verdict", async () => {

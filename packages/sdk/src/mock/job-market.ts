@@ -10,8 +10,8 @@ import {
   sealDataNote,
   utf8,
   Verdict,
-} from "@quorate/core";
-import { mockNode, type NodeCall } from "@quorate/receipt-check/testing";
+} from "@quorate/core/internal";
+import { mockNode, type NodeCall } from "@quorate/receipt-check/internal/testing";
 import {
   type Address,
   createPublicClient,

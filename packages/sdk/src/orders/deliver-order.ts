@@ -1,4 +1,4 @@
-import { FatalError, RetryableError, resultHashOf } from "@quorate/core";
+import { FatalError, RetryableError, resultHashOf } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
 import { getJob } from "../actions/get-job.ts";
 import { type KeeperContext, sendKeeperCall } from "./keeper.ts";

@@ -1,5 +1,5 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { getBackoffMs, isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core";
+import { getBackoffMs, isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core/internal";
 import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../actions/get-job.ts";
 import { encodeSettleJob } from "../actions/settle-job.ts";

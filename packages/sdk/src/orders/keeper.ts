@@ -1,4 +1,4 @@
-import type { Logger, Package, SharedFile } from "@quorate/core";
+import type { Logger, Package, SharedFile } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";

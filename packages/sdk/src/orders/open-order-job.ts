@@ -1,4 +1,4 @@
-import { isQuorateError, longestLock, RetryableError } from "@quorate/core";
+import { isQuorateError, longestLock, RetryableError } from "@quorate/core/internal";
 import { type Address, hexToBytes } from "viem";
 import { describeAmount } from "../internal/describe-amount.ts";
 import { getBlockHead } from "../internal/reading/head.ts";

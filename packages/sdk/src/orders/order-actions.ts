@@ -1,5 +1,5 @@
 import { jobOrdersAbi } from "@quorate/abi";
-import { FatalError, isQuorateError, pause } from "@quorate/core";
+import { FatalError, isQuorateError, pause } from "@quorate/core/internal";
 import {
   type Address,
   type EncodeFunctionDataParameters,

@@ -1,5 +1,5 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { deriveResultKey, Outcome, RetryableError, resultHashOf, Verdict } from "@quorate/core";
+import { deriveResultKey, Outcome, RetryableError, resultHashOf, Verdict } from "@quorate/core/internal";
 import { type Address, decodeEventLog, encodeEventTopics, type Hex } from "viem";
 import { findJobLogInBlock, findJobLogNear, type JobLog } from "../actions/job-logs.ts";
 import { getMarketDomain, type MarketClient } from "../client/market-client.ts";

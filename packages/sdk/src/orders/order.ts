@@ -1,5 +1,5 @@
 import { jobOrdersAbi } from "@quorate/abi";
-import { defaultCarrierFee } from "@quorate/core";
+import { defaultCarrierFee } from "@quorate/core/internal";
 import { type Address, decodeEventLog, encodeAbiParameters, getAbiItem, type Hex, keccak256, slice } from "viem";
 import { getMaxJobCost } from "../jobs/pricing/budget.ts";
 import type { JobOptions } from "../requester/request/job-options.ts";

@@ -9,7 +9,7 @@ import {
   readSharedFile,
   type SharedFile,
   shareFile,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { bytesToHex, type Hex, hexToBytes } from "viem";
 import { runLocally } from "../jobs/local-run.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { utf8, withDataNote } from "@quorate/core";
+import { utf8, withDataNote } from "@quorate/core/internal";
 import { listProgramFiles, type ProgramFile, parseProgramFiles, toOrderProgram, withOrderInput } from "./program.ts";
 
 describe("orderable programs", () => {

@@ -10,7 +10,7 @@ import {
   readJson,
   utf8,
   withDataNote,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { concatHex, encodeAbiParameters, type Hex, keccak256, sha256, stringToHex, zeroHash } from "viem";
 
 /** The file that holds an order's input. It's the program's standard input. */

@@ -1,4 +1,4 @@
-import { FatalError, longestLock } from "@quorate/core";
+import { FatalError, longestLock } from "@quorate/core/internal";
 import { isVersion1 } from "./contract-version.ts";
 import type { KeeperContext } from "./keeper.ts";
 

@@ -1,7 +1,7 @@
 // Origins that are written by hand, as a requester could.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Manifest, Outcome, resultHashOf } from "@quorate/core";
+import { type Manifest, Outcome, resultHashOf } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, custom, hexToBytes, type PublicClient, zeroAddress } from "viem";
 import { knownInterpreters } from "../certificates/interpreters.ts";

@@ -1,4 +1,4 @@
-import { settingsOf } from "@quorate/programs";
+import { settingsOf } from "@quorate/programs/internal";
 import { type Address, isAddress, zeroAddress } from "viem";
 import { compareBalances, type RewardScope } from "./compare-balances.ts";
 import { listChainCaveats } from "./describe.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { canonicalJson, jobIdOf, utf8 } from "@quorate/core";
+import { canonicalJson, jobIdOf, utf8 } from "@quorate/core/internal";
 import { startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, custom, type PublicClient } from "viem";
 import { type CertificateShows, parseCertificate } from "../certificates/certificate.ts";

@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { quorumRead } from "@quorate/chain";
-import { equalBytes, Outcome, type Package, resultHashOf, untilAborted, visibleText } from "@quorate/core";
+import { quorumRead } from "@quorate/chain/internal";
+import { equalBytes, Outcome, type Package, resultHashOf, untilAborted, visibleText } from "@quorate/core/internal";
 import { type Address, hexToBytes, type PublicClient } from "viem";
 import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { IdentifiedProgram } from "../certificates/identify-program.ts";

@@ -1,4 +1,4 @@
-import { fromUtf8 } from "@quorate/core";
+import { fromUtf8 } from "@quorate/core/internal";
 import { type Address, encodeFunctionData, erc20Abi, type Hex, zeroAddress } from "viem";
 import { askEndpoints, NoAnswer, type OriginEndpoints, type Send } from "./endpoints.ts";
 import { CALLS_AT_ONCE, callContract } from "./read-table.ts";

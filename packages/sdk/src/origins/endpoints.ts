@@ -1,4 +1,4 @@
-import { errorText, type KnownLogRange, logRangeOf, parseRpcLimitError, rpcEndpoints } from "@quorate/chain";
+import { errorText, type KnownLogRange, logRangeOf, parseRpcLimitError, rpcEndpoints } from "@quorate/chain/internal";
 import { type Hex, numberToHex, type Transport } from "viem";
 import * as z from "zod";
 import type { AnyPublicClient } from "../client/viem-clients.ts";

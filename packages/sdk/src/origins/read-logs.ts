@@ -1,4 +1,4 @@
-import { createLogReader, type KnownLogRange, type LogSearch } from "@quorate/chain";
+import { createLogReader, type KnownLogRange, type LogSearch } from "@quorate/chain/internal";
 import { type Address, type Hex, numberToHex } from "viem";
 import * as z from "zod";
 import { hexData, MAX_REQUESTS, NoAnswer, quantity, RangeTooLong, type Send } from "./endpoints.ts";

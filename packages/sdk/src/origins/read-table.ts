@@ -1,5 +1,5 @@
-import { errorText, type KnownLogRange, revertData } from "@quorate/chain";
-import { utf8 } from "@quorate/core";
+import { errorText, type KnownLogRange, revertData } from "@quorate/chain/internal";
+import { utf8 } from "@quorate/core/internal";
 import { concat, type Hex, numberToHex, slice, zeroAddress } from "viem";
 import { isPruned, keepsHistory } from "../internal/reading/probe-history.ts";
 import {

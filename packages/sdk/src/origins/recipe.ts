@@ -1,4 +1,4 @@
-import { canonicalJson, FatalError, isSafeFileName, type Manifest, readJson } from "@quorate/core";
+import { canonicalJson, FatalError, isSafeFileName, type Manifest, readJson } from "@quorate/core/internal";
 import { type Address, type Hex, isAddress } from "viem";
 import * as z from "zod";
 import { decodeCells, encodeCells, parseSignature } from "./signature.ts";

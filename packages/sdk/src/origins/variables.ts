@@ -1,4 +1,4 @@
-import type { Manifest } from "@quorate/core";
+import type { Manifest } from "@quorate/core/internal";
 
 /** A job's recipes are in the environment variables with this prefix and a number. */
 export const ORIGINS_PREFIX = "QUORATE_ORIGINS_";

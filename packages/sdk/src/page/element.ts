@@ -1,5 +1,5 @@
-import { FatalError, nameOf, readProgramResult, Verdict } from "@quorate/core";
-import { type CheckElementProps, element, makeCheckElement } from "@quorate/receipt-check/check-element";
+import { FatalError, nameOf, readProgramResult, Verdict } from "@quorate/core/internal";
+import { type CheckElementProps, element, makeCheckElement } from "@quorate/receipt-check/internal/check-element";
 import type { Certificate } from "../certificates/certificate.ts";
 import {
   type CheckCertificateOptions,

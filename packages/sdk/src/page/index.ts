@@ -1,2 +1,3 @@
-/** The `<quorate-result>` element, for pages that show a result. Requires `@quorate/receipt-check`. */
-export { defineResultElement, RESULT_ELEMENT, type ResultElement } from "./element.ts";
+// The `<quorate-result>` element, for pages that show a result. It needs `@quorate/receipt-check`.
+
+export { defineResultElement } from "./element.ts";

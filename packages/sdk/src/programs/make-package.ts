@@ -13,7 +13,7 @@ import {
   requirementsOf,
   sealDataNote,
   shareFile,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { encodeFiles } from "../internal/encode-files.ts";
 

@@ -1,5 +1,5 @@
-import { type Clock, fromLinkPart, type Hex, systemClock, toDenseLinkPart, unixSeconds } from "@quorate/core";
-import { type EnvelopeSigner, MAX_MESSAGE_LIFETIME_S, type RelayClient, signEnvelope } from "@quorate/wire";
+import { type Clock, fromLinkPart, type Hex, systemClock, toDenseLinkPart, unixSeconds } from "@quorate/core/internal";
+import { type EnvelopeSigner, MAX_MESSAGE_LIFETIME_S, type RelayClient, signEnvelope } from "@quorate/wire/internal";
 import { keccak256, stringToBytes } from "viem";
 import { type PublishedProgram, readProgram } from "./published-program.ts";
 

@@ -1,6 +1,6 @@
-import { canonicalJson, FatalError, type Hex } from "@quorate/core";
+import { canonicalJson, FatalError, type Hex } from "@quorate/core/internal";
 import type { Program, ProgramDescription } from "@quorate/programs";
-import { type EnvelopeSigner, isSignedBy } from "@quorate/wire";
+import { type EnvelopeSigner, isSignedBy } from "@quorate/wire/internal";
 import { type Address, hashTypedData, keccak256, sha256, stringToBytes } from "viem";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../internal/schemas.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import * as proofs from "@quorate/proofs";
-import { buildStatement, type StatementInput } from "@quorate/proofs";
+import * as proofs from "@quorate/proofs/internal";
+import { buildStatement, type StatementInput } from "@quorate/proofs/internal";
 import { assertCode } from "@quorate/testkit";
 
 const NOW = 1_763_800_000;

@@ -1,4 +1,4 @@
-import { parseVerificationKeys } from "@quorate/receipt-check/questions";
+import { parseVerificationKeys } from "@quorate/receipt-check/internal/questions";
 
 /** Whether every published verification key is well formed. */
 export function areKeysUsable(published: Readonly<Record<string, unknown>>): boolean {

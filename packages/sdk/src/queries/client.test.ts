@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { developmentVerifiers, parseVerificationKey } from "@quorate/proofs";
+import { developmentVerifiers, parseVerificationKey } from "@quorate/proofs/internal";
 import { testHash } from "@quorate/testkit";
 import { getTrustedProofs } from "./client.ts";
 

@@ -6,7 +6,7 @@ import {
   type KnownVerifiers,
   parseVerificationKeys,
   type VerificationKeys,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { type Asker, type AskerOptions, createAsker } from "./asker/create-asker.ts";

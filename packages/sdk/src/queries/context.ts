@@ -1,6 +1,6 @@
-import { type Clock, FatalError, type Logger, type MarketDomain, Mutex } from "@quorate/core";
-import type { KnownVerifiers, VerificationKeys } from "@quorate/proofs";
-import type { DomainClient, DomainOffer } from "@quorate/wire";
+import { type Clock, FatalError, type Logger, type MarketDomain, Mutex } from "@quorate/core/internal";
+import type { KnownVerifiers, VerificationKeys } from "@quorate/proofs/internal";
+import type { DomainClient, DomainOffer } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import type { QueryRecord } from "./storage/record.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import type { DomainOffer } from "@quorate/wire";
+import type { DomainOffer } from "@quorate/wire/internal";
 import { type FetchedDataset, findOffer } from "./fetch-dataset.ts";
 
 const [dollars, shells] = [testAddress(1), testAddress(2)];

@@ -1,6 +1,6 @@
-import { datasetIdOf, FatalError, type MarketDomain } from "@quorate/core";
-import { type Circuit, type DatasetDefinition, definitionHash, parseDatasetDefinition } from "@quorate/proofs";
-import type { DomainClient, DomainInfo, DomainOffer, Profile } from "@quorate/wire";
+import { datasetIdOf, FatalError, type MarketDomain } from "@quorate/core/internal";
+import { type Circuit, type DatasetDefinition, definitionHash, parseDatasetDefinition } from "@quorate/proofs/internal";
+import type { DomainClient, DomainInfo, DomainOffer, Profile } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual } from "viem";
 
 /** Parameters of {@link fetchDataset}. */

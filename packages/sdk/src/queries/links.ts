@@ -1,19 +1,19 @@
 // A site requests consent by linking to a hosted web app, which redirects back with the consent.
-import { type Hex, toLinkPart } from "@quorate/core";
-import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs";
-import { type LinkParameters, linkTo, returned } from "@quorate/receipt-check/links";
+import { type Hex, toLinkPart } from "@quorate/core/internal";
+import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs/internal";
+import { type LinkParameters, linkTo, returned } from "@quorate/receipt-check/internal/links";
 import { type ConsentFile, parseConsentFile } from "./subject/handover.ts";
 
 export {
   checkReturnAddress,
   type LinkParameters,
-  parseReceiptWish,
-  type ReceiptWish,
+  parseReceiptRequest,
+  type ReceiptRequest,
   type ReturnedReceipt,
   receiptLink,
   returnedReceipt,
   returnWithReceipt,
-} from "@quorate/receipt-check/links";
+} from "@quorate/receipt-check/internal/links";
 
 const CONSENT = "#quorate-consent=";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { handOver, handoverSecret } from "@quorate/wire";
+import { handOver, handoverSecret } from "@quorate/wire/internal";
 import { getAddress } from "viem";
 import { memoryRelays } from "../testing/memory-relays.ts";
 import { receiveConsent, sendConsent } from "./short-link.ts";

@@ -1,9 +1,9 @@
 // Passes the request and the consent through relays, so that the link fits in a QR code and the asker sees the consent
 // arrive.
-import { bigEndian, FatalError, isQuorateError } from "@quorate/core";
-import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs";
-import { type LinkParameters, linkTo } from "@quorate/receipt-check/links";
-import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClient } from "@quorate/wire";
+import { bigEndian, FatalError, isQuorateError } from "@quorate/core/internal";
+import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs/internal";
+import { type LinkParameters, linkTo } from "@quorate/receipt-check/internal/links";
+import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClient } from "@quorate/wire/internal";
 import type { QueryRecord } from "./storage/record.ts";
 import { type ConsentFile, parseConsentFile } from "./subject/handover.ts";
 

@@ -1,5 +1,5 @@
-import type { BlockSource } from "@quorate/chain";
-import { type Clock, type Logger, type MarketDomain, QuorateError, type Request } from "@quorate/core";
+import type { BlockSource } from "@quorate/chain/internal";
+import { type Clock, type Logger, type MarketDomain, QuorateError, type Request } from "@quorate/core/internal";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client/market-client.ts";

@@ -1,6 +1,6 @@
 import { addresses } from "@quorate/abi";
-import { type BlockSource, chainOf, getPollIntervalMs, viemBlockSource } from "@quorate/chain";
-import { type Clock, type Logger, type Package, silentLogger, systemClock } from "@quorate/core";
+import { type BlockSource, chainOf, getPollIntervalMs, viemBlockSource } from "@quorate/chain/internal";
+import { type Clock, type Logger, type Package, silentLogger, systemClock } from "@quorate/core/internal";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";

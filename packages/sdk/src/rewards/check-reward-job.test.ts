@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ZERO_HASH } from "@quorate/core";
+import { ZERO_HASH } from "@quorate/core/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { failWith, hangUp, rpcError } from "../testing/fake-chain.ts";

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, type Request, ZERO_ADDRESS } from "@quorate/core";
+import { FatalError, isQuorateError, type Request, ZERO_ADDRESS } from "@quorate/core/internal";
 import { type Address, isAddressEqual } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";

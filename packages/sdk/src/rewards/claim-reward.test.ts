@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { ZERO_HASH } from "@quorate/core";
+import { ZERO_HASH } from "@quorate/core/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type Address, encodeEventTopics, erc20Abi, getAddress, type Log, numberToHex } from "viem";
 import { hangUp, revertWith, rpcError, TOKEN } from "../testing/fake-chain.ts";

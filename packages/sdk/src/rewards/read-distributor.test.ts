@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ZERO_HASH } from "@quorate/core";
+import { ZERO_HASH } from "@quorate/core/internal";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { DISTRIBUTOR, FakeDistributor, PROPOSED, REWARD } from "../testing/fake-distributor.ts";
 import { isProposalDue, readDistributor } from "./read-distributor.ts";

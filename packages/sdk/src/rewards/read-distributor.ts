@@ -1,4 +1,4 @@
-import { FatalError, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
+import { FatalError, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core/internal";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { read } from "../internal/reading/read.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withDataNote } from "@quorate/core";
+import { withDataNote } from "@quorate/core/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";

@@ -1,5 +1,5 @@
-import { type Package, readDataNote } from "@quorate/core";
-import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs";
+import { type Package, readDataNote } from "@quorate/core/internal";
+import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs/internal";
 import type { Address } from "viem";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
 import type { CaveatWords } from "../certificates/caveat-words.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Manifest, type Package, utf8, withDataNote } from "@quorate/core";
+import { type Manifest, type Package, utf8, withDataNote } from "@quorate/core/internal";
 import { findProgram, programs } from "@quorate/programs";
-import type { PrepareOptions, TableMapping } from "@quorate/tables";
+import type { PrepareOptions, TableMapping } from "@quorate/tables/internal";
 import { testAddress } from "@quorate/testkit";
 import { sha256 } from "viem";
 import { encodeTableRecord } from "../tables/write-record.ts";

@@ -1,8 +1,8 @@
 // Everything that a requester chooses about a job. Each part is either harmless, or it's a rule: the rules hash covers
 // it, and the verdict names it unless the reader requires it. A new member of the manifest, limit or setting doesn't
 // compile until it's here. Published hashes depend on these keys and values, so neither may change for an existing job.
-import type { Manifest, Package, RunLimits } from "@quorate/core";
-import { nativeFormat, type Program, programOfHash, type ReadySetting, settingsOf } from "@quorate/programs";
+import type { Manifest, Package, RunLimits } from "@quorate/core/internal";
+import { nativeFormat, type Program, programOfHash, type ReadySetting, settingsOf } from "@quorate/programs/internal";
 import { sha256 } from "viem";
 import { isDataFile } from "../certificates/data-files.ts";
 import type { IdentifiedProgram } from "../certificates/identify-program.ts";

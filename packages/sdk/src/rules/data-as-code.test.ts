@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { buildSync } from "esbuild";
 import { loadProgram } from "../load/load-program.ts";
 import { hashRules } from "./hash-rules.ts";

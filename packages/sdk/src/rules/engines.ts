@@ -1,5 +1,5 @@
 // What a checker knows of engines, without loading the sandbox. rules.test.ts keeps the two in sync.
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 
 /** Every other version has a known difference, if only in its random numbers. */
 const CURRENT_ENGINES: readonly string[] = ["wasi-p1@1.4.0", "wasi-p1@1.5.0", "quickjs@0.32.0+9", "quickjs@0.32.0+10"];

@@ -1,4 +1,4 @@
-import { canonicalJson, FatalError, type Package, utf8 } from "@quorate/core";
+import { canonicalJson, FatalError, type Package, utf8 } from "@quorate/core/internal";
 import { type Address, type Hex, sha256 } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { parseDrawName } from "../draws/draw-name.ts";

@@ -1,4 +1,4 @@
-import { type Package, utf8 } from "@quorate/core";
+import { type Package, utf8 } from "@quorate/core/internal";
 import { type JavaScriptFile, readProject, toText } from "@quorate/sandbox/internal/project";
 import { sha256 } from "viem";
 

@@ -1,4 +1,4 @@
-import { getSettingName, type Program, settingsOf } from "@quorate/programs";
+import { getSettingName, type Program, settingsOf } from "@quorate/programs/internal";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
 import { getReadyProgram, type IdentifiedJob, listDecidingSettings, normalizeSetting } from "./coverage.ts";
 import { formatEngine } from "./engines.ts";

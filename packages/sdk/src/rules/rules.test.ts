@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, utf8 } from "@quorate/core";
-import { engines, newestEngine } from "@quorate/sandbox";
+import { type Package, utf8 } from "@quorate/core/internal";
+import { engines, newestEngine } from "@quorate/sandbox/internal";
 import { sha256 } from "viem";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
 import type { CertificateShows } from "../certificates/certificate.ts";

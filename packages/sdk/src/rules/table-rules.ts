@@ -1,5 +1,5 @@
-import { canonicalJson } from "@quorate/core";
-import { extraFiles, settingsOf } from "@quorate/programs";
+import { canonicalJson } from "@quorate/core/internal";
+import { extraFiles, settingsOf } from "@quorate/programs/internal";
 import type { Hex } from "viem";
 import { listSkipHashes, normalizeChoices, readTableRecord, type TableChoices } from "../tables/record.ts";
 import { getReadyProgram, type IdentifiedJob } from "./coverage.ts";

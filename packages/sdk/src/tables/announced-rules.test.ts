@@ -1,9 +1,9 @@
 // A seeded property: a job that departs from its announcement in one thing is refused, whatever filters it has.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readDataNote, utf8 } from "@quorate/core";
+import { readDataNote, utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { type RowFilter, type RowFilters, type TableMapping, writeTable } from "@quorate/tables";
+import { type RowFilter, type RowFilters, type TableMapping, writeTable } from "@quorate/tables/internal";
 import { seededRandom } from "@quorate/testkit";
 import { writeAnnouncement } from "../certificates/announcement.ts";
 import { checkCertificate } from "../certificates/check-certificate.ts";

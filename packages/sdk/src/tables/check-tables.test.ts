@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, readDataNote, utf8, withDataNote } from "@quorate/core";
+import { type Package, readDataNote, utf8, withDataNote } from "@quorate/core/internal";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
 import type { CertificateShows } from "../certificates/certificate.ts";
 import { checkCertificate } from "../certificates/check-certificate.ts";

@@ -1,5 +1,5 @@
-import { equalBytes, type Package, visibleText, withDataNote } from "@quorate/core";
-import { extraFiles, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs";
+import { equalBytes, type Package, visibleText, withDataNote } from "@quorate/core/internal";
+import { extraFiles, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs/internal";
 import { sha256 } from "viem";
 import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { CertificateFact } from "../certificates/facts.ts";

@@ -1,6 +1,6 @@
 // What a reader is told of the rows that don't count.
 import { compareNames } from "@quorate/programs";
-import type { LineFilter } from "@quorate/tables";
+import type { LineFilter } from "@quorate/tables/internal";
 import { quote } from "./describe-choices.ts";
 import {
   hashSkipped,

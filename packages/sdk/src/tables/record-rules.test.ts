@@ -1,7 +1,7 @@
 // One input for each rule by which a record is compared with a rules hash and with an original.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8, withDataNote } from "@quorate/core";
+import { utf8, withDataNote } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { loadProgram } from "../load/load-program.ts";

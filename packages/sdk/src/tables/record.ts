@@ -1,7 +1,7 @@
 // What a job says about the tables that its data was made from. It travels as the package's data note.
-import { FatalError, type Package, readDataNote, readJson, utf8 } from "@quorate/core";
-import { normalizeName } from "@quorate/programs";
-import type { LEFT_OUT_REASONS, LineFilter, PrepareOptions, ReadOptions, TableMapping } from "@quorate/tables";
+import { FatalError, type Package, readDataNote, readJson, utf8 } from "@quorate/core/internal";
+import { normalizeName } from "@quorate/programs/internal";
+import type { LEFT_OUT_REASONS, LineFilter, PrepareOptions, ReadOptions, TableMapping } from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import * as z from "zod";
 

@@ -1,6 +1,6 @@
 // Runs the table reader on the reader's machine, because the requester could have skipped it.
 
-import { canonicalJson, equalBytes, isQuorateError } from "@quorate/core";
+import { canonicalJson, equalBytes, isQuorateError } from "@quorate/core/internal";
 import { nameKey, type Program } from "@quorate/programs";
 import {
   type Cells,
@@ -13,7 +13,7 @@ import {
   restoreFilter,
   type TableMapping,
   type TableReport,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import { listPickingFilters } from "./left-out.ts";
 import { listSkipHashes, normalizeChoices, type RecordedTable, type TableChoices } from "./record.ts";
 import { sortBallots } from "./sort-ballots.ts";

@@ -1,8 +1,8 @@
 // What a count's certificate says about the ballots that were left out.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, readDataNote, utf8, withDataNote } from "@quorate/core";
-import type { TableMapping } from "@quorate/tables";
+import { type Package, readDataNote, utf8, withDataNote } from "@quorate/core/internal";
+import type { TableMapping } from "@quorate/tables/internal";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { loadProgram } from "../load/load-program.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";

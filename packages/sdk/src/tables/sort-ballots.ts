@@ -1,6 +1,6 @@
 // A file's order can tell who cast which ballot, as when it's sorted by name or time. A count doesn't depend on it.
-import { equalBytes, type Package, utf8 } from "@quorate/core";
-import { settingsOf } from "@quorate/programs";
+import { equalBytes, type Package, utf8 } from "@quorate/core/internal";
+import { settingsOf } from "@quorate/programs/internal";
 import { normalizeSetting } from "../rules/coverage.ts";
 import { hasOriginalHash } from "./record.ts";
 

@@ -1,7 +1,7 @@
 // A job's note about its table is the requester's claim, so these tests write it by hand.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8, withDataNote } from "@quorate/core";
+import { utf8, withDataNote } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { sha256 } from "viem";
 import { encodeOrigins, type Origin } from "../origins/recipe.ts";

@@ -1,8 +1,8 @@
 // What a job says about its tables, and what it keeps to itself.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Package, utf8, withDataNote } from "@quorate/core";
-import { LEFT_OUT_REASONS, type PrepareOptions, type TableMapping } from "@quorate/tables";
+import { type Package, utf8, withDataNote } from "@quorate/core/internal";
+import { LEFT_OUT_REASONS, type PrepareOptions, type TableMapping } from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import { scriptPackage } from "../testing/script-package.ts";
 import {

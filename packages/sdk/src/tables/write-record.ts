@@ -1,6 +1,6 @@
 // Decides what a job says about its tables. Providers read it, so it has no private value, and no hash of one.
-import { normalizeName } from "@quorate/programs";
-import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables";
+import { normalizeName } from "@quorate/programs/internal";
+import { LEFT_OUT_REASONS, type PreparedTable, type PrepareOptions, type RowFilter } from "@quorate/tables/internal";
 import { sha256 } from "viem";
 import {
   getFormatOptions,

@@ -1,4 +1,4 @@
-import { FatalError, type Package, readTaskResults, type TaskResult } from "@quorate/core";
+import { FatalError, type Package, readTaskResults, type TaskResult } from "@quorate/core/internal";
 import { MAX_LABEL } from "../internal/schemas.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 import { type MapTask, packageTasks } from "./package-tasks.ts";

@@ -1,4 +1,4 @@
-import type { Package, Task } from "@quorate/core";
+import type { Package, Task } from "@quorate/core/internal";
 import { encodeFiles } from "../internal/encode-files.ts";
 import type { MakePackageParameters } from "../programs/make-package.ts";
 

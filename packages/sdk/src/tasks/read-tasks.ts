@@ -1,4 +1,4 @@
-import { FatalError, safeFileNames } from "@quorate/core";
+import { FatalError, safeFileNames } from "@quorate/core/internal";
 import type { MapTask } from "./package-tasks.ts";
 
 /** What identifies a task to the user: the cells of its row, or its file. */

@@ -1,5 +1,5 @@
-import { fromUtf8, readProgramResult, type TaskResult } from "@quorate/core";
-import { splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables";
+import { fromUtf8, readProgramResult, type TaskResult } from "@quorate/core/internal";
+import { splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables/internal";
 import { describeFailure } from "../internal/describe-failure.ts";
 import type { TaskRow } from "./read-tasks.ts";
 

@@ -7,8 +7,8 @@ import {
   type Package,
   readTaskResults,
   type TaskResult,
-} from "@quorate/core";
-import type { RunResult, Usage } from "@quorate/sandbox";
+} from "@quorate/core/internal";
+import type { RunResult, Usage } from "@quorate/sandbox/internal";
 import { encodeFiles } from "../internal/encode-files.ts";
 import { getIdleRunMs } from "../internal/run-time.ts";
 import { type MapTask, packageTasks } from "./package-tasks.ts";

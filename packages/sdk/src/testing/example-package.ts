@@ -1,6 +1,6 @@
-import { fuelFor, type Package, utf8 } from "@quorate/core";
+import { fuelFor, type Package, utf8 } from "@quorate/core/internal";
 import { argumentsOf, type Program } from "@quorate/programs";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 
 /**
  * Packages a ready program with its example, as the command line does.

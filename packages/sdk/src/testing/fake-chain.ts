@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { pause, silentLogger, systemClock } from "@quorate/core";
+import { pause, silentLogger, systemClock } from "@quorate/core/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import {
   type Address,

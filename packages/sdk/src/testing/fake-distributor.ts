@@ -1,4 +1,4 @@
-import { ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
+import { ZERO_ADDRESS, ZERO_HASH } from "@quorate/core/internal";
 import type { Reward } from "@quorate/programs";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { type Address, decodeFunctionData, type Hex } from "viem";

@@ -1,4 +1,11 @@
-import { encodePackage, type Package, type Request, type ShownPart, type ShownParts, utf8 } from "@quorate/core";
+import {
+  encodePackage,
+  type Package,
+  type Request,
+  type ShownPart,
+  type ShownParts,
+  utf8,
+} from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { Certificate, ShownPackage } from "../certificates/certificate.ts";
 

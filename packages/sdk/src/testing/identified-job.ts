@@ -1,6 +1,6 @@
-import { type Manifest, utf8 } from "@quorate/core";
+import { type Manifest, utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { buildManifest } from "@quorate/testkit";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import type { IdentifiedJob } from "../rules/coverage.ts";

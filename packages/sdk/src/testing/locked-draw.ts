@@ -7,7 +7,7 @@ import {
   formatSeedSource,
   type Program,
   type SeedSource,
-} from "@quorate/programs";
+} from "@quorate/programs/internal";
 import { type Hex, type PublicClient, sha256, stringToHex } from "viem";
 import { getRoundTime, quicknet } from "../draws/beacons.ts";
 import { getDrawDigest } from "../draws/registry.ts";

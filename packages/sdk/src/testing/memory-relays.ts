@@ -1,4 +1,4 @@
-import { type MarketDomain, Pulse, RetryableError, verifyBlock } from "@quorate/core";
+import { type MarketDomain, Pulse, RetryableError, verifyBlock } from "@quorate/core/internal";
 import {
   type Envelope,
   type ProfileRecord,
@@ -9,7 +9,7 @@ import {
   type Subscription,
   type TermsStatement,
   verifyEnvelope,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { Hex } from "viem";
 
 /** Faults that a test can inject. */

@@ -1,4 +1,4 @@
-import { bloomOf } from "@quorate/chain";
+import { bloomOf } from "@quorate/chain/internal";
 import {
   type Address,
   concat,

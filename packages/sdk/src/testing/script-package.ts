@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { buildManifest } from "@quorate/testkit";
 
 /** Packages a JavaScript program for the current engine. */

@@ -1,6 +1,6 @@
-import { encryptionPublicKey, jobIdOf, offerDigest, type SignedOffer } from "@quorate/core";
+import { encryptionPublicKey, jobIdOf, offerDigest, type SignedOffer } from "@quorate/core/internal";
 import { buildManifest, buildOffer, buildRequest, buildSignedOffer, testDomain, testHash } from "@quorate/testkit";
-import { type Envelope, sealOffer } from "@quorate/wire";
+import { type Envelope, sealOffer } from "@quorate/wire/internal";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { makePackage } from "../programs/make-package.ts";

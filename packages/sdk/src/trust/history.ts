@@ -1,4 +1,4 @@
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { TrustPolicy } from "./policy.ts";
 import { findCreditedNewcomer, getKnownAccounts, type RecordedJob } from "./track-record.ts";

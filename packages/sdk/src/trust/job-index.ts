@@ -1,6 +1,6 @@
 // A summary of a market's settled jobs that doesn't depend on a trust policy, so one search serves all of them.
-import type { MarketEvent } from "@quorate/chain";
-import { canonicalJson, type Verdict } from "@quorate/core";
+import type { MarketEvent } from "@quorate/chain/internal";
+import { canonicalJson, type Verdict } from "@quorate/core/internal";
 import { type Address, type Hex, sha256, stringToBytes } from "viem";
 import type { RecordedJob } from "./track-record.ts";
 

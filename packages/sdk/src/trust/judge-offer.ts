@@ -1,4 +1,4 @@
-import { Flag, type OfferFault, type Request, Role, type SignedOffer } from "@quorate/core";
+import { Flag, type OfferFault, type Request, Role, type SignedOffer } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import type { ProviderSigner } from "../actions/verify-signer.ts";
 import type { ProviderHistory } from "./history.ts";

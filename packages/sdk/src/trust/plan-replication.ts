@@ -1,4 +1,4 @@
-import { FatalError, getMinQuorum } from "@quorate/core";
+import { FatalError, getMinQuorum } from "@quorate/core/internal";
 import type { TrustedHistory } from "./history.ts";
 import type { TrustPolicy } from "./policy.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { Outcome, silentLogger, Verdict } from "@quorate/core";
+import { Outcome, silentLogger, Verdict } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import {
   type AbiParameter,

@@ -1,5 +1,5 @@
 import type { Logger } from "@quorate/core";
-import type { JobReference } from "@quorate/wire";
+import type { JobReference } from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import { type GetStandingReturnType, getStanding } from "../actions/get-standing.ts";
 import type { MarketClient } from "../client/market-client.ts";

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { createLogReader, decodeMarketLog, type LogSearch, logRangeOf } from "@quorate/chain";
+import { createLogReader, decodeMarketLog, type LogSearch, logRangeOf } from "@quorate/chain/internal";
 import { getAbiItem, type Hex, numberToHex, type RpcLog, toEventSelector } from "viem";
 import type { MarketClient } from "../client/market-client.ts";
 import { isRangeKept } from "../internal/reading/find-log.ts";

@@ -5,7 +5,7 @@ import {
   type PanelRule,
   type Request,
   Role,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 
 /** A provider that could take a place. */
 export type Candidate = {

@@ -1,4 +1,4 @@
-import { nameKey, type PanelRule, type PlaceRole, type Request, Role, type SignedOffer } from "@quorate/core";
+import { nameKey, type PanelRule, type PlaceRole, type Request, Role, type SignedOffer } from "@quorate/core/internal";
 import { type Address, concat, type Hex, keccak256 } from "viem";
 import type { OfferFacts, OfferJudgement } from "./judge-offer.ts";
 import type { TrustPolicy } from "./policy.ts";

@@ -1,5 +1,5 @@
 // The one rule by which a newcomer earns a track record, for requesters and providers alike.
-import { type Address, type Hex, nameKey, Outcome, Verdict } from "@quorate/core";
+import { type Address, type Hex, nameKey, Outcome, Verdict } from "@quorate/core/internal";
 
 /** How many credited jobs prove a newcomer, unless a trust policy asks for another number. */
 export const PROVING_JOBS: number = 3;

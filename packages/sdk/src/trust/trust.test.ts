@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Flag, type JobFacts, JobStatus, OfferFault, Outcome, Role, type SignedOffer, Verdict } from "@quorate/core";
+import {
+  Flag,
+  type JobFacts,
+  JobStatus,
+  OfferFault,
+  Outcome,
+  Role,
+  type SignedOffer,
+  Verdict,
+} from "@quorate/core/internal";
 import { assertCode, buildRequest, buildSignedOffer, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { buildHistory, getProviderHistory, type ProviderHistory, type TrustedHistory } from "./history.ts";

@@ -1,5 +1,5 @@
-import { type Address, FatalError, foldJobEvent, type JobFacts } from "@quorate/core";
-import type { JobReference } from "@quorate/wire";
+import { type Address, FatalError, foldJobEvent, type JobFacts } from "@quorate/core/internal";
+import type { JobReference } from "@quorate/wire/internal";
 import { getStanding } from "../actions/get-standing.ts";
 import { findJobLogInBlock } from "../actions/job-logs.ts";
 import type { MarketClient } from "../client/market-client.ts";

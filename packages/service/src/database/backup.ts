@@ -4,7 +4,7 @@ import { chmod, copyFile, mkdir, open, readdir, readFile, rename, rm, rmdir, sta
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
 import { FatalError } from "@quorate/core";
-import { syncDirectory } from "@quorate/core/node";
+import { syncDirectory } from "@quorate/core/internal/node";
 import { lockState } from "./open.ts";
 
 /** A backup's contents, stored in it as `backup.json`. */

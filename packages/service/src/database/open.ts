@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import { FatalError } from "@quorate/core";
-import { explainSqliteError, lockWithSqlite } from "@quorate/core/node";
+import { explainSqliteError, lockWithSqlite } from "@quorate/core/internal/node";
 import { checkpointWal } from "./checkpoint-wal.ts";
 
 /** Settings of {@link openDatabase}. */

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { after, type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { lockFile } from "@quorate/core/node";
+import { lockFile } from "@quorate/core/internal/node";
 import { lockState } from "../database/open.ts";
 
 const root = mkdtempSync(join(tmpdir(), "quorate-lock-"));

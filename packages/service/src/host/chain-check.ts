@@ -1,4 +1,4 @@
-import type { ChainWarning, FollowerStatus } from "@quorate/chain";
+import type { ChainWarning, FollowerStatus } from "@quorate/chain/internal";
 import type { CheckResult } from "./health.ts";
 import type { Metrics } from "./metrics.ts";
 

@@ -1,5 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
-import { type Logger, silentLogger } from "@quorate/core";
+import { type Logger, silentLogger } from "@quorate/core/internal";
 
 /** A service's child processes, which end with it. */
 export type Children = {

@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { formatEther } from "viem";
 import type { Metrics } from "./metrics.ts";
 

@@ -1,5 +1,5 @@
-import { withTimeout } from "@quorate/chain";
-import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
+import { withTimeout } from "@quorate/chain/internal";
+import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core/internal";
 import { type HealthReply, openHealthPort, type Respond, toJsonReply } from "./health-port.ts";
 import type { Metrics } from "./metrics.ts";
 import { redact } from "./redact.ts";

@@ -1,4 +1,4 @@
-import { type LogFields, type Logger, visibleText } from "@quorate/core";
+import { type LogFields, type Logger, visibleText } from "@quorate/core/internal";
 import { pino, stdTimeFunctions } from "pino";
 import { createRateLimiter } from "../http/limiters.ts";
 import { redact } from "./redact.ts";

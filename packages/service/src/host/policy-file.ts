@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { decodeText, FatalError } from "@quorate/core";
-import { findJsonMember, locateOffset, parseWrittenJson, readJsonValue } from "@quorate/core/node";
+import { decodeText, FatalError } from "@quorate/core/internal";
+import { findJsonMember, locateOffset, parseWrittenJson, readJsonValue } from "@quorate/core/internal/node";
 import { applyEdits, modify } from "jsonc-parser";
 import type { ZodType } from "zod";
 

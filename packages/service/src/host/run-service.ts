@@ -1,4 +1,4 @@
-import { isQuorateError, type Logger, silentLogger } from "@quorate/core";
+import { isQuorateError, type Logger, silentLogger } from "@quorate/core/internal";
 import type { Children } from "./children.ts";
 
 /** Settings of {@link runService}. */

@@ -1,4 +1,4 @@
-import { type Address, type Logger, pauseUnlessAborted } from "@quorate/core";
+import { type Address, type Logger, pauseUnlessAborted } from "@quorate/core/internal";
 import { formatEther } from "viem";
 
 /** What decides how long a server can go on without its operator. Amounts are in wei, and times in Unix seconds. */

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
-import { inTransaction, onRollback } from "@quorate/chain/sqlite";
-import { type Clock, FatalError, systemClock } from "@quorate/core";
+import { inTransaction, onRollback } from "@quorate/chain/internal/sqlite";
+import { type Clock, FatalError, systemClock } from "@quorate/core/internal";
 import { decodeState, encodeState } from "./codec.ts";
 
 /** Options for {@link createJournal}. */

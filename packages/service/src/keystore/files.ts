@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { writeFileAtomic } from "@quorate/core/node";
+import { writeFileAtomic } from "@quorate/core/internal/node";
 
 /** Atomically writes or replaces a file that only its owner can read. */
 export function replaceSecretFile(path: string, content: string): Promise<void> {

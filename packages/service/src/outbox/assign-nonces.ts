@@ -1,4 +1,4 @@
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import type { OutboxContext } from "./context.ts";
 import { isExpired, type Pass } from "./read-chain.ts";
 import { send } from "./send.ts";

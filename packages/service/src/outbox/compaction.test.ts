@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { systemClock } from "@quorate/core";
+import { systemClock } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { readGasCosts } from "./outlook.ts";
 import { createOutboxStore } from "./store.ts";

@@ -1,7 +1,7 @@
 // An old call keeps its key, nonce and result, so that it's never sent again. Its bytes go, and its cost joins a total.
 import { createHash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import type { Hex } from "viem";
 
 /** A call is compacted once it has a `data_hash`. `day` is when a day began, in milliseconds since the epoch. */

@@ -1,6 +1,6 @@
 import { EventEmitter } from "node:events";
-import { chainOf, getWait } from "@quorate/chain";
-import { type Clock, FatalError, type Logger, silentLogger, systemClock } from "@quorate/core";
+import { chainOf, getWait } from "@quorate/chain/internal";
+import { type Clock, FatalError, type Logger, silentLogger, systemClock } from "@quorate/core/internal";
 import type { Address } from "viem";
 import { Endpoint } from "./endpoints.ts";
 import { createOutboxStore, type OutboxStore } from "./store.ts";

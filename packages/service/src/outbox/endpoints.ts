@@ -1,5 +1,5 @@
-import { type GasRules, getGasRules, isEndpointLate, parseRpcLimitError, withTimeout } from "@quorate/chain";
-import { getBackoffMs, type Logger, RetryableError } from "@quorate/core";
+import { type GasRules, getGasRules, isEndpointLate, parseRpcLimitError, withTimeout } from "@quorate/chain/internal";
+import { getBackoffMs, type Logger, RetryableError } from "@quorate/core/internal";
 import { type Hex, hexToBigInt, hexToNumber, numberToHex, type PublicClient } from "viem";
 
 /** The block fields needed for fees and time. */

@@ -1,7 +1,14 @@
 import { once } from "node:events";
-import { getFailoverClient } from "@quorate/chain";
-import { afterCommit } from "@quorate/chain/sqlite";
-import { FatalError, getBackoffMs, Mutex, pauseUnlessAborted, QuorateError, RetryableError } from "@quorate/core";
+import { getFailoverClient } from "@quorate/chain/internal";
+import { afterCommit } from "@quorate/chain/internal/sqlite";
+import {
+  FatalError,
+  getBackoffMs,
+  Mutex,
+  pauseUnlessAborted,
+  QuorateError,
+  RetryableError,
+} from "@quorate/core/internal";
 import type { Hex, TransactionReceipt } from "viem";
 import { assignNonces, byUrgency, fillNonceGap } from "./assign-nonces.ts";
 import { getEndEvent, OutboxContext } from "./context.ts";

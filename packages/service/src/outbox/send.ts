@@ -1,4 +1,4 @@
-import { errorText, judgeBroadcast, parseMinPriorityFee } from "@quorate/chain";
+import { classifyBroadcastError, errorText, parseMinPriorityFee } from "@quorate/chain/internal";
 import type { OutboxContext } from "./context.ts";
 import { type Endpoint, hasElapsed } from "./endpoints.ts";
 import { isExpired, type Pass } from "./read-chain.ts";
@@ -98,7 +98,7 @@ export async function send(
   return "refused";
 }
 
-type Verdict = ReturnType<typeof judgeBroadcast> | "accepted" | "early";
+type Verdict = ReturnType<typeof classifyBroadcastError> | "accepted" | "early";
 
 /** Sends the newest transaction to one endpoint, and falls back to older ones if it's rejected. */
 async function sendToEndpoint(
@@ -115,7 +115,7 @@ async function sendToEndpoint(
       return "accepted";
     } catch (error) {
       signal.throwIfAborted();
-      const verdict = judgeBroadcast(error);
+      const verdict = classifyBroadcastError(error);
       logger.debug("outbox.broadcast-answer", { endpoint: endpoint.name, hash, verdict, error });
 
       const minTip = parseMinPriorityFee(error) ?? 0n;

@@ -1,4 +1,4 @@
-import { type Fees, isEnough, planFees } from "@quorate/chain";
+import { areFeesSufficient, type Fees, planFees } from "@quorate/chain/internal";
 import { formatGwei, type Hex, hexToBigInt, keccak256 } from "viem";
 import type { OutboxContext } from "./context.ts";
 import type { Pass } from "./read-chain.ts";
@@ -81,7 +81,7 @@ async function computeFees(
   };
 
   const isTaken = previous?.kind === kind && !context.underpriced.has(item.id);
-  if (isTaken && earlier.length >= MAX_RESIGNS && isEnough(previous, input)) return undefined;
+  if (isTaken && earlier.length >= MAX_RESIGNS && areFeesSufficient(previous, input)) return undefined;
 
   const fees = planFees(input);
   if (fees === undefined)

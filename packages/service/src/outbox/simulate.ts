@@ -1,4 +1,4 @@
-import { addGasMargin, classifyBroadcastError, getEstimateCeiling, revertData } from "@quorate/chain";
+import { addGasMargin, classifyBroadcastError, getEstimateCeiling, revertData } from "@quorate/chain/internal";
 import { type Hex, hexToBigInt, numberToHex } from "viem";
 import type { OutboxContext } from "./context.ts";
 import type { ReceiptView } from "./endpoints.ts";

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
-import { inTransaction } from "@quorate/chain/sqlite";
-import { type Clock, FatalError } from "@quorate/core";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import { type Clock, FatalError } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import { decodeState, encodeState } from "../journal/codec.ts";
 import { compactCalls, compactionSchema, hashCallData, hasItemColumn } from "./compaction.ts";

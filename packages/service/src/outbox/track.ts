@@ -1,4 +1,4 @@
-import { findWaitedBlock } from "@quorate/chain";
+import { findWaitedBlock } from "@quorate/chain/internal";
 import { type Hex, numberToHex } from "viem";
 import type { OutboxContext } from "./context.ts";
 import { askAll, type EndpointView, type ReceiptView } from "./endpoints.ts";

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from "node:sqlite";
-import type { Clock, Logger, QuorateError } from "@quorate/core";
+import type { Clock, Logger, QuorateError } from "@quorate/core/internal";
 import type { Abi, Address, Hex, LocalAccount, PublicClient, TransactionReceipt } from "viem";
 
 /** A call to execute on chain exactly once. */

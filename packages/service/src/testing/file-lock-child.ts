@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { isQuorateError } from "@quorate/core";
-import { type FileLock, lockFile } from "@quorate/core/node";
+import { type FileLock, lockFile } from "@quorate/core/internal/node";
 import { lockState } from "../database/open.ts";
 
 const [kind, task, path = "", rounds] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import { openDatabase } from "../database/open.ts";
 import { createJournal } from "../journal/journal.ts";
 

@@ -1,4 +1,4 @@
-import { untilAborted } from "@quorate/core";
+import { untilAborted } from "@quorate/core/internal";
 import { createChildren } from "../host/children.ts";
 import { runService } from "../host/run-service.ts";
 

@@ -1,5 +1,5 @@
 // A misspelled candidate gets no votes, because the right spelling counts as other text.
-import { BALLOT_MARKS, createChoiceReader, nameKey, splitNames } from "@quorate/programs";
+import { BALLOT_MARKS, createChoiceReader, nameKey, splitNames } from "@quorate/programs/internal";
 import { listCells } from "../mapping/row-filter.ts";
 import type { TableMapping } from "../mapping/types.ts";
 import type { BallotReport } from "../prepare-types.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import {
   expectTable,
@@ -11,7 +11,7 @@ import {
   readCells,
   reviewMapping,
   type TableMapping,
-} from "../index.ts";
+} from "../internal.ts";
 
 const stv = findProgram("stv@1.2") ?? assert.fail();
 const settings = { candidates: "Ada; Bo; Weiß", seats: "1" };

@@ -1,6 +1,6 @@
 // Makes the input of a count that is told its candidates. Only the organizer's mistakes are errors, and never a voter's.
-import { utf8 } from "@quorate/core";
-import { BALLOT_MARKS, normalizeName, splitNames } from "@quorate/programs";
+import { utf8 } from "@quorate/core/internal";
+import { BALLOT_MARKS, normalizeName, splitNames } from "@quorate/programs/internal";
 import { listRanks, parseRankCell } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { readValues } from "../internal/program-values.ts";

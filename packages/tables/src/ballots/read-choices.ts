@@ -1,5 +1,5 @@
 // Turns each row into a choice per rank: a candidate, a mark, or "" for a skipped rank. No voter's own text remains.
-import { BALLOT_MARKS, createChoiceReader, nameKey } from "@quorate/programs";
+import { BALLOT_MARKS, createChoiceReader, nameKey } from "@quorate/programs/internal";
 import { isPlaceholder } from "../internal/cells/cell-shapes.ts";
 import { listGridColumns, parseRankCell } from "../internal/columns/ranking-grid.ts";
 import { type RawRow, TableProblem } from "../internal/formats/split-csv.ts";

@@ -1,6 +1,6 @@
 // Providers get no IDs, so a voter's several ballots are settled here. The outcome doesn't depend on the rows' order,
 // or on other voters' rows.
-import { normalizeName } from "@quorate/programs";
+import { normalizeName } from "@quorate/programs/internal";
 import type { DateOrder } from "../internal/cells/dates.ts";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
 import { findLatest } from "./read-times.ts";

@@ -1,4 +1,4 @@
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import type { ProgramDescription } from "@quorate/programs";
 import { checkSavedAnswers } from "../mapping/saved-answers.ts";
 import type { TableMapping } from "../mapping/types.ts";

@@ -1,5 +1,5 @@
 // How 0.5.0 chose which filters to send. Mappings that don't say and `where` rely on it, so never change it.
-import { normalizeName } from "@quorate/programs";
+import { normalizeName } from "@quorate/programs/internal";
 import { classifyCell, isPersonHeading } from "../internal/cells/cell-shapes.ts";
 import type { TableMapping } from "../mapping/types.ts";
 

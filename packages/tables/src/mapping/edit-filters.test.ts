@@ -1,7 +1,7 @@
 // Through `reviewMapping`, as a screen changes them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { readCells } from "../read-table.ts";
 import { reviewMapping } from "./review.ts";

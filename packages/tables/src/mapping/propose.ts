@@ -1,4 +1,4 @@
-import type { ProgramColumn } from "@quorate/programs";
+import type { ProgramColumn } from "@quorate/programs/internal";
 import { proposeByHeadings } from "../ballots/propose-ballots.ts";
 import type { ColumnChoice } from "../columns.ts";
 import { chooseColumns } from "../internal/columns/choose-columns.ts";

@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { type ProgramColumn, takesCandidates } from "@quorate/programs";
+import { type ProgramColumn, takesCandidates } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../columns.ts";
 import { splitWords } from "../internal/cells/cell-shapes.ts";
 import { isRankedColumn, listRanks } from "../internal/columns/ranking-grid.ts";

@@ -1,5 +1,5 @@
 // A mapping, seen column by column. A role is a program's column, a layout of ballots, `unique`, `time` or `ignore`.
-import { normalizeName } from "@quorate/programs";
+import { normalizeName } from "@quorate/programs/internal";
 import { parseJoined } from "../internal/columns/full-names.ts";
 import { isRankedColumn } from "../internal/columns/ranking-grid.ts";
 import { TableProblem } from "../internal/formats/split-csv.ts";

@@ -1,4 +1,4 @@
-import { normalizeName } from "@quorate/programs";
+import { normalizeName } from "@quorate/programs/internal";
 import { TableProblem } from "../internal/formats/split-csv.ts";
 import { toReleasedFilterKey } from "../legacy/index.ts";
 import type { Cells } from "../read-table.ts";

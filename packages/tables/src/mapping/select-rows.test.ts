@@ -1,7 +1,7 @@
 // Through `prepareTable`, which has to apply every filter of a mapping, and report each.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8, utf8 } from "@quorate/core";
+import { fromUtf8, utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { LEFT_OUT_REASONS } from "../left-out.ts";
 import { expectTable, prepareTable } from "../prepare-table.ts";

@@ -1,4 +1,4 @@
-import { type Asker, getAsker, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
+import { type Asker, getAsker, type QueryRecord, type QueryView } from "@quorate/sdk/internal/queries";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import { onChange } from "../data/db.ts";

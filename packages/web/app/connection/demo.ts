@@ -1,5 +1,5 @@
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
-import type { SubjectKey } from "@quorate/wire";
+import type { SubjectKey } from "@quorate/wire/internal";
 import { useMemo } from "react";
 import { hexToBytes } from "viem";
 import type { DemoPerson } from "../../src/config.ts";

@@ -1,10 +1,10 @@
 // An open tab follows its market through the chain, so it outlives the server that it came from.
-import { parseNetworkFile } from "@quorate/sdk";
 import {
   addNewerKeys,
   type Listing,
   listMissing,
   type NetworkClients,
+  parseNetworkFile,
   replaceServers,
   updateListing,
 } from "@quorate/sdk/internal";

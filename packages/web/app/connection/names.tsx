@@ -1,4 +1,4 @@
-import { createDomainClient, type DomainInfo, type ProfileRecord } from "@quorate/wire";
+import { createDomainClient, type DomainInfo, type ProfileRecord } from "@quorate/wire/internal";
 import { useQueries, useQuery } from "@tanstack/react-query";
 import { BadgeCheck } from "lucide-react";
 import { createContext, type ReactNode, use, useMemo } from "react";

@@ -1,5 +1,5 @@
-import { readGasPrice } from "@quorate/chain";
-import { hasPrivateSignatures, requirePrivateSignatures } from "@quorate/core";
+import { readGasPrice } from "@quorate/chain/internal";
+import { hasPrivateSignatures, requirePrivateSignatures } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { getAccount } from "@quorate/sdk/actions";
 import {

@@ -1,4 +1,4 @@
-import { requirePrivateSignatures } from "@quorate/core";
+import { requirePrivateSignatures } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { useSyncExternalStore } from "react";

@@ -4,13 +4,15 @@ import {
   chainOf as profileOf,
   rpcTransport,
   viemBlockSource,
-} from "@quorate/chain";
-import { markSignaturesPrivate } from "@quorate/core";
-import { getWalletCapabilities, isContractAccount, type MarketClient } from "@quorate/sdk";
+} from "@quorate/chain/internal";
+import { markSignaturesPrivate } from "@quorate/core/internal";
 import {
   createChainClient,
   createNetworkClients,
+  getWalletCapabilities,
+  isContractAccount,
   isSmartAccount,
+  type MarketClient,
   type NetworkClients,
   toViemChain,
   withSigner,

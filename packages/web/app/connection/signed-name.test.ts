@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import { type DomainInfo, signProfile } from "@quorate/wire";
+import { type DomainInfo, signProfile } from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
 import { verifySignedName } from "./signed-name.ts";
 

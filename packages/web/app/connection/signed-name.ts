@@ -1,4 +1,4 @@
-import { type DomainInfo, verifyProfile } from "@quorate/wire";
+import { type DomainInfo, verifyProfile } from "@quorate/wire/internal";
 import { isAddressEqual } from "viem";
 
 /**

@@ -1,5 +1,5 @@
-import { FatalError, requirePrivateSignatures } from "@quorate/core";
-import { deriveSubjectSecret, recoverSubjectSecret, type TypedDataSigner } from "@quorate/proofs";
+import { FatalError, requirePrivateSignatures } from "@quorate/core/internal";
+import { deriveSubjectSecret, recoverSubjectSecret, type TypedDataSigner } from "@quorate/proofs/internal";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
 import { useCallback, useMemo, useSyncExternalStore } from "react";
 import { type Address, type Hex, isAddressEqual } from "viem";

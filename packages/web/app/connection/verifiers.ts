@@ -1,4 +1,4 @@
-import { type KnownVerifiers, parseVerificationKeys, type VerificationKeys } from "@quorate/proofs";
+import { type KnownVerifiers, parseVerificationKeys, type VerificationKeys } from "@quorate/proofs/internal";
 import type { NetworkConfig } from "../../src/config.ts";
 
 /** Code hashes of a network's trusted verifiers, by circuit. */

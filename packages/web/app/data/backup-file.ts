@@ -1,5 +1,5 @@
 // The encrypted file of a backup.
-import { FatalError, readJson } from "@quorate/core";
+import { FatalError, readJson } from "@quorate/core/internal";
 import { type BackedUp, MIN_PASSPHRASE_LENGTH, type Records } from "./backup.ts";
 
 const FORMAT = "quorate-backup";

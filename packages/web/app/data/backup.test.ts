@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isQuorateError } from "@quorate/core";
-import { encodeSubjectState, type SubjectState, subjectStateId } from "@quorate/sdk/queries";
+import { encodeSubjectState, type SubjectState, subjectStateId } from "@quorate/sdk/internal/queries";
 import { assertCode, damagedJson, testAddress } from "@quorate/testkit";
 import { planImport, type Records } from "./backup.ts";
 import { openBackup } from "./backup-file.ts";

@@ -1,6 +1,6 @@
 import { checkRunKey, EVIDENCE_PREFIX, parseRun, parseSavedEvidence, RUN_PREFIX } from "@quorate/sdk/internal";
-import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
-import { decodeJobRecord } from "@quorate/sdk/steps";
+import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/internal/queries";
+import { decodeJobRecord } from "@quorate/sdk/internal/steps";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
 import { decodePayingKey, readPayingKeyRecords, writePayingKeyRecord } from "./paying-keys.ts";
 import { decodeRecoveryRecord, readRecoveryRecords, writeRecoveryRecord } from "./recovery-keys.ts";

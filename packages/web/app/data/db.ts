@@ -1,4 +1,4 @@
-import type { FollowerSnapshot } from "@quorate/chain";
+import type { FollowerSnapshot } from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import type { StoredLog } from "./log.ts";

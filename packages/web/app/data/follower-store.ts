@@ -1,4 +1,4 @@
-import { applyUpdate, type Batch, type FollowerSnapshot, type FollowerStore } from "@quorate/chain";
+import { applyUpdate, type Batch, type FollowerSnapshot, type FollowerStore } from "@quorate/chain/internal";
 import type { IDBPTransaction } from "idb";
 import { notify, openDatabase, type QuorateSchema, unavailable } from "./db.ts";
 import { gapsSetting } from "./gaps.ts";

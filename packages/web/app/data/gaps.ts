@@ -1,4 +1,4 @@
-import type { CheckedJob } from "@quorate/chain";
+import type { CheckedJob } from "@quorate/chain/internal";
 import type { Address, Hex } from "viem";
 
 /** What contract state showed at one block, about the things that had changed while this browser was away. */

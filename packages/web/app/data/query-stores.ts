@@ -6,7 +6,7 @@ import {
   type QueryRecord,
   type QueryStore,
   type SubjectStore,
-} from "@quorate/sdk/queries";
+} from "@quorate/sdk/internal/queries";
 import { openDatabase, putDurably } from "./db.ts";
 
 /** The asker's store in IndexedDB; entries that cannot be read are left out of lists. */

@@ -1,4 +1,4 @@
-import type { SendingStore } from "@quorate/sdk";
+import type { SendingStore } from "@quorate/sdk/internal";
 import { readSetting, writeSetting } from "./settings.ts";
 
 /** A sending store that all tabs share, so that no nonce or balance is used twice. */

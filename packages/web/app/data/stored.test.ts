@@ -1,9 +1,9 @@
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Batch, FollowedBlock, RawLog, SnapshotUpdate } from "@quorate/chain";
+import type { Batch, FollowedBlock, RawLog, SnapshotUpdate } from "@quorate/chain/internal";
 import { isQuorateError } from "@quorate/core";
-import { encodeSubjectState, type SubjectState, subjectStateId } from "@quorate/sdk/queries";
+import { encodeSubjectState, type SubjectState, subjectStateId } from "@quorate/sdk/internal/queries";
 import { testAddress, testHash } from "@quorate/testkit";
 import { jobLog } from "../market/testing.ts";
 import { damagedRecords, importRecords, planImport, type Records, readRecords } from "./backup.ts";

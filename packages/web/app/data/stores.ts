@@ -1,5 +1,5 @@
+import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk/internal/steps";
 import { browserRunStore, type RunStore } from "@quorate/sdk/jobs";
-import { decodeJobRecord, encodeJobRecord, type JobRecord, type RequesterKeyStore } from "@quorate/sdk/steps";
 import { notify, openDatabase, putDurably } from "./db.ts";
 
 /** The requester's key store in IndexedDB. Lists skip damaged records, which `damagedRecords` reports. */

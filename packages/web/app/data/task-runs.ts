@@ -1,6 +1,6 @@
-import type { Hex, Manifest, TaskResult } from "@quorate/core";
+import type { Hex, Manifest, TaskResult } from "@quorate/core/internal";
 import type { MapTask } from "@quorate/sdk";
-import type { BatchOptions, BatchProgress, JobOptions } from "@quorate/sdk/jobs";
+import type { BatchOptions, BatchProgress, JobOptions } from "@quorate/sdk/internal/jobs";
 import { privateKeyToAddress } from "viem/accounts";
 import { exclusively } from "./db.ts";
 import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";

@@ -1,4 +1,4 @@
-import { type Hex, readNumber, writeNumber } from "@quorate/core";
+import { type Hex, readNumber, writeNumber } from "@quorate/core/internal";
 import { formatUnits } from "viem";
 import { locale } from "./locale.ts";
 

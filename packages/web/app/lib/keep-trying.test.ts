@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { FatalError, pause, RetryableError } from "@quorate/core";
+import { FatalError, pause, RetryableError } from "@quorate/core/internal";
 import { keepTrying } from "./keep-trying.ts";
 
 const lost = new RetryableError("NODE_UNREACHABLE", "No answer.");

@@ -1,4 +1,4 @@
-import { pause, RetryableError } from "@quorate/core";
+import { pause, RetryableError } from "@quorate/core/internal";
 
 /**
  * Runs a task, and restarts it after a lost connection.

@@ -1,4 +1,4 @@
-import { numberReadings, readAmount, readNumber, type Typed, writeNumber } from "@quorate/core";
+import { numberReadings, readAmount, readNumber, type Typed, writeNumber } from "@quorate/core/internal";
 import { count, type Unit } from "./format.ts";
 
 /** Parses a typed amount like `readAmount`, but states its problem as whole sentences that the app can translate. */

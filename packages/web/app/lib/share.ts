@@ -1,7 +1,7 @@
-import { FatalError, fromLinkPart, readJson } from "@quorate/core";
+import { FatalError, fromLinkPart, readJson } from "@quorate/core/internal";
 import { saveText } from "./save.ts";
 
-export { toDenseLinkPart, toLinkPart } from "@quorate/core";
+export { toDenseLinkPart, toLinkPart } from "@quorate/core/internal";
 
 /** Longest text that is read from a paste, a file or an address, characters. */
 const LONGEST = 1_000_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FatalError, Outcome, readAmount } from "@quorate/core";
+import { FatalError, Outcome, readAmount } from "@quorate/core/internal";
 import { parseTrustPolicy } from "@quorate/sdk/steps";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { filterJobs, readFilter, writeFilter } from "../features/jobs/job-list.ts";

@@ -1,5 +1,5 @@
-import { Flag, type JobFacts } from "@quorate/core";
-import { getJobCost, getJobEscrow, getJobOutcome } from "@quorate/sdk/jobs";
+import { Flag, type JobFacts } from "@quorate/core/internal";
+import { getJobCost, getJobEscrow, getJobOutcome } from "@quorate/sdk/internal/jobs";
 import type { Address } from "viem";
 import type { MarketModel } from "./model.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { BlockSource } from "@quorate/chain";
+import type { BlockSource } from "@quorate/chain/internal";
 import { countFirstVisitBlocks } from "./first-visit.ts";
 
 function count(chainId: number, blockMs: number, logRange = 10_000, firstVisitBlocks = 20_000): Promise<number> {

@@ -1,4 +1,4 @@
-import { type BlockSource, isLocalChain, measureChain } from "@quorate/chain";
+import { type BlockSource, isLocalChain, measureChain } from "@quorate/chain/internal";
 
 /** The default of `firstVisitBlocks`, and the time that it stands for: about 11 hours. */
 const DEFAULT = { blocks: 20_000, ms: 40_000_000 } as const;

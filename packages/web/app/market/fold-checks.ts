@@ -1,4 +1,4 @@
-import { foldCheckedJob } from "@quorate/chain";
+import { foldCheckedJob } from "@quorate/chain/internal";
 import type { StateCheck } from "../data/gaps.ts";
 import type { StoredLog } from "../data/log.ts";
 import { foldLogs, type MarketModel, type Markets } from "./model.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quorate/chain";
+import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quorate/chain/internal";
 import { isQuorateError } from "@quorate/core";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { type HistoryOptions, type HistoryProgress, readHistory } from "./history.ts";

@@ -6,7 +6,7 @@ import {
   type LogFilter,
   logMatches,
   type RawLog,
-} from "@quorate/chain";
+} from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
 import type { StoredLog } from "../data/log.ts";
 
@@ -170,7 +170,7 @@ async function compareInPlaces(options: HistoryOptions, logs: readonly RawLog[])
   const starts = new Set(centres.map((centre) => Math.max(fromBlock, centre - below(PLACE_BLOCKS))));
   for (const from of starts) {
     const to = Math.min(through, from + PLACE_BLOCKS - 1);
-    const theirs = await askNodes(options, (source) => source.logsRange(from, to, filter, signal));
+    const theirs = await quorumRead(options, (source) => source.logsRange(from, to, filter, signal));
     const told = logs.filter(({ blockNumber }) => blockNumber >= from && blockNumber <= to);
     if (JSON.stringify(told.map(getEntry)) !== JSON.stringify(theirs.map(getEntry)))
       throw refused(index, `for blocks ${from} to ${to}, it reports different events than your RPC endpoints`);
@@ -183,7 +183,7 @@ function getEntry({ address, topics, data, blockHash, transactionHash, logIndex 
 }
 
 async function fetchHeader(options: HistoryOptions, number: number): Promise<BlockHeader> {
-  return await askNodes(options, async (source) => {
+  return await quorumRead(options, async (source) => {
     const header = await source.header(number, options.signal);
     if (header === undefined) throw new Error(`${source.name} does not have block ${number}`);
     return header;
@@ -191,7 +191,10 @@ async function fetchHeader(options: HistoryOptions, number: number): Promise<Blo
 }
 
 /** Tries the visitor's RPC endpoints in order, until one answers. */
-async function askNodes<T>({ sources, signal }: HistoryOptions, ask: (source: BlockSource) => Promise<T>): Promise<T> {
+async function quorumRead<T>(
+  { sources, signal }: HistoryOptions,
+  ask: (source: BlockSource) => Promise<T>,
+): Promise<T> {
   let failure: unknown;
   for (const source of sources) {
     try {

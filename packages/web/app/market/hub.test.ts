@@ -1,7 +1,7 @@
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { afterEach, describe, test } from "node:test";
-import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quorate/chain";
+import { type BlockHeader, type BlockSource, bloomOf, type RawLog } from "@quorate/chain/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { followerStore, type HistoryOrigin, historySetting } from "../data/follower-store.ts";
 import { readSetting } from "../data/settings.ts";

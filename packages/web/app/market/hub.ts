@@ -11,8 +11,8 @@ import {
   getPollIntervalMs,
   isLocalChain,
   type LogFilter,
-} from "@quorate/chain";
-import { type Address, isQuorateError, pauseUnlessAborted } from "@quorate/core";
+} from "@quorate/chain/internal";
+import { type Address, isQuorateError, pauseUnlessAborted } from "@quorate/core/internal";
 import type { NetworkClients } from "@quorate/sdk/internal";
 import { exclusively, openChannel } from "../data/db.ts";
 import {

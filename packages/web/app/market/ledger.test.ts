@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Flag, Verdict } from "@quorate/core";
+import { Flag, Verdict } from "@quorate/core/internal";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import type { Address } from "viem";
 import type { StoredLog } from "../data/log.ts";

@@ -1,5 +1,5 @@
-import { Flag } from "@quorate/core";
-import { getBondFate, getJobEscrow } from "@quorate/sdk/jobs";
+import { Flag } from "@quorate/core/internal";
+import { getBondFate, getJobEscrow } from "@quorate/sdk/internal/jobs";
 import { type Address, type Hex, isAddressEqual, toHex } from "viem";
 import type { MarketJob, MarketModel, MarketQuestion, Movement, Position } from "./model.ts";
 

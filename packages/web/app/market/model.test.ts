@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { describeSeat, listSeatedProviders, listSeats } from "../parts/seats.ts";
 import { chooseBucket, countActivity, countBy, jobOutcomes, payments, sumMoney } from "./figures.ts";

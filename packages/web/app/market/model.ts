@@ -1,6 +1,6 @@
-import { decodeMarketLog, jobEventOf, type MarketEvent } from "@quorate/chain";
-import { foldJobEvent, type JobEvent, type JobFacts } from "@quorate/core";
-import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/actions";
+import { decodeMarketLog, jobEventOf, type MarketEvent } from "@quorate/chain/internal";
+import { foldJobEvent, type JobEvent, type JobFacts } from "@quorate/core/internal";
+import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/internal/actions";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import type { StoredLog } from "../data/log.ts";
 

@@ -1,7 +1,7 @@
-import { type Gap, type GapPlan, matchesCheckedJob, readCheckedJob } from "@quorate/chain";
-import { longestLock, QuestionStatus } from "@quorate/core";
-import { getStanding, readQuestion } from "@quorate/sdk/actions";
+import { type Gap, type GapPlan, matchesCheckedJob, readCheckedJob } from "@quorate/chain/internal";
+import { longestLock, QuestionStatus } from "@quorate/core/internal";
 import { isRangeKept, type NetworkClients } from "@quorate/sdk/internal";
+import { getStanding, readQuestion } from "@quorate/sdk/internal/actions";
 import { type BlockRange, type Gaps, gapsSetting, type StateCheck } from "../data/gaps.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
 import { countRecentBlocks } from "./first-visit.ts";

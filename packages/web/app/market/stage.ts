@@ -1,5 +1,5 @@
-import { type JobFacts, JobStatus, statusAt, Verdict } from "@quorate/core";
-import { getJobOutcome } from "@quorate/sdk/jobs";
+import { type JobFacts, JobStatus, statusAt, Verdict } from "@quorate/core/internal";
+import { getJobOutcome } from "@quorate/sdk/internal/jobs";
 
 /** Where a job stands, in words. */
 export type StageDescription = {

@@ -1,5 +1,5 @@
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { JobStatus, type Request, Verdict } from "@quorate/core";
+import { JobStatus, type Request, Verdict } from "@quorate/core/internal";
 import { buildPlaces, buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { type Abi, type Address, encodeAbiParameters, encodeEventTopics, type Hex } from "viem";
 import type { StoredLog } from "../data/log.ts";

@@ -1,4 +1,4 @@
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import { CircleCheck } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Address } from "viem";

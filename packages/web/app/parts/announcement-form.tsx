@@ -1,4 +1,4 @@
-import { settingsOf } from "@quorate/programs";
+import { settingsOf } from "@quorate/programs/internal";
 import type { CertificateAccepts } from "@quorate/sdk";
 import { readAnnouncement } from "@quorate/sdk/internal";
 import { type ReactNode, useMemo, useState } from "react";

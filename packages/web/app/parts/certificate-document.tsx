@@ -1,6 +1,6 @@
-import { Verdict, visibleText } from "@quorate/core";
+import { Verdict, visibleText } from "@quorate/core/internal";
 import type { CheckedCertificate } from "@quorate/sdk";
-import type { CertificateProvider } from "@quorate/sdk/certificates";
+import type { CertificateProvider } from "@quorate/sdk/internal/certificates";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { type Address, isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";

@@ -1,5 +1,5 @@
 import type { Certificate } from "@quorate/sdk";
-import { certificateLinkPart } from "@quorate/sdk/certificates";
+import { certificateLinkPart } from "@quorate/sdk/internal/certificates";
 
 /** The last segment of a certificate's link. */
 export type FittedLink = {

@@ -1,4 +1,4 @@
-import { readDataNote } from "@quorate/core";
+import { readDataNote } from "@quorate/core/internal";
 import { type Certificate, type CheckedCertificate, checkCertificate, parseCertificate } from "@quorate/sdk";
 import type { CheckCertificateOptions } from "@quorate/sdk/certificates";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";

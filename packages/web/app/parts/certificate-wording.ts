@@ -1,5 +1,5 @@
 import { programOfHash } from "@quorate/programs";
-import { type CertificateWording, certificateWording } from "@quorate/sdk/certificate-wording";
+import { type CertificateWording, certificateWording } from "@quorate/sdk/internal/certificate-wording";
 import { locale } from "../lib/locale.ts";
 
 const { caveats } = certificateWording;

@@ -1,4 +1,4 @@
-import { getChainTimeouts } from "@quorate/chain";
+import { getChainTimeouts } from "@quorate/chain/internal";
 import type { ReactNode } from "react";
 import { useSession } from "../connection/index.ts";
 import { formatDuration } from "../lib/format.ts";

@@ -1,7 +1,7 @@
-import { ReportCode } from "@quorate/core";
+import { ReportCode } from "@quorate/core/internal";
 import type { CheckedCertificate } from "@quorate/sdk";
 import type { CheckCertificateOptions } from "@quorate/sdk/certificates";
-import type { PackageRunner } from "@quorate/sdk/steps";
+import type { PackageRunner } from "@quorate/sdk/internal/steps";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useId, useState } from "react";
 import { isAddressEqual } from "viem";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findEntrants, readEntrants } from "./entrants.ts";
 
 const LIST = 'name\nAdam\nAda\n"Lovelace, Ada"\nŽofia\nJo  O’Neil\nWeiß\n';

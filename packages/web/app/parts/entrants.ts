@@ -1,5 +1,5 @@
 import { nameKey } from "@quorate/programs";
-import { CsvSplitter, TableProblem } from "@quorate/tables";
+import { CsvSplitter, TableProblem } from "@quorate/tables/internal";
 
 /** Someone in a draw. */
 export type Entrant = {

@@ -1,8 +1,14 @@
-import { type Manifest, utf8 } from "@quorate/core";
+import { type Manifest, utf8 } from "@quorate/core/internal";
 import { argumentsOf, findProgram } from "@quorate/programs";
-import { engines } from "@quorate/sandbox";
-import { estimateCost, JOB_DEFAULTS, resolveLimits, suggestMaxPrice, suggestSettlementFee } from "@quorate/sdk/jobs";
-import { listProviders, type TrustPolicy } from "@quorate/sdk/steps";
+import { engines } from "@quorate/sandbox/internal";
+import {
+  estimateCost,
+  JOB_DEFAULTS,
+  resolveLimits,
+  suggestMaxPrice,
+  suggestSettlementFee,
+} from "@quorate/sdk/internal/jobs";
+import { listProviders, type TrustPolicy } from "@quorate/sdk/internal/steps";
 import type { Session } from "../connection/index.ts";
 import { story } from "./story.ts";
 import { filterSelected, getSupply, listCandidates, listPrices, listSelected, selectProviders } from "./supply.ts";

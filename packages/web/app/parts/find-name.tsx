@@ -1,4 +1,4 @@
-import { visibleText } from "@quorate/core";
+import { visibleText } from "@quorate/core/internal";
 import { nameKey } from "@quorate/programs";
 import { type ReactNode, useDeferredValue, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";

@@ -1,4 +1,4 @@
-import { type IdentityDocument, personOf } from "@quorate/proofs";
+import { type IdentityDocument, personOf } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { TextField } from "../ui/index.ts";
 

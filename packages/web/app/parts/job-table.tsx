@@ -1,4 +1,4 @@
-import { getJobCost, getJobEscrow } from "@quorate/sdk/jobs";
+import { getJobCost, getJobEscrow } from "@quorate/sdk/internal/jobs";
 import type { ReactNode } from "react";
 import { Amount } from "../connection/index.ts";
 import { shortHex } from "../lib/format.ts";

@@ -1,4 +1,4 @@
-import { visibleText } from "@quorate/core";
+import { visibleText } from "@quorate/core/internal";
 import { type LinkAnnouncement, listAnnouncedSettings, listTableRules } from "@quorate/sdk/internal/links";
 import type { ReactNode } from "react";
 import { Disclosure, Facts } from "../ui/index.ts";

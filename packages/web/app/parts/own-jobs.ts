@@ -1,4 +1,4 @@
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { useMemo, useSyncExternalStore } from "react";
 import type { Hex } from "viem";
 import { onChange } from "../data/db.ts";

@@ -1,4 +1,4 @@
-import { listRuns, type Run } from "@quorate/sdk/jobs";
+import { listRuns, type Run } from "@quorate/sdk/internal/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect } from "react";
 import type { Hex } from "viem";

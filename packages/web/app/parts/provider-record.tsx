@@ -1,4 +1,4 @@
-import { type GetStandingReturnType, getStanding } from "@quorate/sdk/actions";
+import { type GetStandingReturnType, getStanding } from "@quorate/sdk/internal/actions";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Address } from "viem";

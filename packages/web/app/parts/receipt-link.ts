@@ -1,6 +1,6 @@
 // A receipt is too long for a QR code: relays carry it, sealed, and the code has the key to it.
-import { FatalError, type Hex, systemClock, unixSeconds, utf8 } from "@quorate/core";
-import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClient } from "@quorate/wire";
+import { FatalError, type Hex, systemClock, unixSeconds, utf8 } from "@quorate/core/internal";
+import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClient } from "@quorate/wire/internal";
 import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 

@@ -1,4 +1,4 @@
-import type { GetStandingReturnType } from "@quorate/sdk/actions";
+import type { GetStandingReturnType } from "@quorate/sdk/internal/actions";
 import { count, formatInteger } from "../lib/format.ts";
 
 /**

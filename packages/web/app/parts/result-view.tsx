@@ -1,4 +1,4 @@
-import { readProgramResult, utf8, visibleText } from "@quorate/core";
+import { readProgramResult, utf8, visibleText } from "@quorate/core/internal";
 import { Download } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useEffect, useMemo, useState } from "react";
 import { count } from "../lib/format.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { findProgram } from "@quorate/programs";
-import type { IdentifiedProgram } from "@quorate/sdk/certificates";
+import type { IdentifiedProgram } from "@quorate/sdk/internal/certificates";
 import { unzipSync } from "fflate";
 import {
   classifyResult,

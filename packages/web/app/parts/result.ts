@@ -1,6 +1,12 @@
 import { programOfHash, type ResultSummary, summarizeResult } from "@quorate/programs";
-import type { IdentifiedProgram } from "@quorate/sdk/certificates";
-import { CsvSplitter, splitJsonArray, splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables";
+import type { IdentifiedProgram } from "@quorate/sdk/internal/certificates";
+import {
+  CsvSplitter,
+  splitJsonArray,
+  splitJsonObject,
+  toJsonCell,
+  writeForSpreadsheets,
+} from "@quorate/tables/internal";
 import { DECIMAL_MARK, formatDecimal } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
 import type { DrawResult } from "./entrants.ts";

@@ -25,7 +25,7 @@ export default function RewardCard({
   const { program, args } = shown.manifest;
   const finding = useMutation({
     mutationFn: async () => {
-      const { getHolderReward, getRewardTree, rewardOf, settingsOf } = await import("@quorate/programs");
+      const { getHolderReward, getRewardTree, rewardOf, settingsOf } = await import("@quorate/programs/internal");
       const previous = settingsOf(args).previous?.trim();
       const [, list] = [...shown.files].find(([name]) => name !== program && name !== previous) ?? [];
       const reward = await (isForHolders ? getHolderReward : rewardOf)(new TextDecoder().decode(list), address, args);

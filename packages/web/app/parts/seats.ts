@@ -1,6 +1,6 @@
-import { type JobFacts, Outcome, type PlaceRole, roleOfPlace, Verdict } from "@quorate/core";
-import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
-import { buildJobView, type SeatState } from "@quorate/sdk/steps";
+import { type JobFacts, Outcome, type PlaceRole, roleOfPlace, Verdict } from "@quorate/core/internal";
+import { type BondFate, getBondFate } from "@quorate/sdk/internal/jobs";
+import { buildJobView, type SeatState } from "@quorate/sdk/internal/steps";
 import { type Address, isAddressEqual } from "viem";
 import type { MarketJob, MarketModel } from "../market/index.ts";
 

@@ -1,4 +1,4 @@
-import { getChainTimeouts } from "@quorate/chain";
+import { getChainTimeouts } from "@quorate/chain/internal";
 import { type ReactNode, useEffect, useState } from "react";
 import { useSession } from "../connection/index.ts";
 import { Button, Note } from "../ui/index.ts";

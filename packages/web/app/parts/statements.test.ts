@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { type AttributeDefinition, type Clause, type Statement, VALUE_LIMIT } from "@quorate/proofs";
+import { type AttributeDefinition, type Clause, type Statement, VALUE_LIMIT } from "@quorate/proofs/internal";
 import PO from "pofile";
 import { findTexts } from "../../languages/texts.ts";
 import { formatDay } from "../lib/format.ts";

@@ -1,5 +1,5 @@
 // Questions in the reader's language.
-import { type AttributeDefinition, type Interval, parseStatement, type Statement } from "@quorate/proofs";
+import { type AttributeDefinition, type Interval, parseStatement, type Statement } from "@quorate/proofs/internal";
 import {
   questionPhrases,
   type Wording,

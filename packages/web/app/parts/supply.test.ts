@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import type { Address, Requirements } from "@quorate/core";
-import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk/steps";
+import type { Address, Requirements } from "@quorate/core/internal";
+import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { testAddress } from "@quorate/testkit";
 import { compareWithFounders, listCandidates, selectProviders } from "./supply.ts";
 

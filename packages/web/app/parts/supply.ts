@@ -1,11 +1,11 @@
-import { encryptedBytes, type Manifest, requirementsOf } from "@quorate/core";
+import { encryptedBytes, type Manifest, requirementsOf } from "@quorate/core/internal";
 import {
   compareTerms,
   type KnownProvider,
   type PlannedJob,
   type TermsChange,
   type TrustPolicy,
-} from "@quorate/sdk/steps";
+} from "@quorate/sdk/internal/steps";
 import { type Address, isAddressEqual } from "viem";
 import type { ChosenProvider } from "../connection/index.ts";
 

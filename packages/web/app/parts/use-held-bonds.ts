@@ -1,4 +1,4 @@
-import { type GetQuarantineReturnType, getQuarantine } from "@quorate/sdk/actions";
+import { type GetQuarantineReturnType, getQuarantine } from "@quorate/sdk/internal/actions";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import type { Address } from "viem";
 import { useSession } from "../connection/index.ts";

@@ -1,4 +1,4 @@
-import type { ProfileRecord } from "@quorate/wire";
+import type { ProfileRecord } from "@quorate/wire/internal";
 import { useProfiles } from "../connection/index.ts";
 import { useChainTime } from "../market/index.ts";
 import { isOnline } from "./online.ts";

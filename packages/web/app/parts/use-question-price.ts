@@ -1,4 +1,4 @@
-import type { DomainOffer } from "@quorate/wire";
+import type { DomainOffer } from "@quorate/wire/internal";
 import { useDomains, useSession } from "../connection/index.ts";
 
 /** The price of a question about one number at the demo person's data provider, or else at the first that offers one. */

@@ -1,4 +1,4 @@
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import type { Tone } from "../ui/index.ts";
 
 /** A short label with its tone. */

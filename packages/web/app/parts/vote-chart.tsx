@@ -1,4 +1,4 @@
-import { visibleText } from "@quorate/core";
+import { visibleText } from "@quorate/core/internal";
 import { Check, ChevronLeft, ChevronRight } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { formatDecimal } from "../lib/format.ts";

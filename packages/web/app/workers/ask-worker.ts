@@ -1,4 +1,4 @@
-import { FatalError, installPolyfills, isQuorateError, QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, installPolyfills, isQuorateError, QuorateError, RetryableError } from "@quorate/core/internal";
 
 /** What a worker of one task posts when it is done. */
 export type WorkerAnswer<Result> =

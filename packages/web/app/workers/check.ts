@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { CheckReceiptOptions, JudgedReceipt } from "@quorate/receipt-check";
+import type { CheckReceiptOptions, JudgedReceipt } from "@quorate/receipt-check/internal";
 
 /** What the worker says. */
 export type CheckMessage =

@@ -1,5 +1,5 @@
-import { installPolyfills } from "@quorate/core";
-import { type CheckReceiptOptions, checkReceipt } from "../../src/receipt-check/index.ts";
+import { installPolyfills } from "@quorate/core/internal";
+import { type CheckReceiptOptions, checkReceipt } from "@quorate/receipt-check";
 import type { CheckMessage } from "./check.ts";
 
 /** The part of a worker's global scope that is used here. The DOM's types lack it. */

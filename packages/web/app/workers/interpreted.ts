@@ -1,5 +1,5 @@
 import { FatalError, type Package } from "@quorate/core";
-import { interpretedBy, loadRuntime, runtimeOf, runtimes, withInterpreter } from "@quorate/runtimes";
+import { interpretedBy, loadRuntime, runtimeOf, runtimes, withInterpreter } from "@quorate/runtimes/internal";
 
 /**
  * Adds the interpreter that a package only names, or a script's default one. Each is downloaded once, from the app's host.

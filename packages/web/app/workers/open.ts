@@ -1,4 +1,4 @@
-import type { OpenedResult, SealedResult } from "@quorate/sdk/steps";
+import type { OpenedResult, SealedResult } from "@quorate/sdk/internal/steps";
 import { askWorker } from "./ask-worker.ts";
 
 /**

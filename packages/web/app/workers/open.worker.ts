@@ -1,4 +1,4 @@
-import { type OpenedResult, openResult, type SealedResult } from "@quorate/sdk/steps";
+import { type OpenedResult, openResult, type SealedResult } from "@quorate/sdk/internal/steps";
 import { serveTask } from "./ask-worker.ts";
 
 serveTask<SealedResult, OpenedResult>(openResult);

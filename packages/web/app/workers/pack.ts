@@ -1,4 +1,4 @@
-import type { PackageMaker, PreparedPackage } from "@quorate/sdk/steps";
+import type { PackageMaker, PreparedPackage } from "@quorate/sdk/internal/steps";
 import { askWorker } from "./ask-worker.ts";
 
 /** What is packed; the manifest may name a script as the program. */

@@ -1,4 +1,4 @@
-import { type Package, ReportCode } from "@quorate/core";
+import { type Package, ReportCode } from "@quorate/core/internal";
 import type { RunOptions, RunResult } from "@quorate/sandbox";
 import { askWorker } from "./ask-worker.ts";
 

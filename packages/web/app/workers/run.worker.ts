@@ -1,5 +1,5 @@
 import type { RunResult } from "@quorate/sandbox";
-import { previewPackage } from "@quorate/sdk/steps";
+import { previewPackage } from "@quorate/sdk/internal/steps";
 import { serveTask } from "./ask-worker.ts";
 import { interpreted } from "./interpreted.ts";
 import type { RunTask } from "./run.ts";

@@ -6,7 +6,7 @@ import {
   type MarketDomain,
   unixSeconds,
   verifyBlockAsync,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { relayError } from "../errors.ts";
 import { MAX_MESSAGE_BYTES } from "../limits.ts";
 import { blockStateSchema } from "../pages.ts";

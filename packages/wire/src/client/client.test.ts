@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { blocksOf, type Hex, pause, type QuorateError, RetryableError } from "@quorate/core";
+import { blocksOf, type Hex, pause, type QuorateError, RetryableError } from "@quorate/core/internal";
 import { assertCode, fakeClock, recordingLogger, testAddress, testDomain, testHash, until } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { type Envelope, encodeEnvelope, REQUESTS_TOPIC, signEnvelope } from "../envelope.ts";

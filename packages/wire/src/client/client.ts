@@ -7,7 +7,7 @@ import {
   silentLogger,
   systemClock,
   unixSeconds,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { type Envelope, encodeEnvelope } from "../envelope.ts";
 import { relayError } from "../errors.ts";
 import { MAX_MESSAGE_BYTES, MAX_PROFILE_BYTES } from "../limits.ts";

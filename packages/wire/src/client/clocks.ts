@@ -1,4 +1,4 @@
-import type { Clock } from "@quorate/core";
+import type { Clock } from "@quorate/core/internal";
 import { MAX_CLOCK_SKEW_S } from "../limits.ts";
 
 /** Estimates the local clock's skew from relays' responses. */

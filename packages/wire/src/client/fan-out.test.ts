@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { pause, RetryableError } from "@quorate/core";
+import { pause, RetryableError } from "@quorate/core/internal";
 import { recordingLogger, until } from "@quorate/testkit";
 import { createFanOut } from "./fan-out.ts";
 

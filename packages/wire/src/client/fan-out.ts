@@ -8,7 +8,7 @@ import {
   type QuorateError,
   RetryableError,
   ServerHealth,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { type Download, hedgeRequests } from "./hedge.ts";
 import { MIN_RATES } from "./progress.ts";
 import { asQuorateError, withRetries } from "./transport.ts";

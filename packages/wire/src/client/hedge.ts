@@ -1,4 +1,4 @@
-import { Pulse, type QuorateError } from "@quorate/core";
+import { Pulse, type QuorateError } from "@quorate/core/internal";
 import { relayError } from "../errors.ts";
 import { startProgressTimer } from "./progress.ts";
 import { noneAnswered } from "./topic.ts";

@@ -1,4 +1,4 @@
-import { type Address, isQuorateError, type MarketDomain } from "@quorate/core";
+import { type Address, isQuorateError, type MarketDomain } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import { assertFresh } from "../envelope.ts";
 import { MAX_CLOCK_SKEW_S, MAX_PAGE_PROFILES, MAX_PRESENCE_LIFETIME_S, MAX_PROFILE_BYTES } from "../limits.ts";

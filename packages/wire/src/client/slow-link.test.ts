@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { blocksOf } from "@quorate/core";
+import { blocksOf } from "@quorate/core/internal";
 import { recordingLogger, testAddress } from "@quorate/testkit";
 import { createRelayClient } from "./client.ts";
 

@@ -6,7 +6,7 @@ import {
   type MarketDomain,
   pause,
   unixSeconds,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Envelope } from "../envelope.ts";
 import type { Cursor } from "../pages.ts";
 import { type CheckedMessage, checkPage, readPage, type VerifiedMessages } from "./topic.ts";

@@ -1,4 +1,4 @@
-import { type Hex, type MarketDomain, RetryableError } from "@quorate/core";
+import { type Hex, type MarketDomain, RetryableError } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import { assertFresh, type Envelope, envelopeSchema, verifiedDigest } from "../envelope.ts";
 import { belongsToRequests } from "../internal/kinds.ts";

@@ -7,7 +7,7 @@ import {
   QuorateError,
   RetryableError,
   readJson,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { domainErrors } from "../domain/errors.ts";
 import { relayErrorBodySchema, relayErrors } from "../errors.ts";
 import { MIN_RATES, startProgressTimer } from "./progress.ts";

@@ -1,4 +1,4 @@
-import type { Address, Clock, Hex, Logger, MarketDomain, QuorateError } from "@quorate/core";
+import type { Address, Clock, Hex, Logger, MarketDomain, QuorateError } from "@quorate/core/internal";
 import type { Envelope, EnvelopeSigner } from "../envelope.ts";
 import type { Cursor, RelayInfo } from "../pages.ts";
 import type { Presence, Profile, ProfileRecord } from "../profile.ts";

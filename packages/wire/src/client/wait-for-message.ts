@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import type { Cursor } from "../pages.ts";
 import { routes, routeUrl } from "../routes.ts";
 

@@ -9,7 +9,7 @@ import {
   openSealed,
   queryAad,
   RetryableError,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import * as z from "zod";
 import { createDomainClient } from "./client.ts";

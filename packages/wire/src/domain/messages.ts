@@ -6,7 +6,7 @@ import {
   type Quote,
   questionKeyTypes,
   quoteTypes,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import * as z from "zod";
 import {
   accountSignature,

@@ -10,7 +10,7 @@ import {
   type SealPurpose,
   sealTo,
   utf8,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { encodeAbiParameters, keccak256 } from "viem";
 import * as z from "zod";
 import { fromBase64, toBase64 } from "../internal/base64.ts";

@@ -1,4 +1,4 @@
-import { type Address, MAX_PLACES, type PanelRule } from "@quorate/core";
+import { type Address, MAX_PLACES, type PanelRule } from "@quorate/core/internal";
 import * as z from "zod";
 
 /** As many as fit in a sealed offer, and in a statement of terms. */

@@ -1,4 +1,4 @@
-import { type Address, type Hex, isCid } from "@quorate/core";
+import { type Address, type Hex, isCid } from "@quorate/core/internal";
 import { getAddress } from "viem";
 import * as z from "zod";
 

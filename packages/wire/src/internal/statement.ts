@@ -1,4 +1,11 @@
-import { type Address, canonicalJson, envelopeTypes, type Hex, type MarketDomain, typedDomain } from "@quorate/core";
+import {
+  type Address,
+  canonicalJson,
+  envelopeTypes,
+  type Hex,
+  type MarketDomain,
+  typedDomain,
+} from "@quorate/core/internal";
 import { hashTypedData, isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
 import { isSignedBy } from "../envelope.ts";
 

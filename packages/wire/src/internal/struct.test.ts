@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { requestTypes } from "@quorate/core";
+import { requestTypes } from "@quorate/core/internal";
 import { buildRequest } from "@quorate/testkit";
 import * as z from "zod";
 import { requestSchema } from "../bodies.ts";

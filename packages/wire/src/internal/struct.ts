@@ -1,4 +1,4 @@
-import type { StructOf } from "@quorate/core";
+import type { StructOf } from "@quorate/core/internal";
 import * as z from "zod";
 import { address, bytes32, uint, uint96, uint256 } from "./primitives.ts";
 

@@ -1,4 +1,4 @@
-import { toLinkPart } from "@quorate/core";
+import { toLinkPart } from "@quorate/core/internal";
 import { findLink, press, see } from "../support/engines/actions.ts";
 import { startFirefox } from "../support/engines/firefox.ts";
 import { ENGINES, openTab, type Tab } from "../support/engines/tab.ts";

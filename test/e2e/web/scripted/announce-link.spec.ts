@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Page } from "@playwright/test";
 import { drawRegistryAbi } from "@quorate/abi";
 import { startRelay } from "@quorate/relay";
-import { DRAW_REGISTRY } from "@quorate/sdk";
+import { DRAW_REGISTRY } from "@quorate/sdk/internal/draws";
 import { encodeFunctionData, pad } from "viem";
 import { backdateDraw, ROUND } from "../../presets/beacon.ts";
 import { assertAccessible } from "../support/looks.ts";

@@ -1,5 +1,5 @@
 // Earlier versions saved a job's record and no run, as the SDK's single steps still do.
-import { decodeJobRecord, encodeJobRecord, type JobRecord } from "@quorate/sdk";
+import { decodeJobRecord, encodeJobRecord, type JobRecord } from "@quorate/sdk/internal/steps";
 import { AGREED, CHOSEN } from "../support/request-form.ts";
 import { seedRequester } from "../support/seed.ts";
 import { expect, test } from "./fixtures.ts";

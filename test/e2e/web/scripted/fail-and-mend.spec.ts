@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { toDenseLinkPart } from "@quorate/core";
+import { toDenseLinkPart } from "@quorate/core/internal";
 import { readTable } from "@quorate/tables";
 import { reloadWhenSaved } from "../support/drafts.ts";
 import { savePicture } from "../support/looks.ts";

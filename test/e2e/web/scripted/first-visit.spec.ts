@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { publishProgram, signProgram } from "@quorate/sdk";
+import { publishProgram, signProgram } from "@quorate/sdk/internal";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { writeWorkbook } from "../../../../packages/web/app/parts/workbook.ts";
 import { reloadWhenSaved } from "../support/drafts.ts";

@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fuelFor, termsOf } from "@quorate/core";
+import { fuelFor, termsOf } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { newestEngine } from "@quorate/sandbox";
-import { makePackage, publishRewardLink } from "@quorate/sdk";
+import { newestEngine } from "@quorate/sandbox/internal";
+import { publishRewardLink } from "@quorate/sdk";
 import type { JobClient } from "@quorate/sdk/jobs";
+import { makePackage } from "@quorate/sdk/steps";
 import { type Address, bytesToHex, erc20Abi, getAddress, type Hex } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { root } from "../../../../scripts/lib/workspace.ts";

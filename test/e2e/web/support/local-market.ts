@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createFaucet } from "@quorate/devnet/faucet";
 import { freePorts } from "@quorate/testkit";
-import type { NetworkConfig } from "@quorate/web";
+import type { NetworkConfig } from "@quorate/web/internal";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import { type Address, createPublicClient, http, type PublicClient } from "viem";
 import { dollars, organizations } from "../../../../packages/devnet/src/organizations.ts";

@@ -1,4 +1,4 @@
-import { parseSiteConfig, type SiteConfig, startWeb } from "@quorate/web";
+import { parseSiteConfig, type SiteConfig, startWeb } from "@quorate/web/internal";
 import type { JobMarket } from "./local-market.ts";
 
 /** Serves the app for a market a second time, with an operator's settings. */

@@ -2,9 +2,9 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { importRecords, type StateAccess } from "@quorate/domain";
-import type { IdentityDocument } from "@quorate/proofs";
-import { loadKeystore } from "@quorate/service";
+import { importRecords, type StateAccess } from "@quorate/domain/internal";
+import type { IdentityDocument } from "@quorate/proofs/internal";
+import { loadKeystore } from "@quorate/service/internal";
 import type { WebMarket } from "./local-market.ts";
 
 /** A row of the payroll. The test login takes its reference as the employee number. */

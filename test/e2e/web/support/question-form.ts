@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { expect, type Page } from "@playwright/test";
-import type { IdentityDocument } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import type { WebMarket } from "./local-market.ts";
 
 /** The button that pays for a question on the local market. */

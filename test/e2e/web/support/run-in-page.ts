@@ -2,7 +2,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { FailureCause, nameOf, type Package } from "@quorate/core";
+import { FailureCause, nameOf, type Package } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { build } from "esbuild";
 import { summarizeResult } from "../../../../packages/sandbox/src/testing/run-batch.ts";

@@ -1,9 +1,15 @@
 // Jobs and questions for the tests that look at every page.
 import assert from "node:assert/strict";
-import { toLinkPart } from "@quorate/core";
-import { type KnownVerifiers, receiptToJson, type Statement } from "@quorate/proofs";
-import { certificateLinkPart } from "@quorate/sdk";
-import { consentLink, createAsker, encodeQueryRecord, memoryQueryStore, receiptLink } from "@quorate/sdk/queries";
+import { toLinkPart } from "@quorate/core/internal";
+import { type KnownVerifiers, receiptToJson, type Statement } from "@quorate/proofs/internal";
+import { certificateLinkPart } from "@quorate/sdk/internal/certificates";
+import {
+  consentLink,
+  createAsker,
+  encodeQueryRecord,
+  memoryQueryStore,
+  receiptLink,
+} from "@quorate/sdk/internal/queries";
 import type { Hex } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import type { WebMarket } from "./local-market.ts";

@@ -1,11 +1,11 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Mutex } from "@quorate/core";
+import { Mutex } from "@quorate/core/internal";
 import { startRelay } from "@quorate/relay";
-import { deployDrawRegistry } from "@quorate/sdk";
+import { deployDrawRegistry } from "@quorate/sdk/internal/draws";
 import { deployResultRegistry, isPaidResult } from "@quorate/sdk/internal/links";
-import { type NetworkConfig, parseSiteConfig, startWeb } from "@quorate/web";
+import { type NetworkConfig, parseSiteConfig, startWeb } from "@quorate/web/internal";
 import { createRelayClient } from "@quorate/wire";
 import { serveTestBeacon } from "../../../../packages/devnet/src/beacon.ts";
 import { DECIMALS, organizations } from "../../../../packages/devnet/src/organizations.ts";

@@ -1,8 +1,8 @@
 // The local market's five providers without their agents. They offer at once, and run each job once for all its seats.
 import assert from "node:assert/strict";
 import { jobMarketAbi } from "@quorate/abi";
-import { policySchema } from "@quorate/agent";
-import { getChainTimeouts } from "@quorate/chain";
+import { policySchema } from "@quorate/agent/internal";
+import { getChainTimeouts } from "@quorate/chain/internal";
 import {
   type Address,
   encodeFailure,
@@ -12,9 +12,9 @@ import {
   pauseUnlessAborted,
   type Request,
   utf8,
-} from "@quorate/core";
-import { engines, runPackage } from "@quorate/sandbox";
-import { REQUESTS_TOPIC, type RelayClient, signPresence, signProfile, signTerms } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { engines, runPackage } from "@quorate/sandbox/internal";
+import { REQUESTS_TOPIC, type RelayClient, signPresence, signProfile, signTerms } from "@quorate/wire/internal";
 import { getProfilePrices, getPublicTerms } from "../../../../packages/agent/src/internal/runtime/presence.ts";
 import { DEPOSIT, dollars, type Organization } from "../../../../packages/devnet/src/organizations.ts";
 import type { Chain } from "../../../integration/sdk/fixture.ts";

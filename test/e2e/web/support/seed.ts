@@ -3,23 +3,28 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
-import { fuelFor, toDenseLinkPart } from "@quorate/core";
-import { registerSubject } from "@quorate/domain";
-import { deriveSubjectSecret, type IdentityDocument, type KnownVerifiers, toJson } from "@quorate/proofs";
-import { engines } from "@quorate/sandbox";
+import { fuelFor, toDenseLinkPart } from "@quorate/core/internal";
+import { registerSubject } from "@quorate/domain/internal";
+import { deriveSubjectSecret, type IdentityDocument, type KnownVerifiers, toJson } from "@quorate/proofs/internal";
+import { engines } from "@quorate/sandbox/internal";
+import type { MarketClient } from "@quorate/sdk";
+import {
+  createSubject,
+  encodeSubjectState,
+  memorySubjectStore,
+  type SubjectClient,
+} from "@quorate/sdk/internal/queries";
 import {
   createRequester,
   deriveRequesterSecrets,
   encodeJobRecord,
-  type MarketClient,
   makePackage,
   memoryKeyStore,
   type PreparedPackage,
   parseTrustPolicy,
   type Requester,
   type Selection,
-} from "@quorate/sdk";
-import { createSubject, encodeSubjectState, memorySubjectStore, type SubjectClient } from "@quorate/sdk/queries";
+} from "@quorate/sdk/internal/steps";
 import { type Address, createWalletClient, defineChain, type Hex, http } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { dollars } from "../../../../packages/devnet/src/organizations.ts";

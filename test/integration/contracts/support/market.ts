@@ -19,7 +19,7 @@ import {
   signedCommitmentTypes,
   typedDomain,
   type Vote,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildRequest, testHash } from "@quorate/testkit";
 import { type ContractTransactionReceipt, type ContractTransactionResponse, Interface, id, type Wallet } from "ethers";
 import { network } from "hardhat";

@@ -15,7 +15,7 @@ import {
   statusAt,
   unknownStanding,
   Verdict,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Balance } from "./market.ts";
 
 /** `CommitmentFault` of contracts/types/Job.sol. */

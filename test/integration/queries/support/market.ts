@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { mortgageDeskAbi, queryMarketAbi } from "@quorate/abi";
 import { poseidon1Artifact, poseidon2Artifact, poseidon6Artifact } from "@quorate/abi/artifacts";
-import { type Address, type Hex, type MarketDomain, type Quote, quoteTypes, typedDomain } from "@quorate/core";
+import { type Address, type Hex, type MarketDomain, type Quote, quoteTypes, typedDomain } from "@quorate/core/internal";
 import {
   type BaseContract,
   type ContractTransactionReceipt,

@@ -1,5 +1,5 @@
 // Gives a call to the code of a release, or of this checkout.
-import { encodePackage, FailureCause, type Package, withDataNote } from "@quorate/core";
+import { encodePackage, FailureCause, type Package, withDataNote } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { LoadedProgram, ProgramSource } from "@quorate/sdk/node";
 import { isTestFile } from "../../../../scripts/lib/files.ts";

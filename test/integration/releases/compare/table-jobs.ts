@@ -1,7 +1,7 @@
 // Jobs with table options, and what their organizers announced.
-import { type Package, readDataNote, utf8, withDataNote } from "@quorate/core";
+import { type Package, readDataNote, utf8, withDataNote } from "@quorate/core/internal";
 import type { ProgramSource } from "@quorate/sdk/node";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 
 /** A ready program, and how it reads its table. */
 export type Reading = Pick<ProgramSource, "program" | "table" | "settings">;

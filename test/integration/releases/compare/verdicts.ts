@@ -1,6 +1,6 @@
 // One version announces a job's rules, one makes its certificate, and one checks it. An upgrade of any of them must not
 // lower an honest job's verdict, or raise a dishonest one's.
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { LAST_RELEASE, RELEASE_VERSIONS, type Release } from "../../../../scripts/lib/releases.ts";
 import type { Difference } from "./compare.ts";
 import { load } from "./observe.ts";

@@ -8,14 +8,14 @@ import { root } from "../../../../scripts/lib/workspace.ts";
 export type Version = Release | "checkout";
 
 /** A version's exports, with today's types. */
-export type Code = typeof import("@quorate/core") &
+export type Code = typeof import("@quorate/core/internal") &
   typeof import("@quorate/sandbox") &
-  Partial<Pick<typeof import("@quorate/runtimes"), "findFallback">> &
-  Pick<typeof import("@quorate/sdk/steps"), "makePackage"> &
-  Pick<typeof import("@quorate/sdk/certificates"), "checkCertificate" | "hashRules"> &
+  Partial<Pick<typeof import("@quorate/runtimes/internal"), "findFallback">> &
+  Pick<typeof import("@quorate/sdk/internal/steps"), "makePackage"> &
+  Pick<typeof import("@quorate/sdk/internal/certificates"), "checkCertificate" | "hashRules"> &
   Pick<typeof import("@quorate/sdk/testing"), "mockJobMarket"> &
   Pick<typeof import("@quorate/sdk/node"), "connect" | "loadProgram"> &
-  Pick<typeof import("@quorate/sdk/jobs"), "runJob">;
+  Pick<typeof import("@quorate/sdk/internal/jobs"), "runJob">;
 
 const ENTRIES = ["core", "sandbox", "runtimes", "sdk/steps", "sdk/certificates", "sdk/testing", "sdk/node", "sdk/jobs"];
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { defaultWindowLimits, Flag, type Hex, requirementsOf, silentLogger } from "@quorate/core";
+import { defaultWindowLimits, Flag, type Hex, requirementsOf, silentLogger } from "@quorate/core/internal";
 import { fitWindows } from "@quorate/sdk/internal";
 import { buildManifest, buildPlaces, seededRandom, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../testing/ports.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Flag, type Hex } from "@quorate/core";
+import { Flag, type Hex } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { buildHolding } from "../../testing/holdings.ts";
 import { buildPolicy } from "../../testing/ports.ts";

@@ -9,7 +9,7 @@ import {
   statusAt,
   ZERO_ADDRESS,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { OrderOrigin } from "../journal/journal-entry.ts";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "../journal/state.ts";
 import type { AnswerProgress } from "../performing/answer.ts";

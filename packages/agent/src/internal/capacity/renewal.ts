@@ -1,5 +1,5 @@
 // Requests are free and can last for weeks, so an unpaid offer gives way to those whom it keeps waiting.
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { Reason } from "../planning/judge-panel.ts";
 import type { Holding } from "./holdings.ts";
 import { isKnownRequester, type RequesterLists } from "./requesters.ts";

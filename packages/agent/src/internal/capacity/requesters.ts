@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { Policy } from "../config/policy.ts";
 
 /** What decides which requesters a provider knows. */

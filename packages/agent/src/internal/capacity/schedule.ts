@@ -1,5 +1,5 @@
 // The order in which programs run. Offers forecast it with the same rule that the queue follows.
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 
 /** A program that needs a slot. */
 export type Run = {

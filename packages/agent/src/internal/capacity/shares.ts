@@ -1,5 +1,5 @@
 // The strangers' half of a provider's deposit, gas and disk, and the part of it that is kept for first jobs.
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { Policy } from "../config/policy.ts";
 import type { RequestFacts } from "../offers/judge-request.ts";
 import type { Reason } from "../planning/judge-panel.ts";

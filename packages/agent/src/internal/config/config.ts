@@ -1,7 +1,7 @@
-import { CHAINS_PACE_MS } from "@quorate/chain";
-import { postgresSetting } from "@quorate/cluster";
-import { type Address, addressSetting, type NodeLimits, nodeLimitsSetting, urlSetting } from "@quorate/core";
-import { type Profile, profileSchema } from "@quorate/wire";
+import { CHAINS_PACE_MS } from "@quorate/chain/internal";
+import { postgresSetting } from "@quorate/cluster/internal";
+import { type Address, addressSetting, type NodeLimits, nodeLimitsSetting, urlSetting } from "@quorate/core/internal";
+import { type Profile, profileSchema } from "@quorate/wire/internal";
 import * as z from "zod";
 import { type Policy, policySchema } from "./policy.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
-import { type Address, requirementsOf } from "@quorate/core";
+import { type Address, requirementsOf } from "@quorate/core/internal";
 import { buildManifest, buildRequest, testAddress } from "@quorate/testkit";
 import { buildPolicy, RICH_FACTS } from "../../testing/ports.ts";
 import { judgeRequest } from "../offers/judge-request.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateProviderTerms, type Request, requirementsOf, silentLogger } from "@quorate/core";
-import { suggestSettlementFee } from "@quorate/sdk/jobs";
+import { evaluateProviderTerms, type Request, requirementsOf, silentLogger } from "@quorate/core/internal";
+import { suggestSettlementFee } from "@quorate/sdk/internal/jobs";
 import { buildManifest, buildRequest, testDomain } from "@quorate/testkit";
 import { parseGwei } from "viem";
 import { buildPolicy } from "../../testing/ports.ts";

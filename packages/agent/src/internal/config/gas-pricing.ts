@@ -1,6 +1,6 @@
-import { type ProviderTerms, priceJobGas, type TokenTerms } from "@quorate/core";
-import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
-import { convertGasCost } from "@quorate/service";
+import { type ProviderTerms, priceJobGas, type TokenTerms } from "@quorate/core/internal";
+import { JOB_DEFAULTS } from "@quorate/sdk/internal/jobs";
+import { convertGasCost } from "@quorate/service/internal";
 import type { Policy } from "./policy.ts";
 
 /**

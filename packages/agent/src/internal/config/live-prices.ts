@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Address, type Logger, Pulse, pause } from "@quorate/core";
-import { loadPolicyFile } from "@quorate/service";
+import { type Address, type Logger, Pulse, pause } from "@quorate/core/internal";
+import { loadPolicyFile } from "@quorate/service/internal";
 import { type ChainReader, readFullGasPrice } from "../runtime/chain-reader.ts";
 import { chargesForGas } from "./gas-pricing.ts";
 import { type Policy, policySchema } from "./policy.ts";

@@ -1,4 +1,4 @@
-import { type ChainWarning, findWaitWarning, getWait, type Wait, type WaitKind } from "@quorate/chain";
+import { type ChainWarning, findWaitWarning, getWait, type Wait, type WaitKind } from "@quorate/chain/internal";
 import type { Policy } from "./policy.ts";
 
 type WaitPolicy = Pick<Policy, "confirmations" | "confirmationSeconds" | "finality">;

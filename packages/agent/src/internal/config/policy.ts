@@ -1,4 +1,4 @@
-import { type Address, addressSetting, type ProviderTerms, type TokenTerms } from "@quorate/core";
+import { type Address, addressSetting, type ProviderTerms, type TokenTerms } from "@quorate/core/internal";
 import * as z from "zod";
 
 /**

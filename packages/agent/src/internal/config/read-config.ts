@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { loadPolicyFile } from "@quorate/service";
+import { loadPolicyFile } from "@quorate/service/internal";
 import { type AgentConfig, agentConfigSchema } from "./config.ts";
 import { type Policy, policySchema } from "./policy.ts";
 

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { type AgentState, getJobFacts, type JobState, type ReducerSettings } from "./state.ts";
 
 /** Chain time after settlement until a job may be archived. Requesters who lose a result usually ask soon. */

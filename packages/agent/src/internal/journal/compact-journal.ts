@@ -1,6 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
-import { type Hex, type Logger, pauseUnlessAborted } from "@quorate/core";
-import { COPY_TABLE, checkpointWal } from "@quorate/service";
+import { type Hex, type Logger, pauseUnlessAborted } from "@quorate/core/internal";
+import { COPY_TABLE, checkpointWal } from "@quorate/service/internal";
 import { packJobs } from "./past-jobs.ts";
 
 const INTERVAL_MS = 3_600_000;

@@ -1,5 +1,5 @@
 // What status and earnings need of a job, as numbers that add up.
-import { type Address, Verdict } from "@quorate/core";
+import { type Address, Verdict } from "@quorate/core/internal";
 import { type ChainFact, decodeEntry, type JournalEntry } from "./journal-entry.ts";
 
 /** One account's income in one token on one day. Amounts are in base units. */

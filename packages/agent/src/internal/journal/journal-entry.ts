@@ -1,4 +1,4 @@
-import type { CheckedJob } from "@quorate/chain";
+import type { CheckedJob } from "@quorate/chain/internal";
 import type {
   Address,
   Hex,
@@ -9,7 +9,7 @@ import type {
   ReportCode,
   Request,
   Requirements,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Reason } from "../planning/judge-panel.ts";
 
 /** A call that the agent may send for a job. */

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from "node:sqlite";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { type Counts, countJob, createJobReader, MILESTONE_COLUMNS, type Milestones } from "./past-jobs.ts";
 
 /** A job in an agent's journal. */

@@ -1,9 +1,9 @@
 // Closed jobs leave the journal's table. Each becomes one compressed row, and its figures are added to running totals.
 import type { DatabaseSync } from "node:sqlite";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { inTransaction } from "@quorate/chain/sqlite";
-import { FatalError, type Hex } from "@quorate/core";
-import { decodeState, encodeState } from "@quorate/service";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import { FatalError, type Hex } from "@quorate/core/internal";
+import { decodeState, encodeState } from "@quorate/service/internal";
 import { addIncome, decodeIncomeRows, type Income, listJobIncome } from "./job-totals.ts";
 import { decodeEntry, getJournalStep, type JournalEntry } from "./journal-entry.ts";
 

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from "node:sqlite";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { addIncome, type Income, incomeSteps, listJobIncome } from "./job-totals.ts";
 import { decodeEntry } from "./journal-entry.ts";
 import { createJobReader, readPastIncome } from "./past-jobs.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { declineDeadline, type Hex, JobStatus, Outcome, ZERO_HASH } from "@quorate/core";
+import { declineDeadline, type Hex, JobStatus, Outcome, ZERO_HASH } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../../testing/test-agent.ts";

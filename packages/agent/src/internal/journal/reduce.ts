@@ -5,7 +5,7 @@ import {
   JobStatus,
   type Opening,
   type PlacedCommitment,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Effect } from "../planning/effect.ts";
 import { wantedEffects } from "../planning/effects.ts";
 import { isSameSet } from "../planning/set-voting.ts";

@@ -1,4 +1,4 @@
-import { type CheckedJob, foldCheckedJob } from "@quorate/chain";
+import { type CheckedJob, foldCheckedJob } from "@quorate/chain/internal";
 import type {
   Address,
   CarriedCommitment,
@@ -11,8 +11,8 @@ import type {
   ReportCode,
   Request,
   Requirements,
-} from "@quorate/core";
-import { foldJobEvent, JobStatus, longestLock, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core";
+} from "@quorate/core/internal";
+import { foldJobEvent, JobStatus, longestLock, ZERO_ADDRESS, ZERO_HASH } from "@quorate/core/internal";
 import type { Reason } from "../planning/judge-panel.ts";
 import type { ChainFact, OfferRecord, OrderOrigin, TransactionDuty } from "./journal-entry.ts";
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { openDatabase, type StateDatabase } from "@quorate/service";
+import { openDatabase, type StateDatabase } from "@quorate/service/internal";
 import { testHash } from "@quorate/testkit";
 import type { JournalEntry } from "./journal-entry.ts";
 import { type AgentStore, createAgentStore } from "./store.ts";

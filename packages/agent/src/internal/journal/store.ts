@@ -1,7 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
-import { afterCommit, inTransaction } from "@quorate/chain/sqlite";
-import type { Hex } from "@quorate/core";
-import { checkpointWal } from "@quorate/service";
+import { afterCommit, inTransaction } from "@quorate/chain/internal/sqlite";
+import type { Hex } from "@quorate/core/internal";
+import { checkpointWal } from "@quorate/service/internal";
 import { decodeEntry, encodeEntry, getJournalStep, type JournalEntry } from "./journal-entry.ts";
 import { createJobReader, pastJobsSchema } from "./past-jobs.ts";
 import { createStoredBytesCounter, type StoredBytes } from "./stored-bytes.ts";

@@ -1,7 +1,7 @@
 // How much room each requester's results take.
 import type { DatabaseSync } from "node:sqlite";
-import { onRollback } from "@quorate/chain/sqlite";
-import type { Hex } from "@quorate/core";
+import { onRollback } from "@quorate/chain/internal/sqlite";
+import type { Hex } from "@quorate/core/internal";
 
 /** Bytes by requester, in lowercase. An order's results count for its consumer. */
 export type StoredBytes = ReadonlyMap<string, bigint>;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { settledJob } from "../../testing/agent.ts";
 import { World } from "../../testing/world.ts";

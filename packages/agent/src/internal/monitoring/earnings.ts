@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import type { GasCost } from "@quorate/service";
+import type { Address } from "@quorate/core/internal";
+import type { GasCost } from "@quorate/service/internal";
 import { type Income, OWN_ACCOUNT } from "../journal/job-totals.ts";
 
 /** A week's income from settled jobs in one token, in base units. */

@@ -7,7 +7,7 @@ import {
   statusAt,
   Verdict,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { ChainFact, JournalEntry, TransactionDuty } from "../journal/journal-entry.ts";
 import { applyMessage } from "../journal/reduce.ts";
 import {

@@ -1,4 +1,4 @@
-import type { Metrics } from "@quorate/service";
+import type { Metrics } from "@quorate/service/internal";
 import type { AgentStatus } from "../runtime/agent-status.ts";
 
 /**

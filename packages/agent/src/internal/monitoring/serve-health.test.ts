@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RetryableError, silentLogger } from "@quorate/core";
+import { RetryableError, silentLogger } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
-import type { RelayState } from "@quorate/wire";
+import type { RelayState } from "@quorate/wire/internal";
 import { BaseError } from "viem";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import { RefusalLog } from "../offers/refusals.ts";

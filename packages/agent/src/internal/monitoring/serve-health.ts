@@ -1,14 +1,14 @@
-import { findQuorateError, formatGasMoney } from "@quorate/chain";
-import { type StartHealth, type Workers, watchWorkers } from "@quorate/cluster";
-import type { Address, Clock, Logger } from "@quorate/core";
+import { findQuorateError, formatGasMoney } from "@quorate/chain/internal";
+import { type StartHealth, type Workers, watchWorkers } from "@quorate/cluster/internal";
+import type { Address, Clock, Logger } from "@quorate/core/internal";
 import {
   createChainCheck,
   createFundGauges,
   createMetrics,
   type FundGauges,
   startHealthServer,
-} from "@quorate/service";
-import { judgeRelayRoom, type RelayClient } from "@quorate/wire";
+} from "@quorate/service/internal";
+import { judgeRelayRoom, type RelayClient } from "@quorate/wire/internal";
 import type { Agent } from "../agent.ts";
 import type { ReadConfig } from "../config/read-config.ts";
 import { getRequiredGasBalance, LEAVING } from "../offers/judge-request.ts";

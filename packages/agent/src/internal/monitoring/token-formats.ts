@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { erc20Abi, formatUnits, type PublicClient } from "viem";
 
 const MAX_SYMBOL_LENGTH = 16;

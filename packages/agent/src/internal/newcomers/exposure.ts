@@ -1,4 +1,4 @@
-import { type Address, type Hex, Verdict } from "@quorate/core";
+import { type Address, type Hex, Verdict } from "@quorate/core/internal";
 import type { Policy } from "../config/policy.ts";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "../journal/state.ts";
 import { getPanelRule, judgePanel } from "../planning/judge-panel.ts";

@@ -1,7 +1,7 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { verifyRecord } from "@quorate/sdk/internal";
-import { listProviders } from "@quorate/sdk/steps";
+import { listProviders } from "@quorate/sdk/internal/steps";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 import { listKnownAccounts, type RecordSettings } from "./known-accounts.ts";
 import { ProvenNewcomers } from "./proven-newcomers.ts";

@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { getKnownAccounts, type KnownAccounts } from "@quorate/sdk/internal";
 import type { Policy } from "../config/policy.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Address, JobStatus, silentLogger, Verdict } from "@quorate/core";
+import { type Address, JobStatus, silentLogger, Verdict } from "@quorate/core/internal";
 import { fakeClock, testAddress, testHash } from "@quorate/testkit";
 import { buildPolicy } from "../../testing/ports.ts";
 import { TestAgent } from "../../testing/test-agent.ts";

@@ -1,7 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
-import { type Hex, Outcome, roleOfPlace, Verdict } from "@quorate/core";
+import { type Hex, Outcome, roleOfPlace, Verdict } from "@quorate/core/internal";
 import { findCreditedNewcomer } from "@quorate/sdk/internal";
-import { type JobReference, MAX_JOB_REFERENCES } from "@quorate/wire";
+import { type JobReference, MAX_JOB_REFERENCES } from "@quorate/wire/internal";
 import { getJournalStep } from "../journal/journal-entry.ts";
 import { createJobReader } from "../journal/past-jobs.ts";
 import { replay } from "../journal/reduce.ts";

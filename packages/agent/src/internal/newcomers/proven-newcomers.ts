@@ -1,7 +1,7 @@
-import { type Address, type Clock, type Logger, untilAborted } from "@quorate/core";
+import { type Address, type Clock, type Logger, untilAborted } from "@quorate/core/internal";
 import type { KnownAccounts } from "@quorate/sdk/internal";
 import { PROVING_JOBS } from "@quorate/sdk/internal";
-import type { JobReference } from "@quorate/wire";
+import type { JobReference } from "@quorate/wire/internal";
 
 const REFRESH_MS = 600_000;
 /** An offer waits this long for news. Later offers get what comes after that. */

@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { generateEncryptionKeyPair, hashRequirements, jobIdOf, type Request, requirementsOf } from "@quorate/core";
-import { deriveJobKeys, publicSecret } from "@quorate/sdk/steps";
+import {
+  generateEncryptionKeyPair,
+  hashRequirements,
+  jobIdOf,
+  type Request,
+  requirementsOf,
+} from "@quorate/core/internal";
+import { deriveJobKeys, publicSecret } from "@quorate/sdk/internal/steps";
 import { buildManifest, buildRequest, recordingLogger, testAddress, testDomain, until } from "@quorate/testkit";
-import { draftCancellation, type Envelope } from "@quorate/wire";
+import { draftCancellation, type Envelope } from "@quorate/wire/internal";
 import { createTestAgent, subscribeTo } from "../../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeSource, memoryDb } from "../../testing/ports.ts";
 import { authenticateCancellation } from "./cancellations.ts";

@@ -1,6 +1,6 @@
-import type { Hex, MarketDomain } from "@quorate/core";
-import { deriveJobKeys, publicSecret } from "@quorate/sdk/steps";
-import { type Cancellation, type Envelope, readCancellation } from "@quorate/wire";
+import type { Hex, MarketDomain } from "@quorate/core/internal";
+import { deriveJobKeys, publicSecret } from "@quorate/sdk/internal/steps";
+import { type Cancellation, type Envelope, readCancellation } from "@quorate/wire/internal";
 import type { AgentState } from "../journal/state.ts";
 
 /** Requesting and canceling are free, so canceled offers beyond this many still count against the limits. */

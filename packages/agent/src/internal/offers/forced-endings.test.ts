@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { Outcome, type Request, requirementsOf, settlementOf, termsOf, ZERO_HASH } from "@quorate/core";
-import { estimateWithProviders } from "@quorate/sdk/jobs";
-import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk/steps";
-import { convertGasCost } from "@quorate/service";
+import { Outcome, type Request, requirementsOf, settlementOf, termsOf, ZERO_HASH } from "@quorate/core/internal";
+import { estimateWithProviders } from "@quorate/sdk/internal/jobs";
+import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk/internal/steps";
+import { convertGasCost } from "@quorate/service/internal";
 import { buildManifest, buildRequest, testAddress, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { buildPolicy } from "../../testing/ports.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import { testAddress } from "@quorate/testkit";
 import { buildPolicy, memoryDb } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from "node:sqlite";
-import { type Address, type Hex, Verdict } from "@quorate/core";
+import { type Address, type Hex, Verdict } from "@quorate/core/internal";
 import { isKnownRequester } from "../capacity/requesters.ts";
 import type { Policy } from "../config/policy.ts";
 import type { JournalEntry } from "../journal/journal-entry.ts";

@@ -12,7 +12,7 @@ import {
   shareOf,
   type Terms,
   ZERO_ADDRESS,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { formatEther } from "viem";
 import { isKnownRequester } from "../capacity/requesters.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";

@@ -11,7 +11,7 @@ import {
   type Requirements,
   Role,
   requirementsOf,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildManifest, buildPlaces, buildRequest, buildTerms, testAddress } from "@quorate/testkit";
 import { buildPolicy, RICH_FACTS } from "../../testing/ports.ts";
 import { policySchema } from "../config/policy.ts";

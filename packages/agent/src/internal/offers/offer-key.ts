@@ -1,4 +1,4 @@
-import { concatBytes, deriveOfferKeyPair, type EncryptionKeyPair, type Hex } from "@quorate/core";
+import { concatBytes, deriveOfferKeyPair, type EncryptionKeyPair, type Hex } from "@quorate/core/internal";
 import { keccak256 } from "viem";
 
 /**

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Address, type Request, requirementsOf, silentLogger } from "@quorate/core";
+import { type Address, type Request, requirementsOf, silentLogger } from "@quorate/core/internal";
 import { buildManifest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../testing/ports.ts";
 import { TestAgent } from "../../testing/test-agent.ts";

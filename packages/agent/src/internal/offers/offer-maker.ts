@@ -8,7 +8,7 @@ import {
   type Requirements,
   RetryableError,
   ZERO_ADDRESS,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { judgeBacklog, judgeKeptSlot } from "../capacity/backlog.ts";
 import { readDiskSpace } from "../capacity/disk.ts";
 import { getDefaultHolding, getOfferHolding, type Holder, type Holding, listHoldings } from "../capacity/holdings.ts";

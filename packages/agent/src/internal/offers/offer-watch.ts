@@ -1,5 +1,5 @@
-import { withTimeout } from "@quorate/chain";
-import type { Hex } from "@quorate/core";
+import { withTimeout } from "@quorate/chain/internal";
+import type { Hex } from "@quorate/core/internal";
 import { type AgentState, hasUnknownTerms, type JobState } from "../journal/state.ts";
 import type { AgentPorts } from "../runtime/agent-ports.ts";
 

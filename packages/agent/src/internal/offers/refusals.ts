@@ -1,5 +1,5 @@
-import type { Hex } from "@quorate/core";
-import { redact } from "@quorate/service";
+import type { Hex } from "@quorate/core/internal";
+import { redact } from "@quorate/service/internal";
 import type { Reason } from "../planning/judge-panel.ts";
 
 /** A request that got no offer. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { JobStatus, jobIdOf, type Request, requirementsOf } from "@quorate/core";
+import { JobStatus, jobIdOf, type Request, requirementsOf } from "@quorate/core/internal";
 import { buildManifest, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { FakeRelays, fakeReader } from "../../testing/ports.ts";
 import { type EventDraft, World } from "../../testing/world.ts";

@@ -7,7 +7,7 @@ import {
   type Request,
   type Requirements,
   readPackageRoot,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { RelayClient } from "@quorate/wire";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "../journal/state.ts";
 import type { SandboxPort } from "../performing/answer.ts";

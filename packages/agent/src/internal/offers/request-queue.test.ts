@@ -14,7 +14,7 @@ import {
   signedCommitmentTypes,
   silentLogger,
   typedDomain,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildManifest, buildRequest, testAddress, testDomain, testHash, until } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";

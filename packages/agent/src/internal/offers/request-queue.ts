@@ -8,7 +8,7 @@ import {
   type MarketDomain,
   type Request,
   type Requirements,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { OfferRecord } from "../journal/journal-entry.ts";
 import type { Reason } from "../planning/judge-panel.ts";
 import { createSharedQueue } from "./fair-queue.ts";

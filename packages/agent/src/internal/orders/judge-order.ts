@@ -6,9 +6,9 @@ import {
   requirementsOf,
   shareOf,
   type Terms,
-} from "@quorate/core";
-import { getOrderJobOptions, type Order } from "@quorate/sdk/orders";
-import { convertGasCost } from "@quorate/service";
+} from "@quorate/core/internal";
+import { getOrderJobOptions, type Order } from "@quorate/sdk/internal/orders";
+import { convertGasCost } from "@quorate/service/internal";
 import type { Policy } from "../config/policy.ts";
 import type { SandboxPort } from "../performing/answer.ts";
 import { listKnownProviders } from "../planning/judge-panel.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { jobOrdersAbi } from "@quorate/abi";
-import type { Intent } from "@quorate/service";
+import type { Intent } from "@quorate/service/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { encodeErrorResult } from "viem";
 import { SENDER } from "../../testing/keeper.ts";

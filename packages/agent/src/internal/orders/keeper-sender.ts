@@ -1,8 +1,8 @@
-import { formatGasMoney } from "@quorate/chain";
-import { FatalError, type Hex, pause, RetryableError, ZERO_ADDRESS } from "@quorate/core";
-import { toContractError } from "@quorate/sdk";
-import { decodeOrderError, type KeeperCall } from "@quorate/sdk/orders";
-import type { OutboxItem } from "@quorate/service";
+import { formatGasMoney } from "@quorate/chain/internal";
+import { FatalError, type Hex, pause, RetryableError, ZERO_ADDRESS } from "@quorate/core/internal";
+import { toContractError } from "@quorate/sdk/internal";
+import { decodeOrderError, type KeeperCall } from "@quorate/sdk/internal/orders";
+import type { OutboxItem } from "@quorate/service/internal";
 import type { AgentState } from "../journal/state.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { liveOffers, openJobs, sumCallbackGas } from "../offers/request-facts.ts";

@@ -1,7 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
-import type { RawLog } from "@quorate/chain";
-import { type Address, type Hex, RetryableError } from "@quorate/core";
-import { type OrderEvent, type PlacedOrder, toPlacedOrder } from "@quorate/sdk/orders";
+import type { RawLog } from "@quorate/chain/internal";
+import { type Address, type Hex, RetryableError } from "@quorate/core/internal";
+import { type OrderEvent, type PlacedOrder, toPlacedOrder } from "@quorate/sdk/internal/orders";
 
 const schema = `
 CREATE TABLE IF NOT EXISTS kept_order (

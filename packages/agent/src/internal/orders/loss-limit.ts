@@ -1,4 +1,4 @@
-import { type Address, RetryableError } from "@quorate/core";
+import { type Address, RetryableError } from "@quorate/core/internal";
 import type { OrderState } from "@quorate/sdk/orders";
 import { isAddressEqual } from "viem";
 import type { Policy } from "../config/policy.ts";

@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import type { OrderPorts } from "../runtime/agent-ports.ts";
 
 /** The `JobOrders` contracts that the agent serves, in lowercase. */

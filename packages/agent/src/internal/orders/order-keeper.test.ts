@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { type Address, RetryableError } from "@quorate/core";
+import { type Address, RetryableError } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
-import type { RunProposal } from "@quorate/sdk/jobs";
-import type { KeeperCall, OrderState } from "@quorate/sdk/orders";
+import type { RunProposal } from "@quorate/sdk/internal/jobs";
+import type { KeeperCall, OrderState } from "@quorate/sdk/internal/orders";
 import { buildOffer, buildPackage, buildRequest, testAddress, testHash } from "@quorate/testkit";
 import {
   buildOrderEvent,

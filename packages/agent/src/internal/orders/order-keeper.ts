@@ -1,9 +1,17 @@
-import type { Batch, RawLog } from "@quorate/chain";
-import { afterCommit } from "@quorate/chain/sqlite";
-import { type Address, FatalError, type Hex, isQuorateError, Pulse, termsOf, untilAborted } from "@quorate/core";
+import type { Batch, RawLog } from "@quorate/chain/internal";
+import { afterCommit } from "@quorate/chain/internal/sqlite";
+import {
+  type Address,
+  FatalError,
+  type Hex,
+  isQuorateError,
+  Pulse,
+  termsOf,
+  untilAborted,
+} from "@quorate/core/internal";
 import { getToken } from "@quorate/sdk/actions";
-import type { RunProposal } from "@quorate/sdk/jobs";
-import { readInstalledFile } from "@quorate/sdk/node";
+import type { RunProposal } from "@quorate/sdk/internal/jobs";
+import { readInstalledFile } from "@quorate/sdk/internal/node";
 import {
   getOrderBalance,
   type Keeper,
@@ -13,7 +21,7 @@ import {
   keepOrder,
   type OrderEvent,
   toPlacedOrder,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
 import { formatUnits, isAddressEqual } from "viem";
 import { chargesForGas } from "../config/gas-pricing.ts";
 import type { AgentState } from "../journal/state.ts";

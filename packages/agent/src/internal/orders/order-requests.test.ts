@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Address, jobIdOf, type Request } from "@quorate/core";
+import { type Address, jobIdOf, type Request } from "@quorate/core/internal";
 import { buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { buildOrderEvent, CONSUMER, FRIEND, JOB_ORDERS, PROVIDER } from "../../testing/keeper.ts";
 import { buildPolicy } from "../../testing/ports.ts";

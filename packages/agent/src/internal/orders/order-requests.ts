@@ -1,5 +1,5 @@
-import { type Address, type Hex, jobIdOf, type Request } from "@quorate/core";
-import { getOrder, type OrderEvent, type OrderTerms } from "@quorate/sdk/orders";
+import { type Address, type Hex, jobIdOf, type Request } from "@quorate/core/internal";
+import { getOrder, type OrderEvent, type OrderTerms } from "@quorate/sdk/internal/orders";
 import type { OrderOrigin } from "../journal/journal-entry.ts";
 import type { AgentState } from "../journal/state.ts";
 import type { Reason } from "../planning/judge-panel.ts";

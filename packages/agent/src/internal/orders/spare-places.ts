@@ -1,4 +1,4 @@
-import { createSemaphore, type Semaphore } from "@quorate/core";
+import { createSemaphore, type Semaphore } from "@quorate/core/internal";
 import { createFairQueue } from "../offers/fair-queue.ts";
 
 /** The sandbox's slots. Votes have them all, and a keeper's run borrows one that is idle. */

@@ -29,7 +29,7 @@ import {
   shareFile,
   utf8,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { buildPackage, buildPlaces, buildRequest, testDomain, until } from "@quorate/testkit";
 import { FakeRelays } from "../../testing/ports.ts";

@@ -22,7 +22,7 @@ import {
   sealAad,
   untilAborted,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { RelayClient } from "@quorate/wire";
 import { hexToBytes } from "viem";

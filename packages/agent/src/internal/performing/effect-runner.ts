@@ -1,4 +1,4 @@
-import { getBackoffMs, isQuorateError, type Logger, pause } from "@quorate/core";
+import { getBackoffMs, isQuorateError, type Logger, pause } from "@quorate/core/internal";
 
 /** An effect as the runner sees it. */
 export type KeyedEffect = { readonly key: string; readonly type: string; readonly jobId: string };

@@ -7,7 +7,7 @@ import {
   generateEncryptionKeyPair,
   hashTerms,
   silentLogger,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testDomain, testHash } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";

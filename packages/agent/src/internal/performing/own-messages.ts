@@ -1,5 +1,5 @@
-import { withTimeout } from "@quorate/chain";
-import type { Hex } from "@quorate/core";
+import { withTimeout } from "@quorate/chain/internal";
+import type { Hex } from "@quorate/core/internal";
 import { getJobFacts } from "../journal/state.ts";
 import { listOwnCommitments } from "../planning/committing.ts";
 import { checkPeerMessage } from "./peer-messages.ts";

@@ -1,4 +1,4 @@
-import { type Hex, pause } from "@quorate/core";
+import { type Hex, pause } from "@quorate/core/internal";
 import type { JobState } from "../journal/state.ts";
 import { UNKNOWN_OFFER } from "../planning/accepting.ts";
 import type { PerformPorts } from "./perform-ports.ts";

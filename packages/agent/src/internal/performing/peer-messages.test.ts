@@ -9,7 +9,7 @@ import {
   type JobFacts,
   signedCommitmentTypes,
   typedDomain,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";

@@ -9,7 +9,7 @@ import {
   type MarketDomain,
   recoverSigner,
   signedCommitmentDigest,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Envelope } from "@quorate/wire";
 import type { Message } from "../journal/reduce.ts";
 import { isValidSet, votesBySet } from "../planning/set-voting.ts";

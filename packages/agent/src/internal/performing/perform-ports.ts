@@ -1,5 +1,5 @@
-import type { Address, Clock, Hex, Logger, MarketDomain, Semaphore } from "@quorate/core";
-import type { Outbox } from "@quorate/service";
+import type { Address, Clock, Hex, Logger, MarketDomain, Semaphore } from "@quorate/core/internal";
+import type { Outbox } from "@quorate/service/internal";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";
 import type { JournalEntry } from "../journal/journal-entry.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { deriveSalt, type Hex, Outcome, ZERO_HASH } from "@quorate/core";
+import { deriveSalt, type Hex, Outcome, ZERO_HASH } from "@quorate/core/internal";
 import { recordingLogger, testAddress, testDomain, testHash } from "@quorate/testkit";
-import { relayError } from "@quorate/wire";
+import { relayError } from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { RunQueue } from "../capacity/schedule.ts";
 import { judge } from "../planning/accepting.ts";
 import type { Effect } from "../planning/effect.ts";

@@ -9,7 +9,7 @@ import {
   sealAad,
   typedDomain,
   utf8,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { testDomain } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { AGENT_KEY, TestPerformer } from "../../testing/performer.ts";

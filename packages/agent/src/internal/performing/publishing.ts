@@ -9,7 +9,7 @@ import {
   sealTo,
   typedDomain,
   unixSeconds,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   type Envelope,
   type EnvelopeBodies,
@@ -18,7 +18,7 @@ import {
   type RelayClient,
   sealOffer,
   signEnvelope,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { getJobFacts, type JobState } from "../journal/state.ts";
 import type { Effect } from "../planning/effect.ts";
 import { checkPeerMessage } from "./peer-messages.ts";

@@ -1,5 +1,5 @@
-import { type Hex, Pulse, pause } from "@quorate/core";
-import type { Cursor, RelayClient } from "@quorate/wire";
+import { type Hex, Pulse, pause } from "@quorate/core/internal";
+import type { Cursor, RelayClient } from "@quorate/wire/internal";
 import { type Message, replay } from "../journal/reduce.ts";
 import { type AgentState, getJobFacts, type JobState } from "../journal/state.ts";
 import type { AgentStore } from "../journal/store.ts";

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { verifyBlockAsync } from "@quorate/core";
-import { writeFileAtomic } from "@quorate/core/node";
+import { verifyBlockAsync } from "@quorate/core/internal";
+import { writeFileAtomic } from "@quorate/core/internal/node";
 
 /** Returns a public block that jobs share, such as part of an interpreter, and fetches it only once. */
 export type SharedBlocks = (cid: string, fetch: () => Promise<Uint8Array>) => Promise<Uint8Array>;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FatalError, Flag, type Hex, Outcome, openingOf, packSetSignature, ZERO_HASH } from "@quorate/core";
+import { FatalError, Flag, type Hex, Outcome, openingOf, packSetSignature, ZERO_HASH } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { TestPerformer } from "../../testing/performer.ts";
 import { World } from "../../testing/world.ts";

@@ -6,7 +6,7 @@ import {
   openingOf,
   packSetSignature,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   encodeCommitJob,
   encodeCommitJobBySig,
@@ -15,8 +15,8 @@ import {
   encodeRevealJob,
   encodeRevealSet,
   encodeSettleJob,
-} from "@quorate/sdk/actions";
-import type { Outbox } from "@quorate/service";
+} from "@quorate/sdk/internal/actions";
+import type { Outbox } from "@quorate/service/internal";
 import type { JobState } from "../journal/state.ts";
 import type { Effect, MarketCall } from "../planning/effect.ts";
 import type { PerformPorts } from "./perform-ports.ts";

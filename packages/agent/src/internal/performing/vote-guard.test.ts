@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { describe, it } from "node:test";
-import { commitmentOf, deriveSalt, type Hex, Outcome, saltOfProvider, ZERO_HASH } from "@quorate/core";
+import { commitmentOf, deriveSalt, type Hex, Outcome, saltOfProvider, ZERO_HASH } from "@quorate/core/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { assertFixed, assertFixedSet, createVoteGuard, type FixedVote, type VoteGuard } from "./vote-guard.ts";

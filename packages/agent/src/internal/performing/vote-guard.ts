@@ -9,7 +9,7 @@ import {
   saltOfProvider,
   type Vote,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 
 /** A provider's answer before it's recorded as a vote. */
 export type Answer = {

@@ -19,9 +19,9 @@ import {
   untilAborted,
   utf8,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildPackage, testDomain, testHash } from "@quorate/testkit";
-import type { Envelope, EnvelopeBodies } from "@quorate/wire";
+import type { Envelope, EnvelopeBodies } from "@quorate/wire/internal";
 import { AGENT_KEY, createTestGuard, OK_ANSWER, TestPerformer } from "../../testing/performer.ts";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";

@@ -9,7 +9,7 @@ import {
   type Terms,
   typedDomain,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { getHolding, getOfferHolding } from "../capacity/holdings.ts";
 import type { Run, RunQueue } from "../capacity/schedule.ts";
 import { findPlace, getJobFacts, type JobState, type SignedSet } from "../journal/state.ts";

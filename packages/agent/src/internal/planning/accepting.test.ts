@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { AGENT_KEY, TestPerformer } from "../../testing/performer.ts";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";

@@ -1,4 +1,4 @@
-import { type Hex, pause } from "@quorate/core";
+import { type Hex, pause } from "@quorate/core/internal";
 import { judgeBacklog } from "../capacity/backlog.ts";
 import { getHolding, listHoldings } from "../capacity/holdings.ts";
 import { getJobFacts, type JobState } from "../journal/state.ts";

@@ -11,7 +11,7 @@ import {
   roleOfPlace,
   type StatusView,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Effect } from "./effect.ts";
 import { getShadowWait, isTurn, type JobView, listActivePlaces, transact } from "./job-view.ts";
 import { getHoldBackTime, holdsSet, mayHaveSignedSet, votesBySet } from "./set-voting.ts";

@@ -1,4 +1,4 @@
-import { classOfOpening, Outcome } from "@quorate/core";
+import { classOfOpening, Outcome } from "@quorate/core/internal";
 import type { JobState } from "../journal/state.ts";
 import type { Effect } from "./effect.ts";
 import type { JobView } from "./job-view.ts";

@@ -1,4 +1,4 @@
-import type { CarriedCommitment, Hex, Opening, PlacedCommitment, Terms } from "@quorate/core";
+import type { CarriedCommitment, Hex, Opening, PlacedCommitment, Terms } from "@quorate/core/internal";
 import type { Closing, TransactionDuty } from "../journal/journal-entry.ts";
 import type { Answer } from "../performing/vote-guard.ts";
 

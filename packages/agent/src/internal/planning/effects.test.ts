@@ -1,8 +1,8 @@
 // One moment of a job at a time. The reducer's tests play whole jobs.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { CheckedJob } from "@quorate/chain";
-import { Flag, type Hex, hashTerms, JobStatus, Outcome, ZERO_HASH } from "@quorate/core";
+import type { CheckedJob } from "@quorate/chain/internal";
+import { Flag, type Hex, hashTerms, JobStatus, Outcome, ZERO_HASH } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { type EventDraft, World, type WorldOptions } from "../../testing/world.ts";
 import type { TransactionDuty } from "../journal/journal-entry.ts";

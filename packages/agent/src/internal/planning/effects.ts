@@ -1,4 +1,4 @@
-import { declineDeadline, JobStatus, type StatusView, statusAt } from "@quorate/core";
+import { declineDeadline, JobStatus, type StatusView, statusAt } from "@quorate/core/internal";
 import type { TransactionDuty } from "../journal/journal-entry.ts";
 import {
   type AgentState,

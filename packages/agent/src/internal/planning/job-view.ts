@@ -1,4 +1,4 @@
-import { type JobFacts, roleOfPlace, type StatusView, type Terms } from "@quorate/core";
+import { type JobFacts, roleOfPlace, type StatusView, type Terms } from "@quorate/core/internal";
 import type { TransactionDuty } from "../journal/journal-entry.ts";
 import type { JobState, ReducerSettings } from "../journal/state.ts";
 import { type Duty, getTurnTime } from "../runtime/rotation.ts";

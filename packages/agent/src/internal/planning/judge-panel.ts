@@ -1,4 +1,4 @@
-import { type Address, findPanelObjections, type PanelRule, type Terms } from "@quorate/core";
+import { type Address, findPanelObjections, type PanelRule, type Terms } from "@quorate/core/internal";
 import type { Policy } from "../config/policy.ts";
 
 /** A reason for a decision: a stable code for programs and a message for people. */

@@ -6,7 +6,7 @@ import {
   JobStatus,
   type Opening,
   type Terms,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Effect, MarketCall } from "./effect.ts";
 import { isTurn, type JobView, listActivePlaces, transact } from "./job-view.ts";
 

@@ -12,7 +12,7 @@ import {
   type Terms,
   undecidedShadows,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { findPlace, type SignedSet } from "../journal/state.ts";
 import { dutyOrder } from "../runtime/rotation.ts";
 import type { Effect } from "./effect.ts";

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
-import type { BlockSource, ChainProfile } from "@quorate/chain";
-import type { Address, Clock, Logger, MarketDomain } from "@quorate/core";
+import type { BlockSource, ChainProfile } from "@quorate/chain/internal";
+import type { Address, Clock, Logger, MarketDomain } from "@quorate/core/internal";
 import type { Keeper } from "@quorate/sdk/orders";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Policy } from "../config/policy.ts";

@@ -1,5 +1,5 @@
-import type { ChainWarning } from "@quorate/chain";
-import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core";
+import type { ChainWarning } from "@quorate/chain/internal";
+import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core/internal";
 import { ARCHIVE_AFTER_S } from "../journal/archiving.ts";
 import {
   type AgentState,

@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { commitmentSetTypes, Flag, type Hex, hashTerms, type JobFacts, termsOf, typedDomain } from "@quorate/core";
+import {
+  commitmentSetTypes,
+  Flag,
+  type Hex,
+  hashTerms,
+  type JobFacts,
+  termsOf,
+  typedDomain,
+} from "@quorate/core/internal";
 import { buildRequest, type RpcNode, startRpcNode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { type Envelope, signEnvelope } from "@quorate/wire";
 import { createPublicClient, decodeFunctionData, encodeFunctionResult, http } from "viem";

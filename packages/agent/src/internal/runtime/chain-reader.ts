@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import { jobMarketAbi } from "@quorate/abi";
 import {
-  agreeing,
   type CheckedJob,
   decodeMarketLog,
   getFailoverClient,
   jobEventOf,
   type MarketEvent,
+  quorumTransport,
   type RawLog,
   readCheckedJob,
   readDataFeePerGas,
-} from "@quorate/chain";
-import type { Address, Hex, JobEvent, MarketDomain, Request, Terms } from "@quorate/core";
+} from "@quorate/chain/internal";
+import type { Address, Hex, JobEvent, MarketDomain, Request, Terms } from "@quorate/core/internal";
 import { createPublicClient, custom, erc20Abi, type PublicClient } from "viem";
 import { findOfferKey } from "./find-offer-key.ts";
 
@@ -84,7 +84,7 @@ export function createChainReader(
     throw failure;
   };
   const transports = clients.map((client) => custom(client, { retryCount: 0 }));
-  const agreed = createPublicClient({ transport: agreeing(transports, { agreement }) }) as PublicClient;
+  const agreed = createPublicClient({ transport: quorumTransport(transports, { agreement }) }) as PublicClient;
   const ask: typeof first = agreement === 1 ? first : (question) => question(agreed);
   const readAuthorization: ChainReader["authorization"] = async (provider, agent, token, block) => {
     const [maxBond, minCommitWindow, validUntil] = await ask((client) =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi as abi } from "@quorate/abi";
-import { type Hex, jobIdOf } from "@quorate/core";
+import { type Hex, jobIdOf } from "@quorate/core/internal";
 import { buildRequest, buildSignedOffer, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { encodeFunctionData } from "viem";
 import { findOfferKey } from "./find-offer-key.ts";

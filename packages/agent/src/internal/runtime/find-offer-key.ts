@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { type Address, type Hex, jobIdOf, type MarketDomain } from "@quorate/core";
+import { type Address, type Hex, jobIdOf, type MarketDomain } from "@quorate/core/internal";
 import { decodeFunctionData, isAddressEqual } from "viem";
 
 /**

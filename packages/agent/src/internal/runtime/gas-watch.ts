@@ -1,6 +1,6 @@
 import type { DatabaseSync } from "node:sqlite";
-import type { Address, Clock, Logger } from "@quorate/core";
-import { type Runway, readOutbox, watchRunway } from "@quorate/service";
+import type { Address, Clock, Logger } from "@quorate/core/internal";
+import { type Runway, readOutbox, watchRunway } from "@quorate/service/internal";
 import { isAddressEqual } from "viem";
 import type { Policy } from "../config/policy.ts";
 import { type ChainReader, readFullGasPrice } from "./chain-reader.ts";

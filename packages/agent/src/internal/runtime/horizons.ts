@@ -1,5 +1,5 @@
-import { type BlockSource, ChainMismatchError, type Wait, withTimeout } from "@quorate/chain";
-import type { Clock, Hex, Logger } from "@quorate/core";
+import { type BlockSource, ChainMismatchError, type Wait, withTimeout } from "@quorate/chain/internal";
+import type { Clock, Hex, Logger } from "@quorate/core/internal";
 import type { Policy } from "../config/policy.ts";
 import { getPolicyWaits } from "../config/policy-waits.ts";
 import type { BlockRef, Horizons } from "../journal/state.ts";

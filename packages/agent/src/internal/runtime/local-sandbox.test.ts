@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { FatalError, type Package, silentLogger } from "@quorate/core";
-import { engines } from "@quorate/sandbox";
+import { FatalError, type Package, silentLogger } from "@quorate/core/internal";
+import { engines } from "@quorate/sandbox/internal";
 import { startLocalSandbox } from "./local-sandbox.ts";
 
 const limits = { memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };

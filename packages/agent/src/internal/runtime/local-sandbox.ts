@@ -1,5 +1,5 @@
-import { isQuorateError, type Logger, type Package, pause } from "@quorate/core";
-import { type RunResult, supports } from "@quorate/sandbox";
+import { isQuorateError, type Logger, type Package, pause } from "@quorate/core/internal";
+import { type RunResult, supports } from "@quorate/sandbox/internal";
 import {
   checkHost,
   type HostLimits,
@@ -7,7 +7,7 @@ import {
   ProcessesAhead,
   runIsolated,
   type StartedProcess,
-} from "@quorate/sandbox/node";
+} from "@quorate/sandbox/internal/node";
 import type { SandboxPort } from "../performing/answer.ts";
 
 /** The agent's local sandbox, and whether it works on this machine. */

@@ -1,12 +1,19 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { rpcEndpoints, rpcTransport } from "@quorate/chain";
-import { type Address, FatalError, type Hex, jobIdOf, type Request, type Requirements } from "@quorate/core";
-import { supports } from "@quorate/sandbox";
-import { checkHost } from "@quorate/sandbox/node";
+import { rpcEndpoints, rpcTransport } from "@quorate/chain/internal";
+import { type Address, FatalError, type Hex, jobIdOf, type Request, type Requirements } from "@quorate/core/internal";
+import { supports } from "@quorate/sandbox/internal";
+import { checkHost } from "@quorate/sandbox/internal/node";
 import type { PlacedOrder } from "@quorate/sdk/orders";
-import { type GasCost, isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
+import {
+  type GasCost,
+  isLeaving,
+  type OpenWork,
+  type OutboxOutlook,
+  readGasCosts,
+  readOutbox,
+} from "@quorate/service/internal";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
 import { readDiskSpace } from "../capacity/disk.ts";

@@ -1,5 +1,5 @@
-import { type Address, longestLock } from "@quorate/core";
-import type { OpenWork } from "@quorate/service";
+import { type Address, longestLock } from "@quorate/core/internal";
+import type { OpenWork } from "@quorate/service/internal";
 import { type AgentState, getJobFacts, wentToOthers } from "../journal/state.ts";
 
 /**

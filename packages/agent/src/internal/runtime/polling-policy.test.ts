@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it, type TestContext } from "node:test";
-import { type ChainProfile, chainOf } from "@quorate/chain";
-import { hashRequirements, requirementsOf, silentLogger, untilAborted } from "@quorate/core";
+import { type ChainProfile, chainOf } from "@quorate/chain/internal";
+import { hashRequirements, requirementsOf, silentLogger, untilAborted } from "@quorate/core/internal";
 import { buildManifest, buildRequest, fakeClock, recordingLogger, until } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { createTestAgent, settledJob, subscribeTo } from "../../testing/agent.ts";

@@ -1,5 +1,5 @@
-import type { ChainProfile, createFollower, Follower, FollowerStatus } from "@quorate/chain";
-import { type Address, JobStatus, pause, pauseUnlessAborted, statusAt } from "@quorate/core";
+import type { ChainProfile, createFollower, Follower, FollowerStatus } from "@quorate/chain/internal";
+import { type Address, JobStatus, pause, pauseUnlessAborted, statusAt } from "@quorate/core/internal";
 import { getPolicyWaits } from "../config/policy-waits.ts";
 import {
   type AgentState,

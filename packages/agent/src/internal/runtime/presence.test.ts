@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger, systemClock } from "@quorate/core";
+import { silentLogger, systemClock } from "@quorate/core/internal";
 import { testAddress } from "@quorate/testkit";
-import { type Profile, verifyAgentProfile } from "@quorate/wire";
+import { type Profile, verifyAgentProfile } from "@quorate/wire/internal";
 import { numberToHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { policySchema } from "../config/policy.ts";

@@ -9,7 +9,7 @@ import {
   type ProviderTerms,
   pause,
   unixSeconds,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   type EnvelopeSigner,
   MAX_PRESENCE_LIFETIME_S,
@@ -20,7 +20,7 @@ import {
   signPresence,
   signProfile,
   signTerms,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { isAddressEqual } from "viem";
 import type { AgentConfig } from "../config/config.ts";
 import { applyGasPrice } from "../config/gas-pricing.ts";

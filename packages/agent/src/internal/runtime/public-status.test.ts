@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import { fakeClock, testAddress, testHash } from "@quorate/testkit";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import type { ChainReader } from "./chain-reader.ts";

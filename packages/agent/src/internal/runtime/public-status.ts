@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Address, type Clock, type Logger, pause } from "@quorate/core";
-import type { JobReference, ProviderStatus } from "@quorate/wire";
+import { type Address, type Clock, type Logger, pause } from "@quorate/core/internal";
+import type { JobReference, ProviderStatus } from "@quorate/wire/internal";
 import type { Policy } from "../config/policy.ts";
 import type { Refusal } from "../offers/refusals.ts";
 import { getPanelRule, listKnownProviders } from "../planning/judge-panel.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import type { RelayClient, RelayState } from "@quorate/wire";
+import type { RelayClient, RelayState } from "@quorate/wire/internal";
 import { addRelayRoom, type Readiness } from "./readiness.ts";
 
 test("an agent lacks relays only if all that answer are full for its account", async () => {

@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { judgeRelayRoom, type RelayClient } from "@quorate/wire";
+import type { Address } from "@quorate/core/internal";
+import { judgeRelayRoom, type RelayClient } from "@quorate/wire/internal";
 import type { Policy } from "../config/policy.ts";
 import { getRequiredGasBalance } from "../offers/judge-request.ts";
 import { type ChainReader, readFullGasPrice } from "./chain-reader.ts";

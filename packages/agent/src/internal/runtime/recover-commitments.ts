@@ -1,4 +1,4 @@
-import type { Hex, PlacedCommitment } from "@quorate/core";
+import type { Hex, PlacedCommitment } from "@quorate/core/internal";
 import type { Envelope } from "@quorate/wire";
 import { encodeAbiParameters, keccak256 } from "viem";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { CheckedJob } from "@quorate/chain";
-import { JobStatus, longestLock, Outcome } from "@quorate/core";
+import type { CheckedJob } from "@quorate/chain/internal";
+import { JobStatus, longestLock, Outcome } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import { encodeAbiParameters, keccak256, parseAbiParameters } from "viem";

@@ -1,5 +1,5 @@
-import { type BlockRef, type CheckedJob, type Gap, type GapPlan, matchesCheckedJob } from "@quorate/chain";
-import { type Address, type Hex, longestLock } from "@quorate/core";
+import { type BlockRef, type CheckedJob, type Gap, type GapPlan, matchesCheckedJob } from "@quorate/chain/internal";
+import { type Address, type Hex, longestLock } from "@quorate/core/internal";
 import {
   type AgentState,
   findPlace,

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { concat, keccak256, numberToHex } from "viem";
 
 /** A task that carriers take turns at. Each has its own order, so that no provider pays for everything. */

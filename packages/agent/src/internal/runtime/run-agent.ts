@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
-import { resolvePollingProfile, rpcEndpoints, rpcTransport, viemBlockSource } from "@quorate/chain";
+import { resolvePollingProfile, rpcEndpoints, rpcTransport, viemBlockSource } from "@quorate/chain/internal";
 import {
   connectWorkers,
   type StartHealth,
@@ -9,13 +9,12 @@ import {
   type StorageLayout,
   type Workers,
   whileLeading,
-} from "@quorate/cluster";
-import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
-import { engines } from "@quorate/sandbox";
-import { isContractAccount } from "@quorate/sdk";
-import { confirmAgents } from "@quorate/sdk/internal";
+} from "@quorate/cluster/internal";
+import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core/internal";
+import { engines } from "@quorate/sandbox/internal";
+import { confirmAgents, isContractAccount } from "@quorate/sdk/internal";
 import { fileRunStore } from "@quorate/sdk/node";
-import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service";
+import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service/internal";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
 import { type Agent, createAgent } from "../agent.ts";

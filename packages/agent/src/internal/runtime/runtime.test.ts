@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { BlockHeader } from "@quorate/chain";
-import { createSemaphore, silentLogger } from "@quorate/core";
+import type { BlockHeader } from "@quorate/chain/internal";
+import { createSemaphore, silentLogger } from "@quorate/core/internal";
 import { assertCode, fakeClock, recordingLogger, testHash, until } from "@quorate/testkit";
 import { fakeSource as source } from "../../testing/ports.ts";
 import { listWaitWarnings } from "../config/policy-waits.ts";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import type { ChainProfile } from "@quorate/chain";
-import type { Address } from "@quorate/core";
-import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk/actions";
-import type { Intent, Outbox, OutboxItem, OutboxStatus } from "@quorate/service";
+import type { ChainProfile } from "@quorate/chain/internal";
+import type { Address } from "@quorate/core/internal";
+import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk/internal/actions";
+import type { Intent, Outbox, OutboxItem, OutboxStatus } from "@quorate/service/internal";
 import { recordingLogger, testAddress, testDomain } from "@quorate/testkit";
 import { buildPolicy, fakeReader } from "../../testing/ports.ts";
 import { World } from "../../testing/world.ts";

@@ -1,7 +1,7 @@
-import { type ChainProfile, isLocalChain } from "@quorate/chain";
-import { type Address, getBackoffMs, type Logger, type MarketDomain, pause } from "@quorate/core";
-import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk/actions";
-import type { Outbox } from "@quorate/service";
+import { type ChainProfile, isLocalChain } from "@quorate/chain/internal";
+import { type Address, getBackoffMs, type Logger, type MarketDomain, pause } from "@quorate/core/internal";
+import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk/internal/actions";
+import type { Outbox } from "@quorate/service/internal";
 import type { Policy } from "../config/policy.ts";
 import type { AgentState } from "../journal/state.ts";
 import { liveOffers } from "../offers/request-facts.ts";

@@ -1,6 +1,6 @@
 // Both sides of a remote run. The worker only gets one package key and the relay URLs.
 import { join } from "node:path";
-import type { Tasks, Workers } from "@quorate/cluster";
+import type { Tasks, Workers } from "@quorate/cluster/internal";
 import {
   type Engine,
   isQuorateError,
@@ -10,9 +10,9 @@ import {
   ReportCode,
   type Requirements,
   RetryableError,
-} from "@quorate/core";
-import { engines } from "@quorate/sandbox";
-import type { Isolation } from "@quorate/sandbox/node";
+} from "@quorate/core/internal";
+import { engines } from "@quorate/sandbox/internal";
+import type { Isolation } from "@quorate/sandbox/internal/node";
 import { createRelayClient } from "@quorate/wire";
 import {
   type ComputedAnswer,

@@ -1,8 +1,8 @@
-import { formatGasMoney, withTimeout } from "@quorate/chain";
-import type { Address, Clock } from "@quorate/core";
+import { formatGasMoney, withTimeout } from "@quorate/chain/internal";
+import type { Address, Clock } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { getAccount } from "@quorate/sdk/actions";
-import { convertGasCost } from "@quorate/service";
+import { convertGasCost } from "@quorate/service/internal";
 import { isAddressEqual } from "viem";
 import type { ReadConfig } from "../config/read-config.ts";
 import type { TokenFormats } from "../monitoring/token-formats.ts";

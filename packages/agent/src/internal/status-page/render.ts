@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import type { CheckResult } from "@quorate/service";
+import type { Address } from "@quorate/core/internal";
+import type { CheckResult } from "@quorate/service/internal";
 import type { Refusal } from "../offers/refusals.ts";
 import type { RunningJob } from "../runtime/agent-status.ts";
 import { type Html, html } from "./html.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { FatalError, isQuorateError, shellWord } from "@quorate/core";
-import { drawTieOrder, findProgram, type Program, settingsOf, takesCandidates } from "@quorate/programs";
+import { FatalError, isQuorateError, shellWord } from "@quorate/core/internal";
+import { drawTieOrder, findProgram, type Program, settingsOf, takesCandidates } from "@quorate/programs/internal";
 import { parseTableMapping } from "@quorate/sdk/internal";
 import { findApp } from "@quorate/sdk/internal/checks";
 import {

@@ -1,5 +1,5 @@
 // What the commands print about a link. Its texts are the organizer's, so each stays on its line.
-import { getSettingName } from "@quorate/programs";
+import { getSettingName } from "@quorate/programs/internal";
 import { type LinkAnnouncement, listAnnouncedSettings, listTableRules } from "@quorate/sdk/internal/links";
 import { oneLine } from "../../output/output.ts";
 

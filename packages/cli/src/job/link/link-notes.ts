@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Hex, Package } from "@quorate/core";
+import type { Hex, Package } from "@quorate/core/internal";
 import type { Link } from "@quorate/sdk/internal/links";
 import * as z from "zod";
 import { readJsonFile } from "../../input/json-file.ts";

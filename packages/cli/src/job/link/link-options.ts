@@ -1,8 +1,8 @@
 // Turns a link into the program and options of `job run` and `job preview`.
 import { existsSync } from "node:fs";
 import { FatalError } from "@quorate/core";
-import { getSettingName } from "@quorate/programs";
-import { parseDrawName } from "@quorate/sdk/draws";
+import { getSettingName } from "@quorate/programs/internal";
+import { parseDrawName } from "@quorate/sdk/internal/draws";
 import { isDraw, type OpenedLink } from "@quorate/sdk/internal/links";
 import type { ProgramOptions } from "../../package/load-package.ts";
 import type { DrawOptions } from "../request/draw.ts";

@@ -1,6 +1,7 @@
 // `job run LINK`: runs the job that a link announces, and shows its result there.
-import { FatalError, type Hex, isQuorateError, type Package, shellWord } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError, type Package, shellWord } from "@quorate/core/internal";
 import { isUnpaid, MAX_LABEL } from "@quorate/sdk/internal";
+import { findRun, type JobClient } from "@quorate/sdk/internal/jobs";
 import {
   getKeptUntil,
   isDataPublic,
@@ -16,7 +17,6 @@ import {
   type ResultPlan,
   requireServed,
 } from "@quorate/sdk/internal/links";
-import { findRun, type JobClient } from "@quorate/sdk/jobs";
 import type { Context } from "../../framework/context.ts";
 import { preview as runHere } from "../../package/preview.ts";
 import { getJobClient } from "../client.ts";

@@ -1,7 +1,7 @@
 // The jobs that were requested for a link, and aren't on it yet. Only `job run LINK` checks and publishes them.
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { safeWriteFile } from "../../state/atomic-write.ts";
 
 /** The state folder never has a link's key, so it can't spell out the command. */

@@ -1,5 +1,5 @@
-import { estimateCost, type JobOptions } from "@quorate/sdk/jobs";
-import type { TermsAnswer } from "@quorate/sdk/steps";
+import { estimateCost, type JobOptions } from "@quorate/sdk/internal/jobs";
+import type { TermsAnswer } from "@quorate/sdk/internal/steps";
 import type { Token } from "../../chain/token.ts";
 import { formatDuration } from "../../input/units.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { getIdentities } from "@quorate/sdk/internal/node";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { loadProgram } from "@quorate/sdk/node";
-import type { Tasks } from "@quorate/sdk/tasks";
 import { identifyWork } from "./identify-work.ts";
 
 async function toCommand({ loadsAs = "print(1)", inputsHash = "same", task = "Ada", suffix = "" }) {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { encodePackage, type Package } from "@quorate/core";
 import { CHANGED_READING, type getIdentities, getKeptPackage, matchRuns } from "@quorate/sdk/internal/node";
-import type { Tasks } from "@quorate/sdk/tasks";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { toLegacyHashInput, toLegacyPackage } from "../../legacy/runs.ts";
 import type { MapState } from "./map-folder.ts";
 

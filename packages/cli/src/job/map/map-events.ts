@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import type { BatchEvent, BatchOutput, BatchProblem } from "@quorate/sdk/jobs";
+import type { BatchEvent, BatchOutput, BatchProblem } from "@quorate/sdk/internal/jobs";
 import { formatBalanceError, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { withErrorCode } from "../../framework/exit-codes.ts";

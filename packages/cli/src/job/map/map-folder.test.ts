@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { rowsToTasks } from "@quorate/sdk/tasks";
+import { rowsToTasks } from "@quorate/sdk/internal/tasks";
 import { testAddress, testHash } from "@quorate/testkit";
 import { forecast } from "./forecast.ts";
 import { readMap, readTaskResults, saveTaskResult, writeMap } from "./map-folder.ts";

@@ -9,8 +9,8 @@ import {
   type MarketDomain,
   type RunLimits,
   type TaskResult,
-} from "@quorate/core";
-import type { Tasks } from "@quorate/sdk/tasks";
+} from "@quorate/core/internal";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import * as z from "zod";
 import { omitUndefined } from "../../framework/omit-undefined.ts";
 import { parseFile } from "../../input/json-file.ts";

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Package } from "@quorate/core";
-import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core";
+import { FatalError, isQuorateError, MAX_TASKS } from "@quorate/core/internal";
 import type { MapTask } from "@quorate/sdk";
 import {
   describeInterpreterChange,
@@ -14,17 +14,16 @@ import {
   withLimits,
   withSavedInterpreter,
 } from "@quorate/sdk/internal";
-import type { FrontEnd, WithFrontEnd } from "@quorate/sdk/internal/node";
 import {
   type BatchOptions,
   type BatchOutput,
   type BatchProgress,
   type BatchProposal,
   estimateCost,
-} from "@quorate/sdk/jobs";
-import type { BatchRequest } from "@quorate/sdk/node";
-import type { TermsComparison } from "@quorate/sdk/steps";
-import type { Tasks } from "@quorate/sdk/tasks";
+} from "@quorate/sdk/internal/jobs";
+import type { BatchRequest, FrontEnd, WithFrontEnd } from "@quorate/sdk/internal/node";
+import type { TermsComparison } from "@quorate/sdk/internal/steps";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { showWaits } from "../../chain/show-waits.ts";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

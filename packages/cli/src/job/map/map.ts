@@ -1,10 +1,10 @@
 import { existsSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
+import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core/internal";
 import { getIdentities } from "@quorate/sdk/internal/node";
+import { type Tasks, taskTable } from "@quorate/sdk/internal/tasks";
 import type { BatchOutput } from "@quorate/sdk/jobs";
-import { type Tasks, taskTable } from "@quorate/sdk/tasks";
-import { describeGuessedLines } from "@quorate/tables";
+import { describeGuessedLines } from "@quorate/tables/internal";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { omitUndefined } from "../../framework/omit-undefined.ts";

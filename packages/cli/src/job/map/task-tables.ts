@@ -1,4 +1,4 @@
-import { FatalError, programHashOf } from "@quorate/core";
+import { FatalError, programHashOf } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import type { ProgramOptions, ReadyPackage } from "../../package/load-package.ts";
 

@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core";
+import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core/internal";
 import type { MapTask } from "@quorate/sdk";
 import { buildTrialPackage, EMPTY_RESULT, type TaskTrial } from "@quorate/sdk/internal";
-import { findFailureReasons, type Tasks } from "@quorate/sdk/tasks";
+import { findFailureReasons, type Tasks } from "@quorate/sdk/internal/tasks";
 import type { Context } from "../../framework/context.ts";
 import { withAdvice } from "../../package/failure-advice.ts";
 import { findNeededLimits, preview, reportLimits, reportVersions, requireGood } from "../../package/preview.ts";

@@ -1,14 +1,14 @@
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute, relative } from "node:path";
 import { FatalError } from "@quorate/core";
-import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/node";
-import { toPackagePath } from "@quorate/sdk/internal/node";
+import { filesIn, isFolder, isPattern, matching, toPackageName } from "@quorate/core/internal/node";
 import {
   type AmbiguityOptions,
   type AskAboutTable as Ask,
   type FileReport,
   resolveAmbiguities,
-} from "@quorate/sdk/node";
+  toPackagePath,
+} from "@quorate/sdk/internal/node";
 import {
   columnsInArguments,
   filesToTasks,
@@ -16,8 +16,8 @@ import {
   type TaskRow,
   type Tasks,
   tableToRows,
-} from "@quorate/sdk/tasks";
-import { readCells, selectColumns } from "@quorate/tables";
+} from "@quorate/sdk/internal/tasks";
+import { readCells, selectColumns } from "@quorate/tables/internal";
 import { parseTableOptions, type TableOptions } from "../../input/table-options.ts";
 import { FLAG_SPELLING } from "../../package/package-options.ts";
 

@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
-import { type DrawProgress, parseDrawName, toFixedDraw } from "@quorate/sdk/draws";
-import type { JobRequest } from "@quorate/sdk/node";
+import { type DrawProgress, parseDrawName, toFixedDraw } from "@quorate/sdk/internal/draws";
+import type { JobRequest } from "@quorate/sdk/internal/node";
 import { showSending } from "../../chain/show-waits.ts";
 import type { Context } from "../../framework/context.ts";
 import type { ReadyPackage } from "../../package/load-package.ts";

@@ -1,11 +1,10 @@
 // Turns the flags of `job run`, `job request` and `job repeat` into the request that a connection takes.
 import type { Package } from "@quorate/core";
-import { certificateWording } from "@quorate/sdk/certificate-wording";
-import { identifyProgram } from "@quorate/sdk/certificates";
 import { type FitPackage, isSameLimits, requireOriginBlocks } from "@quorate/sdk/internal";
-import type { FrontEnd, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
+import { certificateWording } from "@quorate/sdk/internal/certificate-wording";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
+import type { FrontEnd, JobRequest, LoadedWork, WithFrontEnd } from "@quorate/sdk/internal/node";
 import { checkProjectRun, findRunWarnings, getIdentities, NOT_CHECKED } from "@quorate/sdk/internal/node";
-import type { JobRequest } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";

@@ -1,4 +1,4 @@
-import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
+import { JOB_DEFAULTS } from "@quorate/sdk/internal/jobs";
 import { type Command, Option } from "commander";
 import { withTableOptions } from "../../input/table-options.ts";
 import { toDurationFlag } from "../../input/units.ts";

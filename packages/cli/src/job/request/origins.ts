@@ -1,7 +1,12 @@
 import { FatalError } from "@quorate/core";
-import { type FetchedOrigin, fetchOrigins, type OriginRecipe, parseOriginRecipe } from "@quorate/sdk";
-import { requireOriginBlocks } from "@quorate/sdk/internal";
-import { fetchOriginsForRun, type RunOrigins } from "@quorate/sdk/jobs";
+import {
+  type FetchedOrigin,
+  fetchOrigins,
+  type OriginRecipe,
+  parseOriginRecipe,
+  requireOriginBlocks,
+} from "@quorate/sdk/internal";
+import { fetchOriginsForRun, type RunOrigins } from "@quorate/sdk/internal/jobs";
 import type { Context } from "../../framework/context.ts";
 import { readJsonFile } from "../../input/json-file.ts";
 

@@ -1,5 +1,5 @@
-import { FatalError, type Hex } from "@quorate/core";
-import type { ReceivedOffer, Requester } from "@quorate/sdk/steps";
+import { FatalError, type Hex } from "@quorate/core/internal";
+import type { ReceivedOffer, Requester } from "@quorate/sdk/internal/steps";
 import { askTerminal, isAffirmative } from "../../account/passphrase.ts";
 import type { Token } from "../../chain/token.ts";
 import { refreshMarket } from "../../directory/founders.ts";

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { basename } from "node:path";
-import { findProgram, settingsOf } from "@quorate/programs";
+import { findProgram, settingsOf } from "@quorate/programs/internal";
 import type { Context } from "../../framework/context.ts";
 import { findAnyProgram } from "../../package/added-programs.ts";
 import { findProject } from "../../package/project.ts";

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { basename, extname, normalize, relative } from "node:path";
-import { FatalError, isSpacedFileName } from "@quorate/core";
-import { isPattern, toPackageName } from "@quorate/core/node";
-import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
-import { describeVersions } from "@quorate/runtimes";
+import { FatalError, isSpacedFileName } from "@quorate/core/internal";
+import { isPattern, toPackageName } from "@quorate/core/internal/node";
+import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs/internal";
+import { describeVersions } from "@quorate/runtimes/internal";
 import { decodeName, toStdinName } from "@quorate/sandbox/internal/project";
-import { type AnnouncedDraw, hashRules, identifyProgram } from "@quorate/sdk/certificates";
+import { type AnnouncedDraw, hashRules, identifyProgram } from "@quorate/sdk/internal/certificates";
 import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../../framework/context.ts";
 import { parseTableOptions, withoutTableOptions } from "../../input/table-options.ts";

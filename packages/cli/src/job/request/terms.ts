@@ -1,6 +1,6 @@
-import { encryptedBytes, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
+import { encryptedBytes, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core/internal";
 import { findTermsProblem } from "@quorate/sdk/internal";
-import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
+import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/internal/jobs";
 import {
   compareTerms,
   filterTrusted,
@@ -10,7 +10,7 @@ import {
   type TermsAnswer,
   type TermsChange,
   type TermsComparison,
-} from "@quorate/sdk/steps";
+} from "@quorate/sdk/internal/steps";
 import { formatUnits } from "viem";
 import { readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

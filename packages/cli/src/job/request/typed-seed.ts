@@ -1,5 +1,5 @@
-import { programHashOf } from "@quorate/core";
-import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
+import { programHashOf } from "@quorate/core/internal";
+import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs/internal";
 import type { ReadyPackage } from "../../package/load-package.ts";
 
 /** Warnings for a draw whose seed was typed in. */

@@ -1,7 +1,7 @@
-import { type Hex, isQuorateError } from "@quorate/core";
+import { type Hex, isQuorateError } from "@quorate/core/internal";
 import type { CertificateShows } from "@quorate/sdk";
-import { identifyProgram } from "@quorate/sdk/certificates";
 import { hasOrigins } from "@quorate/sdk/internal";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { Requester } from "@quorate/sdk/steps";
 import { askTerminal } from "../../account/passphrase.ts";
 import type { Context } from "../../framework/context.ts";

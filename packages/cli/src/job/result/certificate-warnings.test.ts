@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readDataNote, withDataNote } from "@quorate/core";
+import { readDataNote, withDataNote } from "@quorate/core/internal";
 import { loadProgram } from "@quorate/sdk/node";
 import { findDisclosureWarning } from "./certificate-warnings.ts";
 

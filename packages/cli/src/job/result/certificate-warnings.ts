@@ -1,4 +1,4 @@
-import { type Package, programHashOf } from "@quorate/core";
+import { type Package, programHashOf } from "@quorate/core/internal";
 import { programOfHash } from "@quorate/programs";
 import { readProject } from "@quorate/sandbox/internal/project";
 import type { CertificateShows } from "@quorate/sdk";

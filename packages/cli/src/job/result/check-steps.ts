@@ -8,10 +8,10 @@ import {
   RetryableError,
   readProgramResult,
   readTaskResults,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Certificate, CheckCertificateOptions, CheckedCertificate } from "@quorate/sdk";
-import { getVerdictName } from "@quorate/sdk/jobs";
-import { taskTable } from "@quorate/sdk/tasks";
+import { getVerdictName } from "@quorate/sdk/internal/jobs";
+import { taskTable } from "@quorate/sdk/internal/tasks";
 import type { Context } from "../../framework/context.ts";
 import { oneLine } from "../../output/output.ts";
 import { readTrust } from "../../state/trust-file.ts";
@@ -45,7 +45,7 @@ export function getCheckSettings(
     output.progress("running the program again here");
     const [{ previewIsolated }, { withInterpreter }] = await Promise.all([
       import("../../package/preview.ts"),
-      import("@quorate/runtimes"),
+      import("@quorate/runtimes/internal"),
     ]);
     return previewIsolated(await withInterpreter(pkg), signal);
   };

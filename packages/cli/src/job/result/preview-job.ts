@@ -1,6 +1,6 @@
-import { type Package, readProgramResult } from "@quorate/core";
-import { identifyProgram } from "@quorate/sdk/certificates";
+import { type Package, readProgramResult } from "@quorate/core/internal";
 import { EMPTY_RESULT, isSameLimits } from "@quorate/sdk/internal";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { Context } from "../../framework/context.ts";
 import { loadAndConfirm } from "../../package/confirm-mapping.ts";
 import type { ProgramOptions } from "../../package/load-package.ts";

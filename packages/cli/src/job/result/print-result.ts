@@ -1,6 +1,6 @@
-import { type Package, readProgramResult, readTaskResults } from "@quorate/core";
+import { type Package, readProgramResult, readTaskResults } from "@quorate/core/internal";
 import { type ResultSummary, summarizeResult } from "@quorate/programs";
-import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/certificates";
+import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/internal/certificates";
 import type { Context } from "../../framework/context.ts";
 import { formatTable, oneLine } from "../../output/output.ts";
 

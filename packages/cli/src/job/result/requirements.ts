@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { findProgram, settingsOf } from "@quorate/programs";
+import { findProgram, settingsOf } from "@quorate/programs/internal";
 import type { CertificateAccepts } from "@quorate/sdk";
 import { readInput } from "@quorate/sdk/internal/node";
 import { parseAddress } from "../../input/units.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { canonicalJson, type Package, utf8 } from "@quorate/core";
+import { canonicalJson, type Package, utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { newestEngine } from "@quorate/sandbox";
+import { newestEngine } from "@quorate/sandbox/internal";
 import { buildManifest } from "@quorate/testkit";
 import { describeReadyResult } from "./print-result.ts";
 import { describeShown } from "./result.ts";

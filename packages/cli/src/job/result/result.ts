@@ -1,8 +1,16 @@
 import { basename } from "node:path";
-import { FatalError, type Hex, parseManifest, readJson, readProgramResult, shellWord, utf8 } from "@quorate/core";
+import {
+  FatalError,
+  type Hex,
+  parseManifest,
+  readJson,
+  readProgramResult,
+  shellWord,
+  utf8,
+} from "@quorate/core/internal";
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
-import { parseCertificateTitle } from "@quorate/sdk/certificates";
 import { hasOrigins } from "@quorate/sdk/internal";
+import { parseCertificateTitle } from "@quorate/sdk/internal/certificates";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Requester } from "@quorate/sdk/steps";
 import type { Context } from "../../framework/context.ts";

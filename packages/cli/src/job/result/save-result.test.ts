@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { utf8 } from "@quorate/core";
-import { newestEngine, runPackage } from "@quorate/sandbox";
-import { packageTasks, taskTable } from "@quorate/sdk/tasks";
+import { utf8 } from "@quorate/core/internal";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
+import { packageTasks, taskTable } from "@quorate/sdk/internal/tasks";
 import { describeTasks } from "./print-result.ts";
 import { requireDestination, saveFiles, saveResult } from "./save-result.ts";
 

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, lstatSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { FatalError, readProgramResult } from "@quorate/core";
+import { FatalError, readProgramResult } from "@quorate/core/internal";
 import type { Command } from "commander";
 import { SHARED, safeWriteFile } from "../../state/atomic-write.ts";
 import { toLocalName } from "./file-names.ts";

@@ -1,4 +1,4 @@
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import { askTerminal, isAffirmative } from "../../account/passphrase.ts";
 import type { Context } from "../../framework/context.ts";
 import { readTrust, withoutProvider, writeTrust } from "../../state/trust-file.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { Outcome } from "@quorate/core";
+import { Outcome } from "@quorate/core/internal";
 import type { Requester } from "@quorate/sdk/steps";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { Context } from "../../framework/context.ts";

@@ -1,9 +1,9 @@
-import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
-import { FatalError, type Hex, isQuorateError, pauseUnlessAborted, RetryableError } from "@quorate/core";
-import { getJob, promoteSpares, settleJob } from "@quorate/sdk/actions";
+import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain/internal";
+import { FatalError, type Hex, isQuorateError, pauseUnlessAborted, RetryableError } from "@quorate/core/internal";
 import { judgeJob, needsSecondPanel } from "@quorate/sdk/internal";
-import { getVerdictName, type JobClient, type Run } from "@quorate/sdk/jobs";
-import type { JobView, Requester } from "@quorate/sdk/steps";
+import { getJob, promoteSpares, settleJob } from "@quorate/sdk/internal/actions";
+import { getVerdictName, type JobClient, type Run } from "@quorate/sdk/internal/jobs";
+import type { JobView, Requester } from "@quorate/sdk/internal/steps";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { formatDuration } from "../../input/units.ts";

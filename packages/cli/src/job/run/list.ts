@@ -1,6 +1,6 @@
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
+import { type AttemptOutcome, listRuns } from "@quorate/sdk/internal/jobs";
 import { listAccountFolders } from "@quorate/sdk/internal/node";
-import { type AttemptOutcome, listRuns } from "@quorate/sdk/jobs";
 import { fileRunStore } from "@quorate/sdk/node";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

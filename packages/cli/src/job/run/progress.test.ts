@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { JobView } from "@quorate/sdk/steps";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import { testAddress, testHash } from "@quorate/testkit";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

@@ -1,6 +1,6 @@
 // Displays a run's events: a few live lines in a terminal, a line per stage in a log, and every step with --verbose.
 
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import {
   type AttemptOutcome,
   getJobCost,
@@ -8,8 +8,8 @@ import {
   getSelectionCost,
   type RunEvent,
   type RunProposal,
-} from "@quorate/sdk/jobs";
-import type { JobView, ReceivedOffer, SeatState, SeatView, Selection } from "@quorate/sdk/steps";
+} from "@quorate/sdk/internal/jobs";
+import type { JobView, ReceivedOffer, SeatState, SeatView, Selection } from "@quorate/sdk/internal/steps";
 import { showConfirming } from "../../chain/show-waits.ts";
 import type { Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

@@ -1,7 +1,14 @@
 // The commands that continue a job, and how every command shows a run.
 
 import { setImmediate } from "node:timers/promises";
-import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
+import {
+  FatalError,
+  type Hex,
+  isQuorateError,
+  type QuorateError,
+  RetryableError,
+  shellWord,
+} from "@quorate/core/internal";
 import {
   type CheckedResult,
   type CollectResultOptions,
@@ -15,7 +22,7 @@ import {
   type RunOptions,
   type RunOutput,
   resumeRun,
-} from "@quorate/sdk/jobs";
+} from "@quorate/sdk/internal/jobs";
 import { describeOffersWait, showSending, showWaits } from "../../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

@@ -1,9 +1,9 @@
 import { rpcTransport } from "@quorate/chain";
-import type { Address, Hex } from "@quorate/core";
+import type { Address, Hex } from "@quorate/core/internal";
 import type { MarketClient } from "@quorate/sdk";
-import { type GetJobReturnType, getJob } from "@quorate/sdk/actions";
-import { getJobOutcome, readJobCosts } from "@quorate/sdk/jobs";
-import type { JobSummary } from "@quorate/sdk/node";
+import { type GetJobReturnType, getJob } from "@quorate/sdk/internal/actions";
+import { getJobOutcome, readJobCosts } from "@quorate/sdk/internal/jobs";
+import type { JobSummary } from "@quorate/sdk/internal/node";
 import { createPublicClient, isAddressEqual } from "viem";
 import { readToken, type Token } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";

@@ -1,6 +1,6 @@
 // The commands that start one job. Each turns its flags into a request, and calls the connection.
 import { randomUUID } from "node:crypto";
-import { FatalError, type Hex } from "@quorate/core";
+import { FatalError, type Hex } from "@quorate/core/internal";
 import { chooseToken } from "../../chain/token.ts";
 import type { Context } from "../../framework/context.ts";
 import { connectForJobs } from "../client.ts";

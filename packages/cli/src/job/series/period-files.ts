@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { FatalError, isSafeFileName, isSpacedFileName, MAX_PACKAGE_BYTES } from "@quorate/core";
+import { FatalError, isSafeFileName, isSpacedFileName, MAX_PACKAGE_BYTES } from "@quorate/core/internal";
 import { download } from "@quorate/sdk/internal/node";
 import { toLocalName } from "../result/file-names.ts";
 

@@ -10,9 +10,9 @@ import {
   type MarketDomain,
   readProgramResult,
   visibleText,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { encodeCertificate } from "@quorate/sdk";
-import { listPeriods, type PeriodLength, type SeriesOptions } from "@quorate/sdk/jobs";
+import { listPeriods, type PeriodLength, type SeriesOptions } from "@quorate/sdk/internal/jobs";
 import * as z from "zod";
 import { parseFile } from "../../input/json-file.ts";
 import { escapeHtml } from "../../output/escape-html.ts";

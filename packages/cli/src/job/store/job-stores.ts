@@ -1,7 +1,12 @@
 import { join } from "node:path";
-import { type Address, FatalError, type Hex } from "@quorate/core";
-import { type AccountFolder, getJobProtection, toStoreKey } from "@quorate/sdk/internal/node";
-import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
+import { type Address, FatalError, type Hex } from "@quorate/core/internal";
+import {
+  type AccountFolder,
+  type FileKeyStore,
+  fileKeyStore,
+  getJobProtection,
+  toStoreKey,
+} from "@quorate/sdk/internal/node";
 import { deriveRequesterSecrets } from "@quorate/sdk/steps";
 import { findKey } from "../../account/key-files.ts";
 import { type Context, getPassphrase } from "../../framework/context.ts";

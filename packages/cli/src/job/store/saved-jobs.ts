@@ -1,8 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { FatalError, type Hex, isQuorateError } from "@quorate/core";
-import { type AccountFolder, listAccountFolders } from "@quorate/sdk/internal/node";
-import { fileKeyStore, type JobSummary } from "@quorate/sdk/node";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core/internal";
+import { type AccountFolder, fileKeyStore, type JobSummary, listAccountFolders } from "@quorate/sdk/internal/node";
 import { matchId } from "../../input/ids.ts";
 
 /** A job in the state folder. It has an `sdkFolder` if it was requested through `connect`. */

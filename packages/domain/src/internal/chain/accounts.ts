@@ -1,6 +1,6 @@
 // What a data provider has earned, and what it still owes.
-import type { Address, Quote } from "@quorate/core";
-import { decodeState, type OpenWork, readGasCosts } from "@quorate/service";
+import type { Address, Quote } from "@quorate/core/internal";
+import { decodeState, type OpenWork, readGasCosts } from "@quorate/service/internal";
 import { createQuestions } from "../storage/questions.ts";
 import type { State } from "../storage/state.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { OutboxItem } from "@quorate/service";
+import type { OutboxItem } from "@quorate/service/internal";
 import { decideNextAction, type NextAction } from "./after-transaction.ts";
 
 const inTime = { finalBlock: 10, isLate: false };

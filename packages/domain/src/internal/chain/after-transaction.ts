@@ -1,4 +1,4 @@
-import type { OutboxItem } from "@quorate/service";
+import type { OutboxItem } from "@quorate/service/internal";
 import type { StoredQuestion } from "../storage/questions.ts";
 
 /** What to do after a question's transaction ends. */

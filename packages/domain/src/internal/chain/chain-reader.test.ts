@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { queryMarketAbi } from "@quorate/abi";
-import type { RawLog } from "@quorate/chain";
-import type { Hex } from "@quorate/core";
+import type { RawLog } from "@quorate/chain/internal";
+import type { Hex } from "@quorate/core/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { encodeAbiParameters, encodeEventTopics, keccak256, type PublicClient } from "viem";
 import { privateKeyToAccount } from "viem/accounts";

@@ -1,9 +1,9 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { type RawLog, readDataFeePerGas, revertData, withTimeout } from "@quorate/chain";
-import type { Address, Hex, MarketDomain, QuestionStatus, Quote } from "@quorate/core";
-import { RetryableError, recoverSigner } from "@quorate/core";
-import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/actions";
-import { encodeState } from "@quorate/service";
+import { type RawLog, readDataFeePerGas, revertData, withTimeout } from "@quorate/chain/internal";
+import type { Address, Hex, MarketDomain, QuestionStatus, Quote } from "@quorate/core/internal";
+import { RetryableError, recoverSigner } from "@quorate/core/internal";
+import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk/internal/actions";
+import { encodeState } from "@quorate/service/internal";
 import {
   encodeFunctionData,
   isAddressEqual,
@@ -210,7 +210,7 @@ function ascending(a: bigint, b: bigint): number {
 
 /**
  * Creates a function that queries all endpoints at once, and returns at least one response, in endpoint order. A slow
- * endpoint is awaited once, and then not until it has responded again. Unlike `agreeing` in `@quorate/chain`, it
+ * endpoint is awaited once, and then not until it has responded again. Unlike `quorumTransport` in `@quorate/chain`, it
  * returns even if endpoints disagree: a bond may be at stake, and each query has a safe answer.
  */
 function createPoll(

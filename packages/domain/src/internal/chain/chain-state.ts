@@ -1,7 +1,7 @@
-import type { Batch } from "@quorate/chain";
-import { inTransaction } from "@quorate/chain/sqlite";
-import { type Address, type Hex, type Logger, QuestionStatus, silentLogger } from "@quorate/core";
-import { decodeState, encodeState } from "@quorate/service";
+import type { Batch } from "@quorate/chain/internal";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import { type Address, type Hex, type Logger, QuestionStatus, silentLogger } from "@quorate/core/internal";
+import { decodeState, encodeState } from "@quorate/service/internal";
 import type { Dataset } from "../context.ts";
 import type { Publications } from "../storage/publications.ts";
 import type { Questions } from "../storage/questions.ts";

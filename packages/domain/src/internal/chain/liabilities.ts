@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import type { DomainConfig, DomainOfferConfig } from "../config.ts";
 import { refusal } from "../serving/refusal.ts";

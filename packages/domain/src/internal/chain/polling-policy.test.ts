@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ChainProfile, chainOf } from "@quorate/chain";
+import { type ChainProfile, chainOf } from "@quorate/chain/internal";
 import { createPollingPolicy } from "./polling-policy.ts";
 
 const base = chainOf("base") as ChainProfile;

@@ -1,5 +1,5 @@
-import type { ChainProfile, Wait } from "@quorate/chain";
-import type { Clock } from "@quorate/core";
+import type { ChainProfile, Wait } from "@quorate/chain/internal";
+import type { Clock } from "@quorate/core/internal";
 
 /** Decides how much of a public chain a data provider reads: only final blocks while idle. */
 export type PollingPolicy = {

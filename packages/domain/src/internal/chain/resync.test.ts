@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain";
-import { QuestionStatus, untilAborted } from "@quorate/core";
+import { type BlockHeader, type BlockSource, type ChainProfile, chainOf } from "@quorate/chain/internal";
+import { QuestionStatus, untilAborted } from "@quorate/core/internal";
 import { recordingLogger, testDomain, testHash, until } from "@quorate/testkit";
 import { stubProver } from "../../testing/stub-prover.ts";
 import { startS, World } from "../../testing/world.ts";

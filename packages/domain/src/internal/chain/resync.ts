@@ -1,5 +1,5 @@
-import type { Gap, GapPlan } from "@quorate/chain";
-import { type Address, type Logger, QuestionStatus } from "@quorate/core";
+import type { Gap, GapPlan } from "@quorate/chain/internal";
+import { type Address, type Logger, QuestionStatus } from "@quorate/core/internal";
 import type { Dataset } from "../context.ts";
 import type { Publications } from "../storage/publications.ts";
 import type { Questions } from "../storage/questions.ts";

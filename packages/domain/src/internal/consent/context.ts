@@ -1,4 +1,4 @@
-import type { Clock, Logger } from "@quorate/core";
+import type { Clock, Logger } from "@quorate/core/internal";
 import type { ChainReader } from "../chain/chain-reader.ts";
 import type { DomainConfig } from "../config.ts";
 import type { Dataset, Identity } from "../context.ts";

@@ -1,4 +1,4 @@
-import { isQuorateError, unixSeconds } from "@quorate/core";
+import { isQuorateError, unixSeconds } from "@quorate/core/internal";
 import type { Request, Response } from "express";
 import type { ConsentContext } from "./context.ts";
 import type { LoginAccount, LoginChecks, Logout } from "./login.ts";

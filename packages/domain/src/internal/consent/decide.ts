@@ -1,7 +1,7 @@
-import { createSemaphore, unixSeconds } from "@quorate/core";
-import { consentMessage, queryOfQuestion, sealIdentity } from "@quorate/proofs";
-import { toConsentFile } from "@quorate/sdk/queries";
-import { consentHashOf, sealConsent } from "@quorate/wire";
+import { createSemaphore, unixSeconds } from "@quorate/core/internal";
+import { consentMessage, queryOfQuestion, sealIdentity } from "@quorate/proofs/internal";
+import { toConsentFile } from "@quorate/sdk/internal/queries";
+import { consentHashOf, sealConsent } from "@quorate/wire/internal";
 import type { SignIn } from "../storage/consent-log.ts";
 import { isPlaced } from "../storage/publications.ts";
 import type { Agreement } from "../storage/replies.ts";

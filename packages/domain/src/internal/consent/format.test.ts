@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Statement } from "@quorate/proofs";
+import type { Statement } from "@quorate/proofs/internal";
 import { testCreditFile as scorecard } from "@quorate/sdk/internal/checks";
 import { income } from "../../testing/world.ts";
 import { english } from "./english.ts";

@@ -1,5 +1,5 @@
 // Questions in the reader's language.
-import type { AttributeDefinition, Interval, Statement } from "@quorate/proofs";
+import type { AttributeDefinition, Interval, Statement } from "@quorate/proofs/internal";
 import { type Wording, wordIntervals, wordStatement, wordValue } from "@quorate/receipt-check/internal";
 import type { Words } from "./words.ts";
 

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/style/useNamingConvention: OpenID Connect names its parameters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { unixSeconds } from "@quorate/core";
+import { unixSeconds } from "@quorate/core/internal";
 import { fakeClock } from "@quorate/testkit";
 import type { IDToken } from "openid-client";
 import { createFreshnessCheck } from "./fresh-login.ts";

@@ -1,5 +1,5 @@
 // A browser can strip the request for a new login, so the ID token has to prove that there was one.
-import { type Clock, unixSeconds } from "@quorate/core";
+import { type Clock, unixSeconds } from "@quorate/core/internal";
 import type { IDToken } from "openid-client";
 import { LoginRefused } from "./login-problems.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import { testAddress } from "@quorate/testkit";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { openVisit } from "../../testing/consent-visit.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NOBODY, sealIdentity } from "@quorate/proofs";
+import { NOBODY, sealIdentity } from "@quorate/proofs/internal";
 import { assertCode, fakeClock, testAddress, testHash } from "@quorate/testkit";
-import { handoverSecret } from "@quorate/wire";
+import { handoverSecret } from "@quorate/wire/internal";
 import { toBytes, zeroAddress } from "viem";
 import { openVisit } from "../../testing/consent-visit.ts";
 import { papers } from "../../testing/world.ts";

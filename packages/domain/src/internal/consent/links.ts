@@ -1,4 +1,4 @@
-import { type Hex, isQuorateError, RetryableError, unixSeconds } from "@quorate/core";
+import { type Hex, isQuorateError, RetryableError, unixSeconds } from "@quorate/core/internal";
 import {
   attributeOf,
   checkStatement,
@@ -7,10 +7,10 @@ import {
   openIdentity,
   personOf,
   schemaOf,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { type Invitation, openNamedIdentity } from "@quorate/sdk/internal/checks";
-import { createRateLimiter } from "@quorate/service";
-import { domainError, isHandoverSecret } from "@quorate/wire";
+import { createRateLimiter } from "@quorate/service/internal";
+import { domainError, isHandoverSecret } from "@quorate/wire/internal";
 import { isAddressEqual } from "viem";
 import { isZeroAddress } from "../chain/chain-reader.ts";
 import type { Dataset } from "../context.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { FormBrowser } from "../../testing/form-browser.ts";
 import { type IssuerBehavior, startIssuer } from "../../testing/strict-issuer.ts";

@@ -1,4 +1,4 @@
-import { type Clock, systemClock, unixSeconds } from "@quorate/core";
+import { type Clock, systemClock, unixSeconds } from "@quorate/core/internal";
 import * as oidc from "openid-client";
 import type { LoginConfig } from "../config.ts";
 import { createFreshnessCheck } from "./fresh-login.ts";

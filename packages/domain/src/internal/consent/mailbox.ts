@@ -1,6 +1,6 @@
 import { fetchInvitation, type Invitation, type Reply, sendReply } from "@quorate/sdk/internal/checks";
-import type { CheckResult } from "@quorate/service";
-import { createRelayClient, judgeRelayRoom } from "@quorate/wire";
+import type { CheckResult } from "@quorate/service/internal";
+import { createRelayClient, judgeRelayRoom } from "@quorate/wire/internal";
 import { zeroAddress } from "viem";
 import type { DomainConfig } from "../config.ts";
 import type { Agreement } from "../storage/replies.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import { describe, it } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { openIdentity, sealIdentity } from "@quorate/proofs";
+import { openIdentity, sealIdentity } from "@quorate/proofs/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import { ConsentSite } from "../../testing/consent-site.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { isQuorateError } from "@quorate/core";
-import { createRateLimiter, createSourceResolver, readBody } from "@quorate/service";
-import { type DomainErrorCode, domainError, domainErrors } from "@quorate/wire";
+import { createRateLimiter, createSourceResolver, readBody } from "@quorate/service/internal";
+import { type DomainErrorCode, domainError, domainErrors } from "@quorate/wire/internal";
 import { type Request, type Response, Router } from "express";
 import type { ConsentContext } from "./context.ts";
 import { type Cookies, openCookies } from "./cookies.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NOBODY } from "@quorate/proofs";
+import { NOBODY } from "@quorate/proofs/internal";
 import { createJob } from "../../testing/careers.ts";
 import { openVisit } from "../../testing/consent-visit.ts";
 import type { Career } from "../sources/career.ts";

@@ -7,7 +7,7 @@ import {
   NOBODY,
   type RecordData,
   valuesOf,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { findOnlyRecord } from "../several-records.ts";
 import type { HoldReason } from "../sources/career.ts";
 import { findHold } from "../sources/holds.ts";

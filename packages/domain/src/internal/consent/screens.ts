@@ -1,4 +1,4 @@
-import { valuesOf } from "@quorate/proofs";
+import { valuesOf } from "@quorate/proofs/internal";
 import type { DomainConfig } from "../config.ts";
 import { formatIntervals, formatName, formatStatement, formatValue } from "./format.ts";
 import { type Content, type Html, html, renderPage } from "./layout.ts";

@@ -1,6 +1,6 @@
-import { unixSeconds } from "@quorate/core";
-import { NOBODY } from "@quorate/proofs";
-import { parseEnrollmentCode } from "@quorate/sdk/queries";
+import { unixSeconds } from "@quorate/core/internal";
+import { NOBODY } from "@quorate/proofs/internal";
+import { parseEnrollmentCode } from "@quorate/sdk/internal/queries";
 import type { SignIn } from "../storage/consent-log.ts";
 import type { StoredSubject } from "../storage/subjects.ts";
 import type { ConsentContext } from "./context.ts";

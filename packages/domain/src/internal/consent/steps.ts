@@ -1,5 +1,5 @@
 // Decides what each request to the consent page leads to.
-import { unixSeconds } from "@quorate/core";
+import { unixSeconds } from "@quorate/core/internal";
 import type { ConsentContext } from "./context.ts";
 import type { Cookies, Decision } from "./cookies.ts";
 import { agree, decline } from "./decide.ts";

@@ -1,6 +1,13 @@
-import { dayReadings, FatalError, hasShortYear, isSameUnit, type NumberReadings, numberReadings } from "@quorate/core";
-import { type AttributeDefinition, encodeValue, formatDecimal, parseDecimal } from "@quorate/proofs";
-import { type DateOrder, dateReadings, hasDots } from "@quorate/tables";
+import {
+  dayReadings,
+  FatalError,
+  hasShortYear,
+  isSameUnit,
+  type NumberReadings,
+  numberReadings,
+} from "@quorate/core/internal";
+import { type AttributeDefinition, encodeValue, formatDecimal, parseDecimal } from "@quorate/proofs/internal";
+import { type DateOrder, dateReadings, hasDots } from "@quorate/tables/internal";
 import type { FromValue, ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
 import { parseTimestamp, resolveTimestamp, type Timestamp, type TimestampSettings, toLocal } from "./timestamps.ts";

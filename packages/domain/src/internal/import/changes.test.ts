@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it, type TestContext } from "node:test";
-import { NO_END, personOf } from "@quorate/proofs";
+import { NO_END, personOf } from "@quorate/proofs/internal";
 import { createDataset, createJob, createPay } from "../../testing/careers.ts";
 import { getPapers, PayrollFiles } from "../../testing/payroll-service.ts";
 import type { Job } from "../sources/career.ts";

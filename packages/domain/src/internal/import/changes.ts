@@ -1,5 +1,5 @@
 // Writes what an import decided about a person. It can't be refused, since the import is committed by then.
-import { type IdentityDocument, NO_END } from "@quorate/proofs";
+import { type IdentityDocument, NO_END } from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
 import { type Career, deriveRecords, listTurningPoints, toReference } from "../sources/career.ts";
 import { openHoldStores, readHolds } from "../sources/holds.ts";

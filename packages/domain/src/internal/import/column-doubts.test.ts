@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { type DatasetDefinition, decodeValue } from "@quorate/proofs";
+import { type DatasetDefinition, decodeValue } from "@quorate/proofs/internal";
 import { seededRandom } from "@quorate/testkit";
 import { createColumnDoubts } from "./column-doubts.ts";
 import { createRowMapper } from "./mapper.ts";

@@ -1,5 +1,5 @@
-import { shellWord } from "@quorate/core";
-import type { DatasetDefinition } from "@quorate/proofs";
+import { shellWord } from "@quorate/core/internal";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
 import type { ColumnDoubt } from "./column-evidence.ts";
 import { listColumnsAs } from "./column-roles.ts";
 import { listMappedColumns } from "./columns.ts";

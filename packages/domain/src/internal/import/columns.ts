@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { isSameColumn } from "@quorate/tables";
+import { isSameColumn } from "@quorate/tables/internal";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
 import { isSynonym, listColumns } from "./presets.ts";
 import type { Row } from "./row.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it, type TestContext } from "node:test";
-import { NOBODY } from "@quorate/proofs";
+import { NOBODY } from "@quorate/proofs/internal";
 import { createDataset } from "../../testing/careers.ts";
 import { PayrollFiles } from "../../testing/payroll-service.ts";
 import { payroll } from "../../testing/world.ts";

@@ -1,4 +1,10 @@
-import { createRowFilter, createValueCounter, type LeftOut, type TableDoubt, type ValueCounts } from "@quorate/tables";
+import {
+  createRowFilter,
+  createValueCounter,
+  type LeftOut,
+  type TableDoubt,
+  type ValueCounts,
+} from "@quorate/tables/internal";
 import type { ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
 import { type ImportSource, readRows, withSourceErrors } from "./rows.ts";

@@ -1,7 +1,7 @@
 // A throwaway copy of the database. An import without a source is worked out there, while the server goes on.
 import { rmSync } from "node:fs";
 import { backup } from "node:sqlite";
-import { StateDatabase } from "@quorate/service";
+import { StateDatabase } from "@quorate/service/internal";
 import type { Dataset } from "../context.ts";
 import { createRecords, isUnsourced, type RecordBody, type StoredRecord } from "../storage/records.ts";
 import { IS_LIVE } from "../storage/schema.ts";

@@ -1,4 +1,4 @@
-import { personOf } from "@quorate/proofs";
+import { personOf } from "@quorate/proofs/internal";
 import { toReference } from "../sources/career.ts";
 import { createErasures } from "../storage/erasures.ts";
 import { createSubjects, differingParts } from "../storage/subjects.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { after, describe, it } from "node:test";
-import { decodeValue } from "@quorate/proofs";
+import { decodeValue } from "@quorate/proofs/internal";
 import { strToU8, zipSync } from "fflate";
 import { income, World } from "../../testing/world.ts";
 import { readDatasets } from "../context.ts";

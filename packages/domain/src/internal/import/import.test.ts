@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { after, describe, it } from "node:test";
 import { isQuorateError } from "@quorate/core";
-import type { DatasetDefinition } from "@quorate/proofs";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
 import { assertCode } from "@quorate/testkit";
 import { income, payroll, World } from "../../testing/world.ts";
 import { domainStatus, importRecords } from "../offline.ts";

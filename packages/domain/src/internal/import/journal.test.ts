@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it, type TestContext } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { createMetrics } from "@quorate/service";
+import { createMetrics } from "@quorate/service/internal";
 import { getPapers, openEndedIncome, type PayRow, PayrollService } from "../../testing/payroll-service.ts";
 import { papers } from "../../testing/world.ts";
 import { registerFreshnessMetrics } from "../metrics.ts";

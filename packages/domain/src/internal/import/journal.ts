@@ -1,7 +1,7 @@
 // Makes an import atomic without one long transaction. Its changes are staged, committed by a single row, and then
 // written a few people at a time. An answer is about one person, so it's from before the import or from after it.
-import { inTransaction } from "@quorate/chain/sqlite";
-import { systemClock, unixSeconds } from "@quorate/core";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import { systemClock, unixSeconds } from "@quorate/core/internal";
 import type { Dataset } from "../context.ts";
 import { createPacer, type Pacer } from "../pacer.ts";
 import type { State } from "../storage/state.ts";

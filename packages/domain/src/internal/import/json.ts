@@ -8,7 +8,7 @@ import {
   openText,
   type RawRow,
   TableProblem,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import type { Token } from "stream-json/core/parser.js";
 import { parser } from "stream-json/parser.js";
 import { streamValues } from "stream-json/streamers/stream-values.js";

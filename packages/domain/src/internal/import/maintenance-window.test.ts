@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import { assertCode } from "@quorate/testkit";
 import { World } from "../../testing/world.ts";
 import { createMaintenanceWindow } from "./maintenance-window.ts";

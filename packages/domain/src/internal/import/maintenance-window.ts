@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { Logger } from "@quorate/core";
-import { domainError } from "@quorate/wire";
+import { domainError } from "@quorate/wire/internal";
 import type { Domain } from "../domain.ts";
 import { createQuestions } from "../storage/questions.ts";
 import type { State } from "../storage/state.ts";

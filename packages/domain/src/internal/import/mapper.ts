@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, isSameUnit, shellWord } from "@quorate/core";
+import { FatalError, isQuorateError, isSameUnit, shellWord } from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   attributeOf,
@@ -11,7 +11,7 @@ import {
   SCORECARD_FIELDS,
   type ScorecardDefinition,
   schemaOf,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { type RecordBody, toStoredBody } from "../storage/records.ts";
 import {
   findShare,

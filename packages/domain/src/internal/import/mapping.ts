@@ -1,4 +1,4 @@
-import type { RowFilters } from "@quorate/tables";
+import type { RowFilters } from "@quorate/tables/internal";
 import * as z from "zod";
 import { isTimeZone, TIMESTAMP_READINGS, type TimestampReading } from "./timestamps.ts";
 

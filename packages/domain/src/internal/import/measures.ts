@@ -1,6 +1,6 @@
-import { FatalError, isSameUnit, shellWord } from "@quorate/core";
-import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
-import { isCurrency } from "@quorate/tables";
+import { FatalError, isSameUnit, shellWord } from "@quorate/core/internal";
+import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs/internal";
+import { isCurrency } from "@quorate/tables/internal";
 import type { FromValue, ImportMapping } from "./mapping.ts";
 import { toWords } from "./vocabulary.ts";
 

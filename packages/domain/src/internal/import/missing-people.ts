@@ -1,5 +1,5 @@
 // People who have a current record, but no row or no value in a file.
-import { FatalError, systemClock, unixSeconds } from "@quorate/core";
+import { FatalError, systemClock, unixSeconds } from "@quorate/core/internal";
 import type { Dataset } from "../context.ts";
 import { getLastPastSecond } from "../sources/jobs.ts";
 import { setMissing } from "../storage/freshness.ts";

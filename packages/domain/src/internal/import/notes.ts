@@ -1,4 +1,4 @@
-import type { DatasetDefinition } from "@quorate/proofs";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
 import { readNumber } from "./cells.ts";
 import { listMappedColumns } from "./columns.ts";
 import type { MappedRow } from "./mapper.ts";

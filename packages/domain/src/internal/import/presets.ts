@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { isCurrency, isSameColumn } from "@quorate/tables";
+import { isCurrency, isSameColumn } from "@quorate/tables/internal";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
 import { isYearly } from "./measures.ts";
 

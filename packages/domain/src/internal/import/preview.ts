@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
-import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
-import { type Doubt, LEFT_OUT_REASONS, type LeftOut, type OpenTable } from "@quorate/tables";
+import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs/internal";
+import { type Doubt, LEFT_OUT_REASONS, type LeftOut, type OpenTable } from "@quorate/tables/internal";
 import {
   applyShare,
   findShare,

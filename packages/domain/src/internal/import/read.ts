@@ -1,4 +1,4 @@
-import { LEFT_OUT_REASONS, type LeftOut } from "@quorate/tables";
+import { LEFT_OUT_REASONS, type LeftOut } from "@quorate/tables/internal";
 import { getToday } from "./cells.ts";
 import { createColumnDoubts, toProblem } from "./column-doubts.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";

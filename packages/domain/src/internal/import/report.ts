@@ -1,7 +1,7 @@
 // The settings and outcomes of an import.
 import { FatalError } from "@quorate/core";
-import type { IdentityField } from "@quorate/proofs";
-import type { LeftOut } from "@quorate/tables";
+import type { IdentityField } from "@quorate/proofs/internal";
+import type { LeftOut } from "@quorate/tables/internal";
 import type { Dataset } from "../context.ts";
 import type { Pacer } from "../pacer.ts";
 import { type DoubtKind, toReference } from "../sources/career.ts";

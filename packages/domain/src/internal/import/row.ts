@@ -1,4 +1,4 @@
-import type { DateOrder, DecimalMark } from "@quorate/tables";
+import type { DateOrder, DecimalMark } from "@quorate/tables/internal";
 
 /** A row with each value as unmodified text. Empty values are omitted. */
 export type Row = {

@@ -1,7 +1,7 @@
 import { DatabaseSync } from "node:sqlite";
-import { connectPostgres } from "@quorate/cluster";
+import { connectPostgres } from "@quorate/cluster/internal";
 import { FatalError, isQuorateError } from "@quorate/core";
-import { TableProblem } from "@quorate/tables";
+import { TableProblem } from "@quorate/tables/internal";
 import Cursor from "pg-cursor";
 import { readJson } from "./json.ts";
 import { type Row, SourceNumber, toRow } from "./row.ts";

@@ -1,4 +1,4 @@
-import { createRowFilter, describeColumnChanges } from "@quorate/tables";
+import { createRowFilter, describeColumnChanges } from "@quorate/tables/internal";
 import { readText } from "./cells.ts";
 import { listMappedColumns, mappingError } from "./columns.ts";
 import type { ImportMapping } from "./mapping.ts";

@@ -1,4 +1,4 @@
-import type { OpenTable, TableReport } from "@quorate/tables";
+import type { OpenTable, TableReport } from "@quorate/tables/internal";
 import type { NamedColumns } from "./columns.ts";
 import type { Row } from "./row.ts";
 import { MAX_COLUMNS } from "./selection.ts";

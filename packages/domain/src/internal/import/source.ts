@@ -1,4 +1,4 @@
-import type { LeftOut, ReadOptions } from "@quorate/tables";
+import type { LeftOut, ReadOptions } from "@quorate/tables/internal";
 import type { Row } from "./row.ts";
 
 /** Where records come from. */

@@ -12,7 +12,7 @@ import {
   type TableDoubt,
   TableProblem,
   toFlag,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import { listMappedColumns } from "./columns.ts";
 import type { ImportMapping } from "./mapping.ts";
 import type { Notation, Row } from "./row.ts";

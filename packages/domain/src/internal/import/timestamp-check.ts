@@ -1,4 +1,4 @@
-import type { TableDoubt } from "@quorate/tables";
+import type { TableDoubt } from "@quorate/tables/internal";
 import { readTimestamp } from "./cells.ts";
 import { listColumnsAs } from "./column-roles.ts";
 import type { RowProblem } from "./mapper.ts";

@@ -1,7 +1,7 @@
 // An import without a source: each row corrects the records under its reference.
 import { isDeepStrictEqual } from "node:util";
 import { FatalError, isQuorateError } from "@quorate/core";
-import type { DatasetDefinition, IdentityField } from "@quorate/proofs";
+import type { DatasetDefinition, IdentityField } from "@quorate/proofs/internal";
 import { listSeveralAmong } from "../several-records.ts";
 import { createSourceCheck } from "../sources/forgotten-source.ts";
 import { isSameRecord, overlaps, type RecordBody, type StoredRecord, toRecordData } from "../storage/records.ts";

@@ -1,6 +1,6 @@
-import { isSameUnit } from "@quorate/core";
-import type { DatasetDefinition } from "@quorate/proofs";
-import { isCurrency } from "@quorate/tables";
+import { isSameUnit } from "@quorate/core/internal";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
+import { isCurrency } from "@quorate/tables/internal";
 import type { ColumnDoubt, ColumnEvidence } from "./column-evidence.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { classifyHeading, isPlaceholder } from "./vocabulary.ts";

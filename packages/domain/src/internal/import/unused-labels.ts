@@ -1,5 +1,5 @@
-import type { DatasetDefinition } from "@quorate/proofs";
-import { isCurrency } from "@quorate/tables";
+import type { DatasetDefinition } from "@quorate/proofs/internal";
+import { isCurrency } from "@quorate/tables/internal";
 import { isEmptyDate, readNumber } from "./cells.ts";
 import type { ColumnDoubt, ColumnEvidence } from "./column-evidence.ts";
 import { listLabels, listLastDays, toLabel } from "./column-roles.ts";

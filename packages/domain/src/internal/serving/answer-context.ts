@@ -1,6 +1,6 @@
-import { getBackoffMs, type Logger } from "@quorate/core";
-import { type CircuitInputs, topicOf } from "@quorate/proofs";
-import type { Outbox } from "@quorate/service";
+import { getBackoffMs, type Logger } from "@quorate/core/internal";
+import { type CircuitInputs, topicOf } from "@quorate/proofs/internal";
+import type { Outbox } from "@quorate/service/internal";
 import type { ChainReader } from "../chain/chain-reader.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { DomainConfig } from "../config.ts";

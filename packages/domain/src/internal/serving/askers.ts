@@ -1,4 +1,4 @@
-import type { Address } from "@quorate/core";
+import type { Address } from "@quorate/core/internal";
 import { getAddress } from "viem";
 import type { DomainConfig } from "../config.ts";
 

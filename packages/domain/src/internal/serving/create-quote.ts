@@ -1,12 +1,12 @@
-import { type Hex, type Quote, quoteDigest, quoteTypes, typedDomain } from "@quorate/core";
-import { buildInputs, type RecordTree, type Statement } from "@quorate/proofs";
+import { type Hex, type Quote, quoteDigest, quoteTypes, typedDomain } from "@quorate/core/internal";
+import { buildInputs, type RecordTree, type Statement } from "@quorate/proofs/internal";
 import {
   type ConsentContent,
   consentHashOf,
   type QuestionContent,
   type QuestionMessage,
   type SignedQuote,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { DomainOfferConfig } from "../config.ts";
 import type { Dataset } from "../context.ts";
 import { findOnlyRecord } from "../several-records.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { request as httpRequest } from "node:http";
 import { after, describe, it } from "node:test";
-import { FatalError, silentLogger } from "@quorate/core";
+import { FatalError, silentLogger } from "@quorate/core/internal";
 import { assertCode, recordingLogger, testAddress, testHash } from "@quorate/testkit";
 import {
   createDomainClient,
@@ -10,7 +10,7 @@ import {
   encodeProfile,
   MAX_DOMAIN_BODY_BYTES,
   signProfile,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { asker, World } from "../../testing/world.ts";
 import { type DomainLimits, defaultDomainLimits } from "../config.ts";
 import { createDomainApp, type HttpPorts, listen } from "./http.ts";

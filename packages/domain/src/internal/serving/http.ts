@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { isDiskFull, isQuorateError, type Logger } from "@quorate/core";
+import { isDiskFull, isQuorateError, type Logger } from "@quorate/core/internal";
 import {
   type Call,
   createConcurrencyLimiter,
@@ -10,7 +10,7 @@ import {
   listenHttp,
   measure,
   readBody,
-} from "@quorate/service";
+} from "@quorate/service/internal";
 import {
   DOMAIN_DOCS_PATH,
   type DomainErrorCode,
@@ -34,7 +34,7 @@ import {
   signedQuestionKeySchema,
   signedQuoteSchema,
   subjectMessageSchema,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import express, {
   type ErrorRequestHandler,
   type Express,

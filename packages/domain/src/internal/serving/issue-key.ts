@@ -1,6 +1,6 @@
-import { generateEncryptionKeyPair, type QuestionKey, questionKeyTypes, typedDomain } from "@quorate/core";
-import { hasShare } from "@quorate/service";
-import { domainError, type KeyRequest, type SignedQuestionKey } from "@quorate/wire";
+import { generateEncryptionKeyPair, type QuestionKey, questionKeyTypes, typedDomain } from "@quorate/core/internal";
+import { hasShare } from "@quorate/service/internal";
+import { domainError, type KeyRequest, type SignedQuestionKey } from "@quorate/wire/internal";
 import { isZeroAddress } from "../chain/chain-reader.ts";
 import { servesAsker } from "./askers.ts";
 import { getDataset, type QuoteContext } from "./quote-context.ts";

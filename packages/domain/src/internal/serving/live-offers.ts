@@ -1,4 +1,4 @@
-import { type Logger, pause } from "@quorate/core";
+import { type Logger, pause } from "@quorate/core/internal";
 import type { DomainOfferConfig } from "../config.ts";
 
 const POLL_MS = 2_000;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode, testAddress } from "@quorate/testkit";
-import { encodeProfile, signProfile } from "@quorate/wire";
+import { encodeProfile, signProfile } from "@quorate/wire/internal";
 import { privateKeyToAccount } from "viem/accounts";
 import { parseDomainConfig } from "../config.ts";
 import { assertProfile } from "./profile.ts";

@@ -1,5 +1,5 @@
-import { type MarketDomain, systemClock, unixSeconds } from "@quorate/core";
-import { type EnvelopeSigner, type Profile, signProfile, verifyProfile } from "@quorate/wire";
+import { type MarketDomain, systemClock, unixSeconds } from "@quorate/core/internal";
+import { type EnvelopeSigner, type Profile, signProfile, verifyProfile } from "@quorate/wire/internal";
 import { type Address, isAddressEqual } from "viem";
 import { type DomainConfig, domainConfigError } from "../config.ts";
 

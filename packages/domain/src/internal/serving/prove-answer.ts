@@ -1,6 +1,6 @@
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import { isQuorateError } from "@quorate/core";
-import { type BuiltInputs, buildInputs, type ProofWords } from "@quorate/proofs";
+import { type BuiltInputs, buildInputs, type ProofWords } from "@quorate/proofs/internal";
 import type { QuestionBody, StoredProof, StoredQuestion } from "../storage/questions.ts";
 import { type AnswererPorts, getBudget, getRetryTime, isLate } from "./answer-context.ts";
 import { refusal } from "./refusal.ts";

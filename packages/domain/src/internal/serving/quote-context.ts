@@ -1,5 +1,5 @@
-import { type Address, type Hex, hex, type Logger, type MarketDomain, type Mutex } from "@quorate/core";
-import { domainError, type QuestionMessage } from "@quorate/wire";
+import { type Address, type Hex, hex, type Logger, type MarketDomain, type Mutex } from "@quorate/core/internal";
+import { domainError, type QuestionMessage } from "@quorate/wire/internal";
 import { keccak256 } from "viem";
 import type { ChainReader } from "../chain/chain-reader.ts";
 import type { Liabilities } from "../chain/liabilities.ts";

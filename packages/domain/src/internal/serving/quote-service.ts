@@ -1,4 +1,11 @@
-import { type Address, type Hex, isQuorateError, Mutex, RetryableError, sealedQuestionDigest } from "@quorate/core";
+import {
+  type Address,
+  type Hex,
+  isQuorateError,
+  Mutex,
+  RetryableError,
+  sealedQuestionDigest,
+} from "@quorate/core/internal";
 import {
   attributeOf,
   checkStatement,
@@ -9,7 +16,7 @@ import {
   type Statement,
   schemaOf,
   verifyConsent,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import {
   consentHashOf,
   domainError,
@@ -20,7 +27,7 @@ import {
   type QuestionMessage,
   type SignedQuestionKey,
   type SignedQuote,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { DomainOfferConfig } from "../config.ts";
 import { type Dataset, findDataset } from "../context.ts";
 import { servesAsker } from "./askers.ts";

@@ -1,7 +1,7 @@
-import { inTransaction } from "@quorate/chain/sqlite";
-import type { Address } from "@quorate/core";
-import { encodeAnswer, encodeAnswerBatch, encodeExpire } from "@quorate/sdk/actions";
-import type { OutboxItem } from "@quorate/service";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import type { Address } from "@quorate/core/internal";
+import { encodeAnswer, encodeAnswerBatch, encodeExpire } from "@quorate/sdk/internal/actions";
+import type { OutboxItem } from "@quorate/service/internal";
 import { decideNextAction, getFailureCause } from "../chain/after-transaction.ts";
 import type { StoredProof, StoredQuestion } from "../storage/questions.ts";
 import { type AnswererPorts, getBudget, getRetryTime, isLate } from "./answer-context.ts";

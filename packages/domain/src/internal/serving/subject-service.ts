@@ -1,6 +1,13 @@
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import { FatalError, isQuorateError, type Logger } from "@quorate/core";
-import { type IdentityDocument, isPublicKey, NOBODY, personLike, personOf, verifySignature } from "@quorate/proofs";
+import {
+  type IdentityDocument,
+  isPublicKey,
+  NOBODY,
+  personLike,
+  personOf,
+  verifySignature,
+} from "@quorate/proofs/internal";
 import {
   domainError,
   MAX_REPLY_AUDIT,
@@ -15,7 +22,7 @@ import {
   type SubjectRequest,
   sealSubjectReply,
   subjectRequestHash,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { zeroAddress } from "viem";
 import type { Dataset, Identity } from "../context.ts";
 import { readHolds } from "../sources/holds.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import type { ProverPort } from "./answer-context.ts";
 import { createWorkerProver, proofTasks } from "./workers.ts";
 

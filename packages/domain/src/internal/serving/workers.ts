@@ -1,5 +1,5 @@
 // Both sides of remote proving. The worker sees only the record in question, and stores nothing.
-import type { Tasks, Workers } from "@quorate/cluster";
+import type { Tasks, Workers } from "@quorate/cluster/internal";
 import type { Logger } from "@quorate/core";
 import type { ProverPort } from "./answer-context.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { attributeOf, NO_END, VALUE_LIMIT } from "@quorate/proofs";
+import { attributeOf, NO_END, VALUE_LIMIT } from "@quorate/proofs/internal";
 import { createJob, createPay, createScore } from "../../testing/careers.ts";
 import { income, payroll } from "../../testing/world.ts";
 import { deriveRecords, type Job, listConflicts, listJobsAt } from "./career.ts";

@@ -1,6 +1,6 @@
 // What the sources say about one person, and the records that follow from it. Times are in Unix seconds.
-import type { DatasetDefinition, IdentityDocument, RecordData } from "@quorate/proofs";
-import { isCurrency } from "@quorate/tables";
+import type { DatasetDefinition, IdentityDocument, RecordData } from "@quorate/proofs/internal";
+import { isCurrency } from "@quorate/tables/internal";
 import { type RecordBody, toRecordData, type WantedRecord } from "../storage/records.ts";
 import { listPeriods, sumAmounts } from "../sums.ts";
 

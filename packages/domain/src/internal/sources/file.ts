@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { attributeOf, type DatasetDefinition, schemaOf } from "@quorate/proofs";
+import { attributeOf, type DatasetDefinition, schemaOf } from "@quorate/proofs/internal";
 import { getToday, parseMoment } from "../import/cells.ts";
 import { listLastDays } from "../import/column-roles.ts";
 import { mappingError } from "../import/columns.ts";

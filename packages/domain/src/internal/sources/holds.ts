@@ -1,5 +1,5 @@
 // Why a person with jobs from sources gets no answers. Times are in Unix seconds.
-import type { DatasetDefinition, Statement } from "@quorate/proofs";
+import type { DatasetDefinition, Statement } from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
 import { type Careers, createCareers } from "../storage/careers.ts";
 import { createRecords, isUnsourced, isValidAt, type RecordBody, type Records } from "../storage/records.ts";

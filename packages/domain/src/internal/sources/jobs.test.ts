@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { NO_END } from "@quorate/proofs";
+import { NO_END } from "@quorate/proofs/internal";
 import { createJob, createPay, createScore, payrollHistory } from "../../testing/careers.ts";
 import { getPapers } from "../../testing/payroll-service.ts";
 import { payroll } from "../../testing/world.ts";

@@ -1,5 +1,5 @@
 // How a file, or the operator, changes a job. Times are in Unix seconds.
-import { AS_OF_TOLERANCE_S, type DatasetDefinition, type IdentityDocument, NO_END } from "@quorate/proofs";
+import { AS_OF_TOLERANCE_S, type DatasetDefinition, type IdentityDocument, NO_END } from "@quorate/proofs/internal";
 import type { MappedRow } from "../import/mapper.ts";
 import { overlaps, type RecordBody } from "../storage/records.ts";
 import type { Job } from "./career.ts";

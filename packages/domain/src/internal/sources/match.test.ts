@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type IdentityDocument, NOBODY } from "@quorate/proofs";
+import { type IdentityDocument, NOBODY } from "@quorate/proofs/internal";
 import { createJob, createPay, createScore } from "../../testing/careers.ts";
 import { getPapers } from "../../testing/payroll-service.ts";
 import type { MappedRow } from "../import/mapper.ts";

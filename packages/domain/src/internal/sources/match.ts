@@ -1,6 +1,6 @@
 // Decides whose job a source's rows are, or why that's in doubt. It changes nothing.
 import { isDeepStrictEqual } from "node:util";
-import { type IdentityDocument, NOBODY } from "@quorate/proofs";
+import { type IdentityDocument, NOBODY } from "@quorate/proofs/internal";
 import type { MappedRow } from "../import/mapper.ts";
 import { overlaps } from "../storage/records.ts";
 import { differingParts } from "../storage/subjects.ts";

@@ -1,5 +1,5 @@
 // The people whom an import or a settlement looks at. Changes stay in memory until they're listed.
-import { type IdentityDocument, personOf } from "@quorate/proofs";
+import { type IdentityDocument, personOf } from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
 import type { SubjectChange } from "../import/changes.ts";
 import { getLastSecond } from "../import/missing-people.ts";

@@ -1,6 +1,6 @@
 // An import with a source: the file replaces that source's jobs, and a doubtful row holds back only its person.
 import { isDeepStrictEqual } from "node:util";
-import type { IdentityDocument } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import type { InvalidRow, MappedRow } from "../import/mapper.ts";
 import { isUsualShare, requireUsualCount } from "../import/missing-people.ts";
 import type { PlannedImport } from "../import/planned.ts";

@@ -1,6 +1,6 @@
-import { inTransaction } from "@quorate/chain/sqlite";
-import { FatalError, systemClock, unixSeconds } from "@quorate/core";
-import { NO_END } from "@quorate/proofs";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import { FatalError, systemClock, unixSeconds } from "@quorate/core/internal";
+import { NO_END } from "@quorate/proofs/internal";
 import { findDataset, readDatasets } from "../context.ts";
 import { getToday } from "../import/cells.ts";
 import { createChangeWriter } from "../import/changes.ts";

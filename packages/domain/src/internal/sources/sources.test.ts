@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { keyAccountFrom } from "@quorate/service";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import {

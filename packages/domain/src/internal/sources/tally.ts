@@ -1,5 +1,5 @@
 // What a source's import reports. Nothing here changes what's stored. Times are in Unix seconds.
-import type { IdentityField } from "@quorate/proofs";
+import type { IdentityField } from "@quorate/proofs/internal";
 import type { MappedRow } from "../import/mapper.ts";
 import { listFirst } from "../import/notes.ts";
 import type { PlannedImport } from "../import/planned.ts";

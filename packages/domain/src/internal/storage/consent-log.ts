@@ -1,5 +1,5 @@
-import type { Address, Hex } from "@quorate/core";
-import type { Statement } from "@quorate/proofs";
+import type { Address, Hex } from "@quorate/core/internal";
+import type { Statement } from "@quorate/proofs/internal";
 import type { AuditFilter, AuditRow } from "./questions.ts";
 import type { State } from "./state.ts";
 import { IS_NOT_ERASED } from "./subjects.ts";

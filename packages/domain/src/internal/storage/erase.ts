@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { inTransaction } from "@quorate/chain/sqlite";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
 import { FatalError } from "@quorate/core";
-import { NOBODY } from "@quorate/proofs";
-import { COPY_TABLE, checkpointWal } from "@quorate/service";
+import { NOBODY } from "@quorate/proofs/internal";
+import { COPY_TABLE, checkpointWal } from "@quorate/service/internal";
 import type { Agreement } from "./replies.ts";
 import type { State } from "./state.ts";
 import { createSubjects } from "./subjects.ts";

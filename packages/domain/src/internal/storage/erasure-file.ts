@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
-import { writeFileAtomicSync } from "@quorate/core/node";
+import { writeFileAtomicSync } from "@quorate/core/internal/node";
 import { bytesToHex, type Hex, isHash } from "viem";
 import * as z from "zod";
 import { createErasures, type StoredErasure } from "./erasures.ts";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { IdentityDocument } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import { bytesToHex, type Hex, hexToBytes } from "viem";
 import type { State } from "./state.ts";
 import { getIdentityKey } from "./subjects.ts";

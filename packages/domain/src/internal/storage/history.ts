@@ -1,4 +1,4 @@
-import { type AnsweredQuestion, rankThreshold, type Statement } from "@quorate/proofs";
+import { type AnsweredQuestion, rankThreshold, type Statement } from "@quorate/proofs/internal";
 import { type Address, isAddressEqual } from "viem";
 import type { State } from "./state.ts";
 import { IS_NOT_ERASED, type StoredSubject, type Subjects } from "./subjects.ts";

@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { type PublicKey, type Subject, subjectFromSecret, subjectIdOf } from "@quorate/proofs";
+import type { Address } from "@quorate/core/internal";
+import { type PublicKey, type Subject, subjectFromSecret, subjectIdOf } from "@quorate/proofs/internal";
 import type { State } from "./state.ts";
 import { keyTags, type StoredSubject, type SubjectKeys, type Subjects } from "./subjects.ts";
 

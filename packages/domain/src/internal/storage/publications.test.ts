@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import type { RecordTree } from "@quorate/proofs";
 import { World } from "../../testing/world.ts";
 import { createPublications, type Publication, type Publications } from "./publications.ts";

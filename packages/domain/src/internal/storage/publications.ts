@@ -1,6 +1,6 @@
-import { inTransaction, onRollback } from "@quorate/chain/sqlite";
+import { inTransaction, onRollback } from "@quorate/chain/internal/sqlite";
 import { FatalError, type Logger } from "@quorate/core";
-import { createTree, type RecordTree, TREE_ARITY } from "@quorate/proofs";
+import { createTree, type RecordTree, TREE_ARITY } from "@quorate/proofs/internal";
 import type { RootState } from "../chain/chain-reader.ts";
 import type { Dataset } from "../context.ts";
 import type { Pacer } from "../pacer.ts";

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
-import { inTransaction } from "@quorate/chain/sqlite";
-import type { Address, Hex, Quote } from "@quorate/core";
-import type { ProofWords, RecordData, Statement, TreePath } from "@quorate/proofs";
-import { decodeState, encodeState } from "@quorate/service";
-import type { ConsentContent } from "@quorate/wire";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import type { Address, Hex, Quote } from "@quorate/core/internal";
+import type { ProofWords, RecordData, Statement, TreePath } from "@quorate/proofs/internal";
+import { decodeState, encodeState } from "@quorate/service/internal";
+import type { ConsentContent } from "@quorate/wire/internal";
 import { zeroAddress } from "viem";
 import type { State } from "./state.ts";
 import { createUses, type Use, type Uses } from "./uses.ts";

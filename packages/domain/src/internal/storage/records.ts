@@ -9,7 +9,7 @@ import {
   schemaOf,
   topicOf,
   valuesOf,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import type { Dataset } from "../context.ts";
 import type { State } from "./state.ts";
 import type { StoredSubject, SubjectKeys } from "./subjects.ts";

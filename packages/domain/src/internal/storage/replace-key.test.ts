@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { openCipher } from "@quorate/proofs";
-import { keyAccountFrom } from "@quorate/service";
+import { openCipher } from "@quorate/proofs/internal";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { ConsentSite } from "../../testing/consent-site.ts";
 import { importPay } from "../../testing/import-pay.ts";

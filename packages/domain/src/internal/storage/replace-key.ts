@@ -1,7 +1,7 @@
 // A thief with the agent's key and any copy of the database has the data key, which also makes the consent page's
 // cookies and hosted keys. So it's replaced, and not just wrapped again.
-import { inTransaction } from "@quorate/chain/sqlite";
-import type { KeyAccount } from "@quorate/service";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import type { KeyAccount } from "@quorate/service/internal";
 import { purgeDeleted } from "./erase.ts";
 import type { State } from "./state.ts";
 import { IS_NOT_ERASED } from "./subjects.ts";

@@ -1,6 +1,6 @@
 import { randomBytes, randomInt } from "node:crypto";
 import { FatalError } from "@quorate/core";
-import { TREE_ARITY, TREE_DEPTH } from "@quorate/proofs";
+import { TREE_ARITY, TREE_DEPTH } from "@quorate/proofs/internal";
 import type { State } from "./state.ts";
 
 /** A change of one slot. The leaves are decimal, as stored. */

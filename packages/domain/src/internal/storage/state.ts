@@ -1,4 +1,4 @@
-import type { StateDatabase } from "@quorate/service";
+import type { StateDatabase } from "@quorate/service/internal";
 import type { Vault } from "./vault.ts";
 
 /** An open state: database and vault. */

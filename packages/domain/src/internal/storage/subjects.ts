@@ -11,8 +11,8 @@ import {
   personLike,
   personOf,
   subjectIdOf,
-} from "@quorate/proofs";
-import { romanizeChinese } from "@quorate/proofs/chinese";
+} from "@quorate/proofs/internal";
+import { romanizeChinese } from "@quorate/proofs/internal/chinese";
 import { findLoginOwner } from "./logins.ts";
 import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";

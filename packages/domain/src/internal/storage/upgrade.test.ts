@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { openCipher } from "@quorate/proofs";
+import { openCipher } from "@quorate/proofs/internal";
 import { assertCode } from "@quorate/testkit";
 import { World } from "../../testing/world.ts";
 import { countUnconfirmed } from "./freshness.ts";

@@ -1,7 +1,7 @@
-import { inTransaction } from "@quorate/chain/sqlite";
-import type { Quote } from "@quorate/core";
-import { nullifierOf, type RecordMeta, topicOf } from "@quorate/proofs";
-import { decodeState } from "@quorate/service";
+import { inTransaction } from "@quorate/chain/internal/sqlite";
+import type { Quote } from "@quorate/core/internal";
+import { nullifierOf, type RecordMeta, topicOf } from "@quorate/proofs/internal";
+import { decodeState } from "@quorate/service/internal";
 import type { QuestionBody } from "./questions.ts";
 import { IS_LIVE } from "./schema.ts";
 import type { State } from "./state.ts";

@@ -1,4 +1,4 @@
-import { nullifierOf } from "@quorate/proofs";
+import { nullifierOf } from "@quorate/proofs/internal";
 import type { State } from "./state.ts";
 
 /** The number of answers that a record allows. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { describe, it } from "node:test";
-import { keyAccountFrom } from "@quorate/service";
+import { keyAccountFrom } from "@quorate/service/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { migrations } from "./schema.ts";
 import { openVault, type Vault } from "./vault.ts";

@@ -9,7 +9,7 @@ import {
 } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { FatalError } from "@quorate/core";
-import { decodeState, encodeState, type KeyAccount } from "@quorate/service";
+import { decodeState, encodeState, type KeyAccount } from "@quorate/service/internal";
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;

@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import type { Statement } from "@quorate/proofs";
+import type { Address } from "@quorate/core/internal";
+import type { Statement } from "@quorate/proofs/internal";
 import type { SignIn } from "./consent-log.ts";
 import type { AuditFilter, AuditRow } from "./questions.ts";
 import type { State } from "./state.ts";

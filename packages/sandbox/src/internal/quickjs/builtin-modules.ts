@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 import { hasCompatLayer, hasStreams } from "../engines.ts";
 
 /** Modules of Node that programs find, with the names that they can import. */

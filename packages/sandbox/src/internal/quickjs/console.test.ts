@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FailureCause } from "@quorate/core";
+import { FailureCause } from "@quorate/core/internal";
 import { runPackage } from "../../run-package.ts";
 import { quickjsPackage } from "../../testing/build.ts";
 import { assertSameAsNode, runScript } from "../../testing/compare-with-node.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as crypto from "node:crypto";
 import { test } from "node:test";
-import { FailureCause } from "@quorate/core";
+import { FailureCause } from "@quorate/core/internal";
 import { portableHashes } from "../../generated/portable-hashes.ts";
 import { runPackage } from "../../run-package.ts";
 import { quickjsPackage } from "../../testing/build.ts";

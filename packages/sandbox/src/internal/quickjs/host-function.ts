@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 import type { EngineInput } from "../engine.ts";
 import { hasStreams, isBare, isEarlier } from "../engines.ts";
 import type { OutputBuffer, TailBuffer } from "../output.ts";

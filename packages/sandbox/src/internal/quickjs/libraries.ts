@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 import { COMPAT_LIBRARIES } from "../../generated/compat.ts";
 import { LIBRARIES } from "../../generated/platform.ts";
 import { STREAM_LIBRARIES } from "../../generated/streams.ts";

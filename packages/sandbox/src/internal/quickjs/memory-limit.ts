@@ -1,4 +1,4 @@
-import type { Manifest } from "@quorate/core";
+import type { Manifest } from "@quorate/core/internal";
 import { PAGE_BYTES } from "../engine.ts";
 import { isBare, isLikeNode } from "../engines.ts";
 import { QUICKJS_INITIAL_PAGES } from "./module.ts";

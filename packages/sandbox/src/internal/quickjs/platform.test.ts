@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runInThisContext } from "node:vm";
-import { FailureCause, readProgramResult } from "@quorate/core";
+import { FailureCause, readProgramResult } from "@quorate/core/internal";
 import { runPackage } from "../../run-package.ts";
 import { type PackageOptions, quickjsPackage } from "../../testing/build.ts";
 

@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 import { COMPAT } from "../../generated/compat.ts";
 import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
 import { STREAMS } from "../../generated/streams.ts";

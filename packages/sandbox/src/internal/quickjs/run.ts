@@ -1,4 +1,4 @@
-import type { Manifest } from "@quorate/core";
+import type { Manifest } from "@quorate/core/internal";
 import { Lifetime, type QuickJSContext, type QuickJSHandle, type QuickJSRuntime } from "quickjs-emscripten-core";
 import {
   DIAGNOSTICS_BYTES,

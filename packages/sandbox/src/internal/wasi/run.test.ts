@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { FailureCause, ReportCode, readProgramResult } from "@quorate/core";
+import { FailureCause, ReportCode, readProgramResult } from "@quorate/core/internal";
 import fc from "fast-check";
 import type { RunResult } from "../../result.ts";
 import { runPackage } from "../../run-package.ts";

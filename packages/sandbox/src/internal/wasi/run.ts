@@ -1,4 +1,4 @@
-import type { Manifest } from "@quorate/core";
+import type { Manifest } from "@quorate/core/internal";
 import { NUMPY_INTERPRETER, NUMPY_PATCH } from "../../generated/numpy-patch.ts";
 import {
   DIAGNOSTICS_BYTES,

@@ -1,4 +1,4 @@
-import type { Engine } from "@quorate/core";
+import type { Engine } from "@quorate/core/internal";
 import { FileContent } from "../content.ts";
 import { hasOrdinaryFolders, isBare } from "../engines.ts";
 import { INVALID_NAME, MAX_NAME_BYTES, SCRATCH, type WrittenFile } from "../result.ts";

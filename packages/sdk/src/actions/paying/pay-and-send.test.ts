@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { FatalError, pause } from "@quorate/core";
+import { FatalError, pause } from "@quorate/core/internal";
 import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { domainSeparator } from "viem";
 import { toContractError } from "../../errors/errors.ts";

@@ -1,4 +1,4 @@
-import type { Store } from "@quorate/core";
+import type { Store } from "@quorate/core/internal";
 import { type CheckStore, toCheckStore } from "../../checks/check-store.ts";
 import type { RunStore } from "../../internal/storage/run-store.ts";
 import { type SealedRecords, type SealOptions, sealRecords } from "../../internal/storage/sealed-records.ts";

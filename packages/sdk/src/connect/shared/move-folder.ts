@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Hex, RetryableError, waitForLock } from "@quorate/core";
+import { type Hex, RetryableError, waitForLock } from "@quorate/core/internal";
 import type { MarketClient } from "../../client/market-client.ts";
 import { locateJournal, mergeJournals } from "../../internal/sending/nonce-lock.ts";
 import { fileRunStore } from "../../internal/storage/file-run-store.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
-import { writeFileAtomic } from "@quorate/core/node";
+import { writeFileAtomic } from "@quorate/core/internal/node";
 import * as z from "zod";
 import type { RunStore } from "../../internal/storage/run-store.ts";
 

@@ -1,4 +1,4 @@
-import type { Store } from "@quorate/core";
+import type { Store } from "@quorate/core/internal";
 import { checkRunKey, type RunStore } from "../../internal/storage/run-store.ts";
 import { getLossHandler } from "./lost-locks.ts";
 

@@ -1,6 +1,6 @@
 // State and logs may come from different nodes, even behind one URL. So state can show what the logs don't have yet.
-import { getChainTimeouts } from "@quorate/chain";
-import { getBackoffMs, pause } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { getBackoffMs, pause } from "@quorate/core/internal";
 import type { MarketClient } from "../../client/market-client.ts";
 import { getBlockHead } from "./head.ts";
 

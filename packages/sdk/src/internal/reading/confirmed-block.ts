@@ -1,4 +1,4 @@
-import { findWaitedBlock, getWait } from "@quorate/chain";
+import { findWaitedBlock, getWait } from "@quorate/chain/internal";
 import type { MarketClient } from "../../client/market-client.ts";
 import { type BlockHead, getBlockHead, getHeadNumber } from "./head.ts";
 import { read } from "./read.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { nodeTransport } from "@quorate/chain";
+import { nodeTransport } from "@quorate/chain/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, custom, encodeFunctionResult, fallback, numberToHex, type PublicClient, pad } from "viem";
 import { findOpening } from "../../actions/job-logs.ts";

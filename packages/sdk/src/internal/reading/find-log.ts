@@ -1,4 +1,4 @@
-import { createLogReader, type LogSearch, logRangeOf, parseRpcLimitError } from "@quorate/chain";
+import { createLogReader, type LogSearch, logRangeOf, parseRpcLimitError } from "@quorate/chain/internal";
 import { FatalError } from "@quorate/core";
 import { type Hex, numberToHex, type RpcLog } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";

@@ -1,4 +1,4 @@
-import { findQuorateError } from "@quorate/chain";
+import { findQuorateError } from "@quorate/chain/internal";
 import { type Hex, numberToHex, type PublicClient } from "viem";
 
 /** The fields of a block header that checks rely on. */

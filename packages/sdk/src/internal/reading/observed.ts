@@ -1,5 +1,5 @@
-import { getChainTimeouts } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
 
 /**
  * What each client has seen on chain. Behind a load balancer, the next response may come from a server that hasn't seen

@@ -1,4 +1,4 @@
-import { errorText, parseRpcLimitError } from "@quorate/chain";
+import { errorText, parseRpcLimitError } from "@quorate/chain/internal";
 import { type Address, numberToHex } from "viem";
 
 /** Sends a JSON-RPC request. */

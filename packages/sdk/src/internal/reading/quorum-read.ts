@@ -1,4 +1,4 @@
-import { askNodes, type QuorumReadResult } from "@quorate/chain";
+import { quorumRead as askEndpoints, type QuorumReadResult } from "@quorate/chain/internal";
 import type { MarketClient } from "../../client/market-client.ts";
 
 /**
@@ -12,7 +12,7 @@ export function quorumRead<T>(
   reading: (client: MarketClient) => Promise<T>,
 ): Promise<QuorumReadResult<T>> {
   const { agreement } = client;
-  return askNodes(
+  return askEndpoints(
     client.public,
     (reader) => reading({ ...client, public: reader }),
     agreement === undefined ? {} : { agreement },

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import { parseGwei, type TransactionReceipt } from "viem";
 import { memorySendingStore } from "../../client/sending-store.ts";

@@ -1,5 +1,5 @@
-import { getChainTimeouts } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
 import { type Address, type Hex, keccak256, type LocalAccount, type TransactionReceipt } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { isConfirmed } from "./await-visible.ts";

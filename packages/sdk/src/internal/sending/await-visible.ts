@@ -1,7 +1,7 @@
 // Rollups give a receipt before its block exists. Until then, reads return the old state, and a caller that decides by
 // them pays again.
-import { getChainTimeouts } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
 import type { Hex, TransactionReceipt } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { findConfirmedBlock } from "../reading/confirmed-block.ts";

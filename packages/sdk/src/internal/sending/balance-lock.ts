@@ -1,4 +1,4 @@
-import { isQuorateError, pause, QuorateError, RetryableError } from "@quorate/core";
+import { isQuorateError, pause, QuorateError, RetryableError } from "@quorate/core/internal";
 import type { MarketClient } from "../../client/market-client.ts";
 import { ContractRefused } from "../../errors/errors.ts";
 import { read } from "../reading/read.ts";

@@ -1,5 +1,5 @@
-import { classifyBroadcastError, errorText } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
+import { classifyBroadcastError, errorText } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
 import { BaseError, type Hex, type RpcRequestError } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { insufficientGas, listAnswers } from "../../errors/errors.ts";

@@ -1,4 +1,4 @@
-import { type Fees, planFees } from "@quorate/chain";
+import { type Fees, planFees } from "@quorate/chain/internal";
 import {
   type Hex,
   keccak256,

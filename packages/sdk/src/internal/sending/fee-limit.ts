@@ -1,4 +1,4 @@
-import { chainOf, formatGasMoney } from "@quorate/chain";
+import { chainOf, formatGasMoney } from "@quorate/chain/internal";
 import { RetryableError } from "@quorate/core";
 import { formatGwei, parseGwei } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";

@@ -1,4 +1,4 @@
-import { silentLogger, systemClock } from "@quorate/core";
+import { silentLogger, systemClock } from "@quorate/core/internal";
 import { type Address, stringify } from "viem";
 import * as z from "zod";
 import type { MarketClient } from "../../client/market-client.ts";

@@ -1,4 +1,4 @@
-import { getChainTimeouts } from "@quorate/chain";
+import { getChainTimeouts } from "@quorate/chain/internal";
 import { isQuorateError, type QuorateError, RetryableError } from "@quorate/core";
 import type { TransactionReceipt } from "viem";
 import { ContractRefused } from "../../errors/errors.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RetryableError, silentLogger, systemClock } from "@quorate/core";
+import { RetryableError, silentLogger, systemClock } from "@quorate/core/internal";
 import { assertCode, buildTerms, testAddress, testHash } from "@quorate/testkit";
 import {
   createPublicClient,

@@ -1,4 +1,4 @@
-import { estimateGasLimit, getChainTimeouts } from "@quorate/chain";
+import { estimateGasLimit, getChainTimeouts } from "@quorate/chain/internal";
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Account, type Address, type Chain, type Hex, isAddressEqual, keccak256, type LocalAccount } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";

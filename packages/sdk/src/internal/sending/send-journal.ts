@@ -1,4 +1,4 @@
-import type { Clock, Logger } from "@quorate/core";
+import type { Clock, Logger } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import type { WriteOptions } from "./types.ts";

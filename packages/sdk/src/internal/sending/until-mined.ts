@@ -1,5 +1,5 @@
-import { getChainTimeouts } from "@quorate/chain";
-import { pause } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { pause } from "@quorate/core/internal";
 import type { MarketClient } from "../../client/market-client.ts";
 import { hasPendingTransaction } from "./balance-lock.ts";
 

@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { tryLock, writeFileAtomic } from "@quorate/core/node";
+import { tryLock, writeFileAtomic } from "@quorate/core/internal/node";
 import { checkRunKey, type RunStore } from "./run-store.ts";
 
 /** Options of {@link fileRunStore}. */

@@ -1,6 +1,6 @@
 import { chmod } from "node:fs/promises";
 import { join } from "node:path";
-import { syncDirectory } from "@quorate/core/node";
+import { syncDirectory } from "@quorate/core/internal/node";
 import { fileRunStore } from "./file-run-store.ts";
 import { type SealedRecords, type SealOptions, sealRecords } from "./sealed-records.ts";
 

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
-import { FatalError, type Store } from "@quorate/core";
+import { FatalError, type Store } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 

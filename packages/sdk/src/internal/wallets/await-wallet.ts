@@ -1,5 +1,5 @@
-import { getChainTimeouts } from "@quorate/chain";
-import { pause, RetryableError } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { pause, RetryableError } from "@quorate/core/internal";
 import type { Address, Hex, Transaction, TransactionReceipt } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { awaitVisible, notConfirmed } from "../sending/await-visible.ts";

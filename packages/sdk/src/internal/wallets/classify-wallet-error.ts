@@ -1,4 +1,4 @@
-import { classifyBroadcastError } from "@quorate/chain";
+import { classifyBroadcastError } from "@quorate/chain/internal";
 
 /**
  * What a wallet's error says about a request to sign or send. With any verdict but `unknown`, nothing was sent.

@@ -1,4 +1,4 @@
-import { FatalError, pause, type QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, pause, type QuorateError, RetryableError } from "@quorate/core/internal";
 import {
   type Chain,
   type GetCallsStatusReturnType,

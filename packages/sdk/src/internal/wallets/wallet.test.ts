@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { markSignaturesPrivate, silentLogger, systemClock } from "@quorate/core";
+import { markSignaturesPrivate, silentLogger, systemClock } from "@quorate/core/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, HttpRequestError, RpcRequestError, TimeoutError } from "viem";
 import { sendJournaled } from "../../actions/paying/pay-and-send.ts";

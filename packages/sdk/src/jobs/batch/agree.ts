@@ -1,4 +1,4 @@
-import { FatalError, readDataNote } from "@quorate/core";
+import { FatalError, readDataNote } from "@quorate/core/internal";
 import { isAddressEqual } from "viem";
 import { resolveVia } from "../../requester/payment/resolve-via.ts";
 import { getMaxEscrow } from "../../requester/request/build-request.ts";

@@ -1,4 +1,4 @@
-import { getChainTimeouts } from "@quorate/chain";
+import { getChainTimeouts } from "@quorate/chain/internal";
 import { toBatchError } from "../../requester/offers/choose-panel.ts";
 import type { JobClient } from "../client.ts";
 import type { EngineEvent, Session } from "../engine/session.ts";

@@ -1,4 +1,4 @@
-import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core";
+import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core/internal";
 import { pickOptions } from "../../internal/check-arguments.ts";
 import { toPackage } from "../../internal/encode-files.ts";
 import { withPlainJson } from "../../internal/with-plain-json.ts";

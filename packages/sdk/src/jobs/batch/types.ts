@@ -1,4 +1,4 @@
-import type { TaskResult } from "@quorate/core";
+import type { TaskResult } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import type { AttemptOutcome, RunOptions, RunParameters } from "../types.ts";

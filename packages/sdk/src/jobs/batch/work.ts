@@ -1,4 +1,4 @@
-import { type Package, type TaskResult, utf8 } from "@quorate/core";
+import { type Package, type TaskResult, utf8 } from "@quorate/core/internal";
 import { type Hex, hexToBytes, sha256 } from "viem";
 import { findPoisonTasks } from "../../tasks/find-poison-tasks.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../../tasks/job-tasks.ts";

@@ -1,4 +1,4 @@
-import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
+import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core/internal";
 import { bytesToHex, type Hex } from "viem";
 import type { Unlock } from "../../internal/storage/run-store.ts";
 import { readPaymentStatus } from "../../requester/payment/unpaid.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Engine } from "@quorate/core";
-import { engines } from "@quorate/sandbox";
+import type { Engine } from "@quorate/core/internal";
+import { engines } from "@quorate/sandbox/internal";
 import { buildManifest, testAddress } from "@quorate/testkit";
 import type { ResolvedJobOptions } from "../../requester/request/job-options.ts";
 import type { JobClient } from "../client.ts";

@@ -1,7 +1,7 @@
 // How a later call recognizes a run. An engine's version never counts, so that an update doesn't pay for a run again.
 // Neither does the note about the data, so that confirming a table's mapping doesn't.
 
-import { type Engine, encodePackage, isSpacedFileName, type Package, utf8, withDataNote } from "@quorate/core";
+import { type Engine, encodePackage, isSpacedFileName, type Package, utf8, withDataNote } from "@quorate/core/internal";
 import { sha256 } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/sending/send-call.ts";

@@ -1,4 +1,4 @@
-import { Mutex, type Request } from "@quorate/core";
+import { Mutex, type Request } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { PreparedPackage } from "../../programs/make-package.ts";
 import type { JobOptions } from "../../requester/request/job-options.ts";

@@ -1,4 +1,4 @@
-import { isQuorateError, Outcome, Verdict } from "@quorate/core";
+import { isQuorateError, Outcome, Verdict } from "@quorate/core/internal";
 import type { Address } from "viem";
 import { isPaymentLost } from "../../requester/payment/lost-payment.ts";
 import type { JobView } from "../../requester/tracking/job-view.ts";

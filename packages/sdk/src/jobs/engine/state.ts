@@ -1,4 +1,4 @@
-import type { RunLimits } from "@quorate/core";
+import type { RunLimits } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import { hasAddress, uniqueAddresses } from "../../requester/offers/gather-offers.ts";
 import type { PublishVia } from "../../requester/request/publish.ts";

@@ -1,7 +1,7 @@
 // Each way in which a job or a batch is recognized, and what keeps a run from being mistaken for it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cidOfRawHash, type Package } from "@quorate/core";
+import { cidOfRawHash, type Package } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { assertCode, testHash } from "@quorate/testkit";
 import { sha256 } from "viem";

@@ -1,6 +1,6 @@
 // The one preparation of jobs, batches and series. A call that finds its saved run skips it.
 
-import { checkRequest, encryptedBytes, FatalError, type Package } from "@quorate/core";
+import { checkRequest, encryptedBytes, FatalError, type Package } from "@quorate/core/internal";
 import { keccak256 } from "viem";
 import { checkSeed } from "../../draws/check-seed.ts";
 import { MAX_LABEL } from "../../internal/schemas.ts";

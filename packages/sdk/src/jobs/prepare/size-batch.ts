@@ -1,4 +1,4 @@
-import { FatalError, type Package, type RunLimits, readTaskResults } from "@quorate/core";
+import { FatalError, type Package, type RunLimits, readTaskResults } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import {

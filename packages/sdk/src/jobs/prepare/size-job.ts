@@ -1,4 +1,4 @@
-import { type Package, ReportCode } from "@quorate/core";
+import { type Package, ReportCode } from "@quorate/core/internal";
 import type { JobClient } from "../client.ts";
 import { fitWithFallback, reuseRuns } from "../fallback.ts";
 import { type FitLimitsOptions, type FittedRun, fitLimits, isSameLimits } from "../fit-limits.ts";

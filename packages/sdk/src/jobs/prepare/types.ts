@@ -1,4 +1,4 @@
-import type { Hex, Package } from "@quorate/core";
+import type { Hex, Package } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { DrawSeedParameters } from "../../draws/draw-seed.ts";
 import type { PlannedJob, TermsComparison } from "../../requester/request/compare-terms.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultWindowLimits, type ProviderTerms } from "@quorate/core";
+import { defaultWindowLimits, type ProviderTerms } from "@quorate/core/internal";
 import { fitWindows } from "./windows.ts";
 
 function accepting(seconds: number): { terms: ProviderTerms } {

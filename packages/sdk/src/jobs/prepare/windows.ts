@@ -1,5 +1,5 @@
-import { getTiming } from "@quorate/chain";
-import type { WindowLimits } from "@quorate/core";
+import { getTiming } from "@quorate/chain/internal";
+import type { WindowLimits } from "@quorate/core/internal";
 import type { KnownProvider } from "../../requester/offers/list-providers.ts";
 import { getDefaultWindows } from "../../requester/request/job-options.ts";
 

@@ -1,4 +1,4 @@
-import { getMinQuorum } from "@quorate/core";
+import { getMinQuorum } from "@quorate/core/internal";
 import { completeJobOptions, getMaxEscrow } from "../../requester/request/build-request.ts";
 import type { JobOptions } from "../../requester/request/job-options.ts";
 

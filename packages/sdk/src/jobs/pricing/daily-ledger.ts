@@ -1,5 +1,5 @@
 // The escrows of the last 24 hours, in one record of the run store.
-import { FatalError, systemClock, waitForLock } from "@quorate/core";
+import { FatalError, systemClock, waitForLock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 import type { RunStore } from "../../internal/storage/run-store.ts";

@@ -1,4 +1,4 @@
-import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core";
+import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core/internal";
 import { type Address, isAddressEqual } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { describeUnready } from "../../requester/offers/describe-unready.ts";

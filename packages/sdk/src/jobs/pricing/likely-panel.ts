@@ -1,4 +1,4 @@
-import { type Address, getMinQuorum, type PanelRule, Role } from "@quorate/core";
+import { type Address, getMinQuorum, type PanelRule, Role } from "@quorate/core/internal";
 import { JOB_DEFAULTS, type JobOptions } from "../../requester/request/job-options.ts";
 import { searchPanel } from "../../trust/search-panel.ts";
 

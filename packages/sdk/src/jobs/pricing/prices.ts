@@ -1,4 +1,4 @@
-import { escrowOf, FatalError, shareOf, type Terms, ZERO_ADDRESS } from "@quorate/core";
+import { escrowOf, FatalError, shareOf, type Terms, ZERO_ADDRESS } from "@quorate/core/internal";
 import {
   getDefaultWindows,
   JOB_DEFAULTS,

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { escrowOf } from "@quorate/core";
+import { escrowOf } from "@quorate/core/internal";
 import { decodeEventLog, getAbiItem, type Hex, toEventSelector } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { findLogs, type SearchOptions } from "../../internal/reading/find-log.ts";

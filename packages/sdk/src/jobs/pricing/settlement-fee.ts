@@ -1,4 +1,4 @@
-import { type Address, MAX_CALLOUT_BPS, priceJobGas, type TokenTerms } from "@quorate/core";
+import { type Address, MAX_CALLOUT_BPS, priceJobGas, type TokenTerms } from "@quorate/core/internal";
 import type { KnownProvider } from "../../requester/offers/list-providers.ts";
 import { type JobOptions, resolveJobOptions } from "../../requester/request/job-options.ts";
 

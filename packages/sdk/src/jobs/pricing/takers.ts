@@ -1,5 +1,5 @@
-import { readGasPrice } from "@quorate/chain";
-import { encryptedBytes, FatalError, Pulse, RetryableError, requirementsOf } from "@quorate/core";
+import { readGasPrice } from "@quorate/chain/internal";
+import { encryptedBytes, FatalError, Pulse, RetryableError, requirementsOf } from "@quorate/core/internal";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { shareRead } from "../../internal/reading/share-read.ts";
 import { getFeeLimit } from "../../internal/sending/fee-limit.ts";

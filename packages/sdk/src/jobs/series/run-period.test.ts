@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FatalError, type Hex, RetryableError } from "@quorate/core";
+import { FatalError, type Hex, RetryableError } from "@quorate/core/internal";
 import { assertCode, testHash } from "@quorate/testkit";
 import type { PeriodState } from "../storage/series-store.ts";
 import { type PeriodPorts, runPeriod } from "./run-period.ts";

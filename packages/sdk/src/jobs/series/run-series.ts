@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, type QuorateError, RetryableError, systemClock } from "@quorate/core";
+import { FatalError, isQuorateError, type QuorateError, RetryableError, systemClock } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { Certificate, CertificateShows } from "../../certificates/certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "../../certificates/check-certificate.ts";

@@ -1,4 +1,4 @@
-import { isQuorateError, systemClock } from "@quorate/core";
+import { isQuorateError, systemClock } from "@quorate/core/internal";
 import type { JobClient } from "../client.ts";
 import { loadState } from "../engine/saved-state.ts";
 import type { RunState } from "../engine/state.ts";

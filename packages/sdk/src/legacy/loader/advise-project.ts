@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { type Package, stripComments } from "@quorate/core";
+import { type Package, stripComments } from "@quorate/core/internal";
 import { listAncestors } from "../../load/project/disk.ts";
 import { findEnvironment } from "../../load/project/python/environment.ts";
 import { mayBeSecret } from "../../load/secrets.ts";

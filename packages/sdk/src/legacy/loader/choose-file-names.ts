@@ -1,6 +1,6 @@
 // A data file such as `May sales.csv` can reach a program under that name, or as `May_sales.csv`. Programs exist for
 // both spellings, so previews show which one a program needs. This file also runs in browsers.
-import { equalBytes, FailureCause, type Package, readTaskResults, stripComments } from "@quorate/core";
+import { equalBytes, FailureCause, type Package, readTaskResults, stripComments } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "../../tasks/package-tasks.ts";
 import { buildTrialPackage, sampleTasks } from "../../tasks/trial.ts";

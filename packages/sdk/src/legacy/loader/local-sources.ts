@@ -1,5 +1,5 @@
 import { dirname, resolve } from "node:path";
-import { type Package, stripComments } from "@quorate/core";
+import { type Package, stripComments } from "@quorate/core/internal";
 
 type Language = Parameters<typeof stripComments>[1];
 

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import type { Package } from "@quorate/core";
-import { toPackageName } from "@quorate/core/node";
+import { toPackageName } from "@quorate/core/internal/node";
 import type { OptionSpelling } from "../../load/types.ts";
 import { canBeProject, type LocalLayout, type LocalSource, listSources } from "./local-sources.ts";
 

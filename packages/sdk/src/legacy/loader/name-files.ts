@@ -1,6 +1,6 @@
 import { basename, normalize, resolve } from "node:path";
-import { FatalError, isSafeFileName, MAX_FILES, safeFileNames, shellWord } from "@quorate/core";
-import { toPackageName } from "@quorate/core/node";
+import { FatalError, isSafeFileName, MAX_FILES, safeFileNames, shellWord } from "@quorate/core/internal";
+import { toPackageName } from "@quorate/core/internal/node";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { expandData, nameInPackage, parseNamedFile, readInput, requirePackageSize } from "../../load/read-files.ts";
 import { SOURCE_SPELLING } from "../../load/spelling.ts";

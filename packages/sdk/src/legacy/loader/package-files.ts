@@ -6,8 +6,8 @@ import {
   type Package,
   parseManifest,
   shellWord,
-} from "@quorate/core";
-import { newestEngine, withRequiredEngine } from "@quorate/sandbox";
+} from "@quorate/core/internal";
+import { newestEngine, withRequiredEngine } from "@quorate/sandbox/internal";
 import { resolveLimits } from "../../jobs/limits.ts";
 import { cacheFolder } from "../../load/cache-folder.ts";
 import { importRuntimes, type Runtimes } from "../../load/import-runtimes.ts";

@@ -1,4 +1,4 @@
-import { equalBytes, type Package } from "@quorate/core";
+import { equalBytes, type Package } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 
 export type Run = (pkg: Package) => Promise<RunResult>;

@@ -1,4 +1,4 @@
-import { findSpacedNamesInUse, ownFiles, type Package, stripComments, utf8 } from "@quorate/core";
+import { findSpacedNamesInUse, ownFiles, type Package, stripComments, utf8 } from "@quorate/core/internal";
 import type { MapTask } from "../../tasks/package-tasks.ts";
 
 type Names = ReadonlyMap<string, string>;

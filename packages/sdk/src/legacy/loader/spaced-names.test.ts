@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decodePackage, encodePackage, isSpacedFileName } from "@quorate/core";
+import { decodePackage, encodePackage, isSpacedFileName } from "@quorate/core/internal";
 import { programs } from "@quorate/programs";
-import { newestEngine, runPackage } from "@quorate/sandbox";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
 import { packageScript } from "../../jobs/package-script.ts";
 import { loadProgram } from "../../load/load-program.ts";
 import type { LoadedProgram, LoadOptions } from "../../load/types.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { encodePackage, fromUtf8, type Package } from "@quorate/core";
+import { encodePackage, fromUtf8, type Package } from "@quorate/core/internal";
 import { runPackage } from "@quorate/sandbox";
 import { getCarriedFallback } from "../../jobs/fallback.ts";
 import { getAutoLimits } from "../../jobs/limits.ts";

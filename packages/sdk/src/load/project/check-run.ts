@@ -1,7 +1,7 @@
 // Compares what a local run looked for with the project on disk. This is what keeps a missing file from changing a
 // result in silence.
 import { join, resolve } from "node:path";
-import { FatalError, readProgramResult, readTaskResults } from "@quorate/core";
+import { FatalError, readProgramResult, readTaskResults } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { decodeName, type TraceEvent } from "@quorate/sandbox/internal/project";
 import type { FittedRun } from "../../jobs/fit-limits.ts";

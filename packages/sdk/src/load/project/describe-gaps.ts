@@ -1,5 +1,5 @@
 import { dirname } from "node:path/posix";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import { isHidden, isSecretFile } from "../secrets.ts";
 import type { OptionSpelling } from "../types.ts";
 import { MAY_DIFFER } from "./collected.ts";

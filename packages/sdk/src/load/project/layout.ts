@@ -1,8 +1,8 @@
 // What a call names: the program and its data, each at its own path.
 import { lstatSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
-import { FatalError, shellWord } from "@quorate/core";
-import { isPattern, matching } from "@quorate/core/node";
+import { FatalError, shellWord } from "@quorate/core/internal";
+import { isPattern, matching } from "@quorate/core/internal/node";
 import { toStdinName } from "@quorate/sandbox/internal/project";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { parseNamedFile, requirePackageSize } from "../read-files.ts";

@@ -1,5 +1,5 @@
 // Makes the package of a project. Only files and stated options decide it: nothing is run, renamed or tried twice.
-import { type Engine, FatalError, MAX_FILES, type Manifest, type Package, parseManifest } from "@quorate/core";
+import { type Engine, FatalError, MAX_FILES, type Manifest, type Package, parseManifest } from "@quorate/core/internal";
 import {
   JAVASCRIPT_LAUNCHER,
   LAUNCHER_FILES,

@@ -1,4 +1,4 @@
-import { FatalError, isSafeFileName, isSpacedFileName } from "@quorate/core";
+import { FatalError, isSafeFileName, isSpacedFileName } from "@quorate/core/internal";
 import { encodeName } from "@quorate/sandbox/internal/project";
 
 /** The package's own files, and the folder that the launcher makes. */

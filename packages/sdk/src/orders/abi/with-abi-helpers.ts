@@ -1,4 +1,4 @@
-import { ownFiles, type Package, utf8 } from "@quorate/core";
+import { ownFiles, type Package, utf8 } from "@quorate/core/internal";
 import { JAVASCRIPT_ABI } from "./javascript.ts";
 import { PYTHON_ABI } from "./python.ts";
 

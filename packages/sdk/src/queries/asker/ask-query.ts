@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core";
+import { FatalError, isQuorateError, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { encodeAsk } from "../../actions/ask.ts";
 import { encodeExpire } from "../../actions/expire.ts";

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
+import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core/internal";
 import {
   type ConsentRequest,
   createReceipt,
@@ -6,8 +6,8 @@ import {
   parseStatement,
   type Receipt,
   type VerificationKeys,
-} from "@quorate/proofs";
-import { createDomainClient, type DomainOffer, type SignedQuote } from "@quorate/wire";
+} from "@quorate/proofs/internal";
+import { createDomainClient, type DomainOffer, type SignedQuote } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
 import { type AskerContext, exclusively, requireQuery } from "../context.ts";

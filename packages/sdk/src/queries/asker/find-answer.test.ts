@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Quote } from "@quorate/core";
+import type { Quote } from "@quorate/core/internal";
 import { testAddress, testHash } from "@quorate/testkit";
 import { concatHex, numberToHex } from "viem";
 import { encodeAnswer, type ProofWords } from "../../actions/answer.ts";

@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { FatalError, quoteDigest } from "@quorate/core";
+import { FatalError, quoteDigest } from "@quorate/core/internal";
 import {
   type Circuit,
   encodeStatement,
@@ -7,7 +7,7 @@ import {
   type VerificationPoints,
   verificationKeyFor,
   verifyProof,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import {
   BlockNotFoundError,
   decodeEventLog,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { QuestionStatus } from "@quorate/core";
+import { QuestionStatus } from "@quorate/core/internal";
 import { FakeChain } from "../../testing/fake-chain.ts";
 import { makeQueryRecord } from "../../testing/query-record.ts";
 import { skipWaits } from "../../testing/skip-waits.ts";

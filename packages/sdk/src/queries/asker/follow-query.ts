@@ -1,5 +1,5 @@
-import { FatalError, pause, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core";
-import { describeStatement, parseStatement } from "@quorate/proofs";
+import { FatalError, pause, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core/internal";
+import { describeStatement, parseStatement } from "@quorate/proofs/internal";
 import type { Hex } from "viem";
 import { readQuestion } from "../../actions/read-question.ts";
 import { findConfirmedBlock } from "../../internal/reading/confirmed-block.ts";

@@ -1,4 +1,4 @@
-import { compareIdentities, type IdentityDocument } from "@quorate/proofs";
+import { compareIdentities, type IdentityDocument } from "@quorate/proofs/internal";
 
 /**
  * Whether two transcriptions of an identity document describe the same person. The large table for Chinese names is
@@ -10,6 +10,6 @@ export async function isSamePerson(
   { titles = true }: { readonly titles?: boolean } = {},
 ): Promise<boolean> {
   const isChinese = /\p{Script=Han}/u.test(one.name + other.name);
-  const romanize = isChinese ? (await import("@quorate/proofs/chinese")).romanizeChinese : undefined;
+  const romanize = isChinese ? (await import("@quorate/proofs/internal/chinese")).romanizeChinese : undefined;
   return compareIdentities(one, other, { romanize, titles }).length === 0;
 }

@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { describeKeyRisk, findKeyRisk, isNonMalleable, type KeyRisk, openCipher } from "@quorate/proofs";
+import { describeKeyRisk, findKeyRisk, isNonMalleable, type KeyRisk, openCipher } from "@quorate/proofs/internal";
 import type { Hex } from "viem";
 import { type AskerContext, requireQuery } from "../context.ts";
 import type { QueryRecord } from "../storage/record.ts";

@@ -1,4 +1,4 @@
-import { FatalError, RetryableError, unixSeconds } from "@quorate/core";
+import { FatalError, RetryableError, unixSeconds } from "@quorate/core/internal";
 import {
   attributeOf,
   type Circuit,
@@ -21,9 +21,9 @@ import {
   queryOfQuestion,
   type Statement,
   schemaOf,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { sealSpelling } from "@quorate/receipt-check/internal";
-import type { DomainOffer, JsonObject, SignedQuestionKey, SubjectKey } from "@quorate/wire";
+import type { DomainOffer, JsonObject, SignedQuestionKey, SubjectKey } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual, keccak256, numberToHex } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";
 import { readRoot } from "../../actions/read-root.ts";

@@ -5,8 +5,8 @@ import {
   RetryableError,
   sealedQuestionTypes,
   typedDomain,
-} from "@quorate/core";
-import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/wire/internal";
 import { BaseError, type Hex, isAddressEqual, keccak256 } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";
 import { type ReadRootReturnType, readRoot } from "../../actions/read-root.ts";

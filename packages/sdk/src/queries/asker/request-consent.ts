@@ -1,4 +1,4 @@
-import { FatalError, fromLinkPart, readAmount, readJson, systemClock, unixSeconds } from "@quorate/core";
+import { FatalError, fromLinkPart, readAmount, readJson, systemClock, unixSeconds } from "@quorate/core/internal";
 import {
   buildStatement,
   consentRequestToJson,
@@ -6,8 +6,8 @@ import {
   encodeStatement,
   type StatementInput,
   toJson,
-} from "@quorate/proofs";
-import { createDomainClient, type JsonObject } from "@quorate/wire";
+} from "@quorate/proofs/internal";
+import { createDomainClient, type JsonObject } from "@quorate/wire/internal";
 import type { Address } from "viem";
 import { getToken } from "../../actions/get-token.ts";
 import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";

@@ -1,6 +1,6 @@
-import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core";
-import { type Circuit, verificationKeyFor } from "@quorate/proofs";
-import type { DomainOffer } from "@quorate/wire";
+import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core/internal";
+import { type Circuit, verificationKeyFor } from "@quorate/proofs/internal";
+import type { DomainOffer } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import { checkArguments, type OptionNames, pickOptions } from "../../internal/check-arguments.ts";
 import { getAsker, getTrustedProofs } from "../client.ts";

@@ -9,7 +9,7 @@ import {
   type SubjectKey,
   signedQuestionKeySchema,
   signedQuoteSchema,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import * as z from "zod";
 import type { ProofWords } from "../../actions/answer.ts";

@@ -1,5 +1,5 @@
-import type { IdentityDocument } from "@quorate/receipt-check/questions";
-import type { JsonObject, SubjectKey } from "@quorate/wire";
+import type { IdentityDocument } from "@quorate/receipt-check/internal/questions";
+import type { JsonObject, SubjectKey } from "@quorate/wire/internal";
 import { type Address, encodeAbiParameters, type Hex, keccak256 } from "viem";
 import * as z from "zod";
 import { addressSchema, bigSchema, countSchema, hexSchema, jsonObjectSchema } from "../../internal/schemas.ts";

@@ -1,4 +1,4 @@
-import { type Clock, canonicalJson, FatalError, Mutex, systemClock } from "@quorate/core";
+import { type Clock, canonicalJson, FatalError, Mutex, systemClock } from "@quorate/core/internal";
 import {
   type ConsentRequest,
   type ConsentReview,
@@ -7,7 +7,7 @@ import {
   type RecordData,
   sealIdentity,
   subjectFromSecret,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import type { Address, Hex } from "viem";
 import { getMarketDomain, type MarketClient } from "../../client/market-client.ts";
 import { type GivenConsent, type SubjectState, type SubjectStore, subjectStateId } from "../storage/subject-store.ts";

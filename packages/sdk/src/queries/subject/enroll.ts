@@ -1,5 +1,5 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import { type IdentityDocument, NOBODY, personLike, personOf, subjectIdOf } from "@quorate/proofs";
+import { type IdentityDocument, NOBODY, personLike, personOf, subjectIdOf } from "@quorate/proofs/internal";
 import { isSamePerson } from "../asker/is-same-person.ts";
 import type { EnrolledSubject, SubjectClient } from "./subject-client.ts";
 import { type SubjectContext, unexpected, unknownKey, withPerson } from "./subject-context.ts";

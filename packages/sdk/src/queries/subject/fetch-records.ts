@@ -7,8 +7,8 @@ import {
   personOf,
   recordChanges,
   subjectIdOf,
-} from "@quorate/proofs";
-import type { SubjectReply } from "@quorate/wire";
+} from "@quorate/proofs/internal";
+import type { SubjectReply } from "@quorate/wire/internal";
 import { readRoot } from "../../actions/read-root.ts";
 import type { SubjectState } from "../storage/subject-store.ts";
 import {

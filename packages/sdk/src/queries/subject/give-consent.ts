@@ -1,4 +1,4 @@
-import { FatalError, unixSeconds } from "@quorate/core";
+import { FatalError, unixSeconds } from "@quorate/core/internal";
 import {
   type ConsentRequest,
   type ConsentReview,
@@ -7,8 +7,8 @@ import {
   type RecordData,
   reviewConsent,
   signConsent,
-} from "@quorate/proofs";
-import { type JsonObject, sealConsent } from "@quorate/wire";
+} from "@quorate/proofs/internal";
+import { type JsonObject, sealConsent } from "@quorate/wire/internal";
 import { isAddressEqual, keccak256 } from "viem";
 import { readDataset } from "../../actions/read-dataset.ts";
 import { readRoot } from "../../actions/read-root.ts";

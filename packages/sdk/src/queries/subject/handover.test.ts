@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { subjectFromSecret, toJson } from "@quorate/proofs";
+import { subjectFromSecret, toJson } from "@quorate/proofs/internal";
 import { assertCode } from "@quorate/testkit";
 import { getAddress } from "viem";
 import { parseConsentFile, parseSubjectCard, toConsentFile } from "./handover.ts";

@@ -1,5 +1,5 @@
-import { FatalError, type Hex } from "@quorate/core";
-import { isPublicKey } from "@quorate/proofs";
+import { FatalError, type Hex } from "@quorate/core/internal";
+import { isPublicKey } from "@quorate/proofs/internal";
 import { isAddressEqual, numberToHex } from "viem";
 import * as z from "zod";
 import { addressSchema, bigSchema, hexSchema } from "../../internal/schemas.ts";

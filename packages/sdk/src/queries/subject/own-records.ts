@@ -10,8 +10,8 @@ import {
   schemaOf,
   topicOf,
   valuesOf,
-} from "@quorate/proofs";
-import type { SubjectRecord } from "@quorate/wire";
+} from "@quorate/proofs/internal";
+import type { SubjectRecord } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import type { GivenConsent, SeenRecord, SubjectState } from "../storage/subject-store.ts";
 

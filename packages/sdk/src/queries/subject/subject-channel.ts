@@ -1,5 +1,11 @@
-import { type Clock, FatalError, generateEncryptionKeyPair, type MarketDomain, unixSeconds } from "@quorate/core";
-import type { IdentityDocument, Subject } from "@quorate/proofs";
+import {
+  type Clock,
+  FatalError,
+  generateEncryptionKeyPair,
+  type MarketDomain,
+  unixSeconds,
+} from "@quorate/core/internal";
+import type { IdentityDocument, Subject } from "@quorate/proofs/internal";
 import {
   createDomainClient,
   openSubjectReply,
@@ -8,7 +14,7 @@ import {
   type SubjectReply,
   sealSubjectRequest,
   subjectRequestHash,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { isAddressEqual, zeroAddress } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";

@@ -1,5 +1,5 @@
-import type { ConsentRequest, ConsentReview, DetailedConsentReview, IdentityDocument } from "@quorate/proofs";
-import type { SubjectAuditEntry, SubjectKey } from "@quorate/wire";
+import type { ConsentRequest, ConsentReview, DetailedConsentReview, IdentityDocument } from "@quorate/proofs/internal";
+import type { SubjectAuditEntry, SubjectKey } from "@quorate/wire/internal";
 import type { Address, Hex } from "viem";
 import type { SubjectState } from "../storage/subject-store.ts";
 import type { OwnRecordView } from "./own-records.ts";

@@ -1,6 +1,6 @@
-import { type Clock, FatalError, isQuorateError, type MarketDomain } from "@quorate/core";
-import type { IdentityDocument, KnownVerifiers, Subject } from "@quorate/proofs";
-import type { SubjectReply } from "@quorate/wire";
+import { type Clock, FatalError, isQuorateError, type MarketDomain } from "@quorate/core/internal";
+import type { IdentityDocument, KnownVerifiers, Subject } from "@quorate/proofs/internal";
+import type { SubjectReply } from "@quorate/wire/internal";
 import type { Hex } from "viem";
 import type { MarketClient } from "../../client/market-client.ts";
 import type { SubjectState } from "../storage/subject-store.ts";

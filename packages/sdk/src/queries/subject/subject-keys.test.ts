@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { FatalError } from "@quorate/core";
-import { type ConsentRequest, type IdentityDocument, personOf, type Subject, subjectFromSecret } from "@quorate/proofs";
+import {
+  type ConsentRequest,
+  type IdentityDocument,
+  personOf,
+  type Subject,
+  subjectFromSecret,
+} from "@quorate/proofs/internal";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { GivenConsent, SubjectState } from "../storage/subject-store.ts";
 import type { EnrolledSubject } from "./subject-client.ts";

@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
-import { deriveAdditionalSubjectSecret } from "@quorate/proofs";
-import type { SubjectKey } from "@quorate/wire";
+import { deriveAdditionalSubjectSecret } from "@quorate/proofs/internal";
+import type { SubjectKey } from "@quorate/wire/internal";
 import type { GivenConsent, SubjectState } from "../storage/subject-store.ts";
 import type { EnrolledSubject, SubjectClient } from "./subject-client.ts";
 

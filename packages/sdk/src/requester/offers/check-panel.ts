@@ -1,5 +1,5 @@
-import type { QuorumReadResult } from "@quorate/chain";
-import { FatalError, type SignedOffer } from "@quorate/core";
+import type { QuorumReadResult } from "@quorate/chain/internal";
+import { FatalError, type SignedOffer } from "@quorate/core/internal";
 import { checkOffers } from "../../actions/check-offers.ts";
 import type { RefusedOffer } from "../../errors/errors.ts";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";

@@ -1,4 +1,4 @@
-import { type Address, type Hex, isQuorateError, RetryableError } from "@quorate/core";
+import { type Address, type Hex, isQuorateError, RetryableError } from "@quorate/core/internal";
 import type { Selection } from "../../trust/select-offers.ts";
 import type { RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import type { RequesterContext } from "../context.ts";
 import { assertNotCanceled } from "../storage/update-record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";

@@ -1,4 +1,4 @@
-import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
+import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core/internal";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../../actions/get-job.ts";
 import { getStanding } from "../../actions/get-standing.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress, testHash } from "@quorate/testkit";
-import { readProviderStatus } from "@quorate/wire";
+import { readProviderStatus } from "@quorate/wire/internal";
 import { describeRefusals } from "./describe-shortage.ts";
 import type { KnownProvider } from "./list-providers.ts";
 

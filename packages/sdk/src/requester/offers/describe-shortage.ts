@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import type { KnownProvider } from "./list-providers.ts";
 
 const describeShare = (resource: string): string =>

@@ -1,4 +1,4 @@
-import { type Address, type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { type Address, type Hex, type Request, type Requirements, RetryableError } from "@quorate/core/internal";
 import { getAccount } from "../../actions/get-account.ts";
 import { getFunds } from "../../actions/get-funds.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";

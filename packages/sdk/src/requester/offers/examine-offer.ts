@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import type { QuorumReadResult } from "@quorate/chain";
+import type { QuorumReadResult } from "@quorate/chain/internal";
 import {
   type Address,
   checkEncryptionKey,
@@ -14,8 +14,8 @@ import {
   unixSeconds,
   ZERO_ADDRESS,
   ZERO_HASH,
-} from "@quorate/core";
-import { type Envelope, openOffer } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { type Envelope, openOffer } from "@quorate/wire/internal";
 import { checkOffers } from "../../actions/check-offers.ts";
 import { getAccount } from "../../actions/get-account.ts";
 import { verifySigner } from "../../actions/verify-signer.ts";

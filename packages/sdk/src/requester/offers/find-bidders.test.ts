@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { requirementsOf } from "@quorate/core";
+import { requirementsOf } from "@quorate/core/internal";
 import { buildManifest, buildRequest, testAddress } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
 import { parseTrustPolicy } from "../../trust/policy.ts";

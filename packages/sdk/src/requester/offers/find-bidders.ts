@@ -1,4 +1,4 @@
-import { Flag } from "@quorate/core";
+import { Flag } from "@quorate/core/internal";
 import type { RelayClient } from "@quorate/wire";
 import type { Address } from "viem";
 import type { TrustPolicy } from "../../trust/policy.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ProviderTerms } from "@quorate/core";
+import type { ProviderTerms } from "@quorate/core/internal";
 import { testAddress } from "@quorate/testkit";
 import { type PublicClient, parseGwei } from "viem";
 import { followGas } from "./follow-gas.ts";

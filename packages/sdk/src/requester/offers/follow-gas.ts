@@ -1,5 +1,5 @@
-import { readGasPrice, withTimeout } from "@quorate/chain";
-import type { ProviderTerms, TokenTerms } from "@quorate/core";
+import { readGasPrice, withTimeout } from "@quorate/chain/internal";
+import type { ProviderTerms, TokenTerms } from "@quorate/core/internal";
 import type { PublicClient } from "viem";
 
 const TIMEOUT_MS = 10_000;

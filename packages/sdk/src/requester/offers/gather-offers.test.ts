@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
 import { parseTrustPolicy, type TrustPolicy } from "../../trust/policy.ts";

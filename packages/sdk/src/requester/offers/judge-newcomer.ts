@@ -1,4 +1,4 @@
-import { type Address, isQuorateError, type Request } from "@quorate/core";
+import { type Address, isQuorateError, type Request } from "@quorate/core/internal";
 import { shareRead } from "../../internal/reading/share-read.ts";
 import type { OfferFacts } from "../../trust/judge-offer.ts";
 import { getKnownAccounts } from "../../trust/track-record.ts";

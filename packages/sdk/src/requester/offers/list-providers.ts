@@ -1,5 +1,11 @@
-import { type Clock, type ProviderTerms, systemClock, unixSeconds } from "@quorate/core";
-import { type Profile, type ProviderStatus, type RelayClient, readProviderStatus, readTerms } from "@quorate/wire";
+import { type Clock, type ProviderTerms, systemClock, unixSeconds } from "@quorate/core/internal";
+import {
+  type Profile,
+  type ProviderStatus,
+  type RelayClient,
+  readProviderStatus,
+  readTerms,
+} from "@quorate/wire/internal";
 import { isAddressEqual, type PublicClient } from "viem";
 import type { TrustPolicy } from "../../trust/policy.ts";
 import { followGas } from "./follow-gas.ts";

@@ -1,5 +1,5 @@
-import { untilAborted } from "@quorate/core";
-import type { JobReference } from "@quorate/wire";
+import { untilAborted } from "@quorate/core/internal";
+import type { JobReference } from "@quorate/wire/internal";
 import { type Address, isAddressEqual } from "viem";
 import { shareRead } from "../../internal/reading/share-read.ts";
 import { getProviderHistory, type ProviderHistory } from "../../trust/history.ts";

@@ -1,4 +1,4 @@
-import { Pulse } from "@quorate/core";
+import { Pulse } from "@quorate/core/internal";
 import type { Envelope } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { RequesterContext } from "../context.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FatalError, OfferFault } from "@quorate/core";
+import { FatalError, OfferFault } from "@quorate/core/internal";
 import { assertCode, buildSignedOffer } from "@quorate/testkit";
 import type { Hex } from "viem";
 import { failWith, signPayment } from "../../testing/fake-chain.ts";

@@ -16,7 +16,7 @@
 // 3. The payment queue's mutex (`payment-queue.ts`), so that a client sends one payment at a time.
 // 4. The front end's sending lock, if it has one, such as the command line's lock on its state folder.
 // 5. The account's nonce lock (`internal/sending/nonce-lock.ts`), so that no nonce or balance is used twice.
-import { getChainTimeouts } from "@quorate/chain";
+import { getChainTimeouts } from "@quorate/chain/internal";
 import {
   type Address,
   createSemaphore,
@@ -25,7 +25,7 @@ import {
   isQuorateError,
   Mutex,
   untilAborted,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { mayTakeEffect } from "../../internal/sending/resolve-pending.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 import type { RequesterContext } from "../context.ts";

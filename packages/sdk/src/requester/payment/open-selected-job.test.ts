@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import { FatalError, OfferFault } from "@quorate/core";
+import { FatalError, OfferFault } from "@quorate/core/internal";
 import { assertCode } from "@quorate/testkit";
 import { encodeErrorResult } from "viem";
 import { decodeContractError } from "../../errors/errors.ts";

@@ -7,7 +7,7 @@ import {
   RetryableError,
   readPackageRoot,
   termsOf,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { getJob } from "../../actions/get-job.ts";
 import { encodeOpenJob } from "../../actions/open-job.ts";

@@ -1,4 +1,4 @@
-import { type Hex, Mutex } from "@quorate/core";
+import { type Hex, Mutex } from "@quorate/core/internal";
 import type { RequesterContext } from "../context.ts";
 import { Batcher } from "../tracking/batcher.ts";
 import { type OpenedJob, openSelectedJob } from "./open-selected-job.ts";

@@ -1,4 +1,4 @@
-import { type MarketDomain, type SignedOffer, sealAad, sealTo } from "@quorate/core";
+import { type MarketDomain, type SignedOffer, sealAad, sealTo } from "@quorate/core/internal";
 import { bytesToHex, type Hex, hexToBytes } from "viem";
 
 /**

@@ -7,7 +7,7 @@ import {
   shareOf,
   type WindowLimits,
   ZERO_ADDRESS,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { bytesToBigInt, type Hex } from "viem";
 import type { PreparedPackage } from "../../programs/make-package.ts";
 import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "./job-options.ts";

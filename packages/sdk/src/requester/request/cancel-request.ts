@@ -1,5 +1,5 @@
-import { FatalError, RetryableError, unixSeconds } from "@quorate/core";
-import { draftCancellation, type EnvelopeSigner, signEnvelope } from "@quorate/wire";
+import { FatalError, RetryableError, unixSeconds } from "@quorate/core/internal";
+import { draftCancellation, type EnvelopeSigner, signEnvelope } from "@quorate/wire/internal";
 import { type Hex, isAddressEqual } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getJob } from "../../actions/get-job.ts";

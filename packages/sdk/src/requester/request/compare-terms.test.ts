@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fuelFor, type ProviderTerms, requirementsOf } from "@quorate/core";
+import { fuelFor, type ProviderTerms, requirementsOf } from "@quorate/core/internal";
 import { buildManifest, testAddress } from "@quorate/testkit";
 import { filterTrusted, type KnownProvider } from "../offers/list-providers.ts";
 import { compareTerms, describeChange, type PlannedJob } from "./compare-terms.ts";

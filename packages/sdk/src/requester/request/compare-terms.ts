@@ -5,7 +5,7 @@ import {
   type Requirements,
   type TermsFigure,
   type TermsObjection,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { KnownProvider } from "../offers/list-providers.ts";
 import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "./job-options.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Flag } from "@quorate/core";
+import { Flag } from "@quorate/core/internal";
 import { testAddress } from "@quorate/testkit";
 import { completeJobOptions } from "./build-request.ts";
 import { type JobOptions, resolveJobOptions } from "./job-options.ts";

@@ -9,7 +9,7 @@ import {
   MAX_PLACES,
   MAX_STANDBY_BPS,
   type WindowLimits,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 
 /** The terms of a job. Everything but the token and the price has a default. Amounts are in base units. */
 export type JobOptions = {

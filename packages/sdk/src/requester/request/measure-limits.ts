@@ -7,7 +7,7 @@ import {
   type Package,
   ReportCode,
   type RunLimits,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import { type PackageRunner, previewPackage } from "../../programs/preview-package.ts";
 

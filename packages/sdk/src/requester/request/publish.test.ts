@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { blocksOf, markSignaturesPrivate } from "@quorate/core";
+import { blocksOf, markSignaturesPrivate } from "@quorate/core/internal";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { NonceManager, Wallet } from "ethers";
 import type { Account } from "viem";

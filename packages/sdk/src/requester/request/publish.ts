@@ -1,12 +1,12 @@
-import { getChainTimeouts } from "@quorate/chain";
-import { type Block, FatalError, type QuorateError, RetryableError, unixSeconds } from "@quorate/core";
+import { getChainTimeouts } from "@quorate/chain/internal";
+import { type Block, FatalError, type QuorateError, RetryableError, unixSeconds } from "@quorate/core/internal";
 import {
   type EnvelopeDraft,
   type EnvelopeSigner,
   type PutBlockOptions,
   REQUESTS_TOPIC,
   signEnvelope,
-} from "@quorate/wire";
+} from "@quorate/wire/internal";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { announceJob } from "../../actions/announce-job.ts";
 import type { RequesterContext } from "../context.ts";

@@ -7,7 +7,7 @@ import {
   jobIdOf,
   type Request,
   type WindowLimits,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { type Address, bytesToBigInt, bytesToHex, type Hex, hexToBytes, isAddressEqual } from "viem";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import { read } from "../../internal/reading/read.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decryptPackage, encryptionPublicKey, escrowOf, openPackage, termsOf } from "@quorate/core";
+import { decryptPackage, encryptionPublicKey, escrowOf, openPackage, termsOf } from "@quorate/core/internal";
 import { assertCode, buildManifest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import {

@@ -5,7 +5,7 @@ import {
   FatalError,
   FailureCause as failureCauses,
   resultHashOf,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { describeFailure } from "../../internal/describe-failure.ts";
 

@@ -1,4 +1,4 @@
-import { FatalError, ReportCode } from "@quorate/core";
+import { FatalError, ReportCode } from "@quorate/core/internal";
 import type { Hex } from "viem";
 
 /** The meaning of each report code, and what the requester can do about it. */

@@ -1,4 +1,11 @@
-import { derivePackageKeys, deriveResultKey, FatalError, hex, isQuorateError, readSharedFile } from "@quorate/core";
+import {
+  derivePackageKeys,
+  deriveResultKey,
+  FatalError,
+  hex,
+  isQuorateError,
+  readSharedFile,
+} from "@quorate/core/internal";
 import { getAddress, type Hex, hexToBytes } from "viem";
 import {
   type Certificate,

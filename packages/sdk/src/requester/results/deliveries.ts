@@ -1,5 +1,5 @@
-import { FatalError, MAX_BLOCK_BYTES, offerDigest, recoverSigner, sealAad } from "@quorate/core";
-import type { DeliveryBody, Envelope } from "@quorate/wire";
+import { FatalError, MAX_BLOCK_BYTES, offerDigest, recoverSigner, sealAad } from "@quorate/core/internal";
+import type { DeliveryBody, Envelope } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";

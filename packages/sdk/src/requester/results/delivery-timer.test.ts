@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import type { RequesterContext } from "../context.ts";
 import { startDeliveryTimer } from "./delivery-timer.ts";

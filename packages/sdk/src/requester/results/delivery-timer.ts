@@ -1,5 +1,5 @@
-import { getChainTimeouts, isLocalChain } from "@quorate/chain";
-import { pause } from "@quorate/core";
+import { getChainTimeouts, isLocalChain } from "@quorate/chain/internal";
+import { pause } from "@quorate/core/internal";
 import { hasObserved } from "../../internal/reading/observed.ts";
 import { explain, type RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";

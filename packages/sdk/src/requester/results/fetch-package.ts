@@ -8,7 +8,7 @@ import {
   type Package,
   RetryableError,
   readPackageRoot,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { type Hex, hexToBytes } from "viem";
 import type { RequesterContext } from "../context.ts";
 import type { JobRecord } from "../storage/record.ts";

@@ -1,5 +1,13 @@
-import { deriveResultKey, FatalError, type Opening, Outcome, Pulse, RetryableError, unixSeconds } from "@quorate/core";
-import { draftRedeliveryNotice, type OpeningBody, signEnvelope } from "@quorate/wire";
+import {
+  deriveResultKey,
+  FatalError,
+  type Opening,
+  Outcome,
+  Pulse,
+  RetryableError,
+  unixSeconds,
+} from "@quorate/core/internal";
+import { draftRedeliveryNotice, type OpeningBody, signEnvelope } from "@quorate/wire/internal";
 import { type Hex, hexToBytes } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { getJob } from "../../actions/get-job.ts";

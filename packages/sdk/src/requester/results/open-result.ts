@@ -1,4 +1,4 @@
-import { type Hex, openSealed } from "@quorate/core";
+import { type Hex, openSealed } from "@quorate/core/internal";
 import { hashResult } from "./result-hash.ts";
 
 /** A delivered result as it's stored on relays, with the keys to decrypt it. It can be posted to a worker. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { resultHashOf, utf8 } from "@quorate/core";
+import { resultHashOf, utf8 } from "@quorate/core/internal";
 import { hashLocalResult, hashResult } from "./result-hash.ts";
 
 const randomKey = (): Uint8Array => crypto.getRandomValues(new Uint8Array(32));

@@ -1,5 +1,5 @@
 // Hashing the largest result takes seconds, and comparing it with a known one almost no time.
-import { equalBytes, type Hex, resultHashOf } from "@quorate/core";
+import { equalBytes, type Hex, resultHashOf } from "@quorate/core/internal";
 import { bytesToHex } from "viem";
 
 type KnownResult = { readonly bytes: WeakRef<Uint8Array>; readonly hash: Hex };

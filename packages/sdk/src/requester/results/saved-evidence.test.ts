@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@quorate/core";
+import { silentLogger } from "@quorate/core/internal";
 import { testHash } from "@quorate/testkit";
 import { memoryRunStore } from "../../internal/storage/run-store.ts";
 import { type Answers, buildReceiptChain, refusePruned } from "../../testing/receipt-chain.ts";

@@ -1,6 +1,6 @@
 // A job's evidence is kept in the run store, because RPC endpoints drop the receipts that it's built from. It's all
 // public, so it isn't sealed.
-import { untilAborted } from "@quorate/core";
+import { untilAborted } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 import { blocksSchema, evidenceSchema, type JobBlocks, type JobEvidence } from "../../evidence/evidence.ts";

@@ -1,5 +1,5 @@
 // A result that is kept in the run store. It's sealed like a delivery, so only its job's key opens it.
-import { sealAad, sealTo } from "@quorate/core";
+import { sealAad, sealTo } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import * as z from "zod";
 import { addressSchema } from "../../internal/schemas.ts";

@@ -1,4 +1,4 @@
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import type { RequesterContext } from "../context.ts";
 import type { JobUpdate } from "../tracking/job-feed.ts";

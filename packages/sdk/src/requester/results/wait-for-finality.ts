@@ -1,5 +1,5 @@
-import { chainOf, getChainTimeouts, parseRpcLimitError } from "@quorate/chain";
-import { pause } from "@quorate/core";
+import { chainOf, getChainTimeouts, parseRpcLimitError } from "@quorate/chain/internal";
+import { pause } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { type BlockHead, getBlockHead } from "../../internal/reading/head.ts";
 import { shareRead } from "../../internal/reading/share-read.ts";

@@ -6,7 +6,7 @@ import {
   type Request,
   recoverSigner,
   rejectExposedSignatures,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import {
   type Address,
   bytesToHex,

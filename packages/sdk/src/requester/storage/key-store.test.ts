@@ -4,7 +4,7 @@ import { chmod, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { requirementsOf } from "@quorate/core";
+import { requirementsOf } from "@quorate/core/internal";
 import { assertCode, buildManifest, buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import { getAddress } from "viem";
 import { browserKeyStore } from "./browser-key-store.ts";

@@ -5,8 +5,8 @@ import {
   type Requirements,
   requirementsSchema,
   type SignedOffer,
-} from "@quorate/core";
-import { requestSchema } from "@quorate/wire";
+} from "@quorate/core/internal";
+import { requestSchema } from "@quorate/wire/internal";
 import { type Address, type Hex, isAddress } from "viem";
 import * as z from "zod";
 import { hexSchema as hex, MAX_LABEL } from "../../internal/schemas.ts";

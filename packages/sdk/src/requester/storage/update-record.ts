@@ -1,4 +1,4 @@
-import { FatalError, Mutex } from "@quorate/core";
+import { FatalError, Mutex } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { RequesterContext } from "../context.ts";
 import { requireRecord } from "../tracking/recover-job.ts";

@@ -1,4 +1,4 @@
-import { getPollIntervalMs } from "@quorate/chain";
+import { getPollIntervalMs } from "@quorate/chain/internal";
 import type { BlockHead } from "../../internal/reading/head.ts";
 
 const SAMPLES = 2;

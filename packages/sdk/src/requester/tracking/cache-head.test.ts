@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { BlockSource } from "@quorate/chain";
+import type { BlockSource } from "@quorate/chain/internal";
 import { cacheHead } from "./cache-head.ts";
 
 class CountingSource {

@@ -1,4 +1,4 @@
-import type { BlockHeader, BlockSource } from "@quorate/chain";
+import type { BlockHeader, BlockSource } from "@quorate/chain/internal";
 
 /**
  * Caches a source's latest block briefly. A requester may run several followers, which would otherwise each send the

@@ -1,4 +1,4 @@
-import { foldJobEvent, type JobEvent, type JobFacts } from "@quorate/core";
+import { foldJobEvent, type JobEvent, type JobFacts } from "@quorate/core/internal";
 
 /** A job event and its block. */
 export type PlacedEvent = { readonly block: number; readonly event: JobEvent };

@@ -8,8 +8,8 @@ import {
   jobEventOf,
   marketEvents,
   memoryStore,
-} from "@quorate/chain";
-import { type JobFacts, Pulse, pauseUnlessAborted } from "@quorate/core";
+} from "@quorate/chain/internal";
+import { type JobFacts, Pulse, pauseUnlessAborted } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import type { BlockHead } from "../../internal/reading/head.ts";
 import type { RequesterContext } from "../context.ts";

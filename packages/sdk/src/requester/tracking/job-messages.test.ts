@@ -8,7 +8,7 @@ import {
   signedCommitmentTypes,
   termsOf,
   typedDomain,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildRequest, testDomain, testHash } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
 import type { Address, Hex } from "viem";

@@ -6,8 +6,8 @@ import {
   type MarketDomain,
   recoverSigner,
   signedCommitmentDigest,
-} from "@quorate/core";
-import type { CommitmentBody, DeliveryBody, Envelope, EnvelopeBodies, OpeningBody } from "@quorate/wire";
+} from "@quorate/core/internal";
+import type { CommitmentBody, DeliveryBody, Envelope, EnvelopeBodies, OpeningBody } from "@quorate/wire/internal";
 import { type Address, isAddressEqual } from "viem";
 import type { MessageView } from "./job-view.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Outcome, Verdict } from "@quorate/core";
+import { Outcome, Verdict } from "@quorate/core/internal";
 import { getBondFates, getJobCost, getJobOutcome, getJobStage, getVerdictName } from "./job-status.ts";
 
 test("the key store gives a job's stage until the chain has it", () => {

@@ -1,4 +1,4 @@
-import { escrowOf, type JobFacts, nameOf, Outcome, Verdict } from "@quorate/core";
+import { escrowOf, type JobFacts, nameOf, Outcome, Verdict } from "@quorate/core/internal";
 import type { GetJobReturnType } from "../../actions/get-job.ts";
 import type { JobRecord } from "../storage/record.ts";
 import type { JobView, SeatView } from "./job-view.ts";

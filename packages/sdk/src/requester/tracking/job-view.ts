@@ -1,4 +1,4 @@
-import type { CheckedJob } from "@quorate/chain";
+import type { CheckedJob } from "@quorate/chain/internal";
 import {
   escrowOf,
   type JobFacts,
@@ -11,7 +11,7 @@ import {
   tallyVotes,
   Verdict,
   type VoteCount,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 
 /** The state of one place in the panel. */

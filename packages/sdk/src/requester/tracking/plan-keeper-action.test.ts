@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Flag, type JobFacts, JobStatus, type Opening, termsOf, ZERO_HASH } from "@quorate/core";
+import { Flag, type JobFacts, JobStatus, type Opening, termsOf, ZERO_HASH } from "@quorate/core/internal";
 import { buildPlaces, buildRequest, testHash } from "@quorate/testkit";
 import type { KeeperFallback } from "../context.ts";
 import { buildJobView, isSameView } from "./job-view.ts";

@@ -8,7 +8,7 @@ import {
   promotionDeadline,
   roleOfPlace,
   statusAt,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import type { KeeperFallback } from "../context.ts";
 
 /** A transaction that the requester can send as a fallback keeper. */

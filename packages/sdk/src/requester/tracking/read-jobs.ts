@@ -1,5 +1,5 @@
-import { type BlockSource, createFollower, memoryStore } from "@quorate/chain";
-import { type Clock, foldJobEvent, type JobFacts, type Logger, type MarketDomain } from "@quorate/core";
+import { type BlockSource, createFollower, memoryStore } from "@quorate/chain/internal";
+import { type Clock, foldJobEvent, type JobFacts, type Logger, type MarketDomain } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { getJobEvents } from "./job-feed.ts";
 

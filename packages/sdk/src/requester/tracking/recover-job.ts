@@ -6,7 +6,7 @@ import {
   MAX_OUTPUT_BYTES,
   MAX_WALL_TIME_MS,
   type Requirements,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { findOpening, findOpenings, type JobLog } from "../../actions/job-logs.ts";
 import { read } from "../../internal/reading/read.ts";

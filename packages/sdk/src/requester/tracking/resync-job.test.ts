@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
-import type { BlockHeader, BlockSource, RawLog } from "@quorate/chain";
+import type { BlockHeader, BlockSource, RawLog } from "@quorate/chain/internal";
 import {
   hashTerms,
   isQuorateError,
@@ -12,7 +12,7 @@ import {
   termsOf,
   Verdict,
   ZERO_HASH,
-} from "@quorate/core";
+} from "@quorate/core/internal";
 import { buildPlaces, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { type Abi, type AbiEvent, encodeAbiParameters, encodeEventTopics, getAbiItem, type Hex } from "viem";
 import { judgeJob } from "../../jobs/verify-job.ts";

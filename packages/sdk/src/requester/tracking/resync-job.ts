@@ -1,5 +1,11 @@
-import { type BlockRef, type CheckedJob, foldCheckedJob, matchesCheckedJob, readCheckedJob } from "@quorate/chain";
-import { FatalError, foldJobEvent, type JobFacts, longestLock } from "@quorate/core";
+import {
+  type BlockRef,
+  type CheckedJob,
+  foldCheckedJob,
+  matchesCheckedJob,
+  readCheckedJob,
+} from "@quorate/chain/internal";
+import { FatalError, foldJobEvent, type JobFacts, longestLock } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { quorumRead } from "../../internal/reading/quorum-read.ts";
 import type { RequesterContext } from "../context.ts";

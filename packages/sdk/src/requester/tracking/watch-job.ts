@@ -1,4 +1,4 @@
-import { type JobFacts, Pulse } from "@quorate/core";
+import { type JobFacts, Pulse } from "@quorate/core/internal";
 import type { Address, Hex } from "viem";
 import { commitJobBySig } from "../../actions/commit-job-by-sig.ts";
 import { getAuthorization } from "../../actions/get-authorization.ts";

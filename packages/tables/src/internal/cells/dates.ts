@@ -1,4 +1,4 @@
-import { dayReadings } from "@quorate/core";
+import { dayReadings } from "@quorate/core/internal";
 
 /** Whether the day or the month comes first in a numeric date. */
 export type DateOrder = "dmy" | "mdy";

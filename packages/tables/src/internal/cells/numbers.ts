@@ -1,4 +1,4 @@
-import { numberReadings } from "@quorate/core";
+import { numberReadings } from "@quorate/core/internal";
 
 /** The decimal separator. */
 export type DecimalMark = "." | ",";

@@ -1,4 +1,4 @@
-import type { ProgramColumn } from "@quorate/programs";
+import type { ProgramColumn } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../../columns.ts";
 import type { Cells } from "../../read-table.ts";
 import type { TableDoubt } from "../../types.ts";

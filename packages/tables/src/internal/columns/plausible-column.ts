@@ -1,4 +1,4 @@
-import type { ProgramColumn } from "@quorate/programs";
+import type { ProgramColumn } from "@quorate/programs/internal";
 import { classifyCell } from "../cells/cell-shapes.ts";
 import {
   type Column,

@@ -1,5 +1,5 @@
 // A ranking grid has a column per candidate, with ranks in its cells. `stv` reads a column per rank.
-import type { ProgramColumn } from "@quorate/programs";
+import type { ProgramColumn } from "@quorate/programs/internal";
 import type { ColumnChoice } from "../../columns.ts";
 import type { Ranking } from "../../mapping/types.ts";
 import type { Cells } from "../../read-table.ts";

@@ -7,7 +7,7 @@
 //   "Ada"          one line for each candidate, then the title
 //
 // In the variant of mggg/scot-elex, commas separate the numbers and there are no zeros.
-import { BALLOT_MARKS, nameKey, readBltNames } from "@quorate/programs";
+import { BALLOT_MARKS, nameKey, readBltNames } from "@quorate/programs/internal";
 import type { Source } from "./source.ts";
 import { type RawRow, TableProblem } from "./split-csv.ts";
 

@@ -1,4 +1,4 @@
-import { claimQuarantine } from "@quorate/sdk/actions";
+import { claimQuarantine } from "@quorate/sdk/internal/actions";
 import type { ReactNode } from "react";
 import type { Address } from "viem";
 import { Amount, useSession } from "../../connection/index.ts";

@@ -1,4 +1,4 @@
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { formatUnits } from "viem";
 import type { Unit } from "../../lib/format.ts";
 import { saveBytes } from "../../lib/save.ts";

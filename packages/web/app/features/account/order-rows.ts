@@ -1,7 +1,7 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import type { MarketClient } from "@quorate/sdk";
 import { findLogs } from "@quorate/sdk/internal";
-import { decodeOrderLog, getOrderStake, type OrderEvent } from "@quorate/sdk/orders";
+import { decodeOrderLog, getOrderStake, type OrderEvent } from "@quorate/sdk/internal/orders";
 import { type Address, type Hex, isAddressEqual, pad, toEventSelector } from "viem";
 import type { LedgerRow } from "./ledger-rows.ts";
 

@@ -1,4 +1,4 @@
-import { readGasPrice } from "@quorate/chain";
+import { readGasPrice } from "@quorate/chain/internal";
 import { type ReactNode, useState } from "react";
 import type { Address } from "viem";
 import {

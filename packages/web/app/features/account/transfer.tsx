@@ -1,4 +1,4 @@
-import { TEST_CHAINS } from "@quorate/chain";
+import { TEST_CHAINS } from "@quorate/chain/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { withdraw } from "@quorate/sdk/actions";
 import { type ReactNode, useState } from "react";

@@ -1,13 +1,13 @@
-import { personLike } from "@quorate/proofs";
+import { personLike } from "@quorate/proofs/internal";
+import type { AcceptedReceipts } from "@quorate/receipt-check";
 import type { LinkSource } from "@quorate/sdk/internal/links";
-import { isHandoverSecret } from "@quorate/wire";
+import { isHandoverSecret } from "@quorate/wire/internal";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, useMemo, useState } from "react";
 import { type Address, isHex } from "viem";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
 import type { NetworkConfig } from "../../../src/config.ts";
-import type { AcceptedReceipts } from "../../../src/receipt-check/index.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
 import { knownKeys, knownVerifiers } from "../../connection/verifiers.ts";
 import { blocksFromFiles } from "../../data/links.ts";
@@ -248,7 +248,7 @@ function OnNetwork({
   const { data: names, isLoading } = useQuery({
     queryKey: ["romanize"],
     enabled: receipt?.spelling !== undefined,
-    queryFn: async () => ({ romanize: (await import("@quorate/proofs/chinese")).romanizeChinese }),
+    queryFn: async () => ({ romanize: (await import("@quorate/proofs/internal/chinese")).romanizeChinese }),
   });
   // Another spelling of the same ID details gives the receipt's number.
   const person = useMemo(() => {

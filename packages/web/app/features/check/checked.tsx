@@ -1,5 +1,5 @@
-import type { Receipt } from "@quorate/proofs";
-import type { CheckedReceipt, CheckStep, JudgedReceipt } from "@quorate/receipt-check";
+import type { Receipt } from "@quorate/proofs/internal";
+import type { CheckedReceipt, CheckStep, JudgedReceipt } from "@quorate/receipt-check/internal";
 import { signalWords } from "@quorate/receipt-check/internal";
 import { CircleAlert, CircleCheck, CircleDashed, CircleHelp } from "lucide-react";
 import type { ReactNode } from "react";

@@ -1,7 +1,7 @@
-import { drawChallenge, type IdentityDocument, type Receipt } from "@quorate/proofs";
+import { drawChallenge, type IdentityDocument, type Receipt } from "@quorate/proofs/internal";
+import { challengeFor } from "@quorate/receipt-check/internal";
 import { type ReactNode, useState } from "react";
 import { type Address, isAddressEqual, isHex } from "viem";
-import { challengeFor } from "../../../src/receipt-check/index.ts";
 import { useNames } from "../../connection/index.ts";
 import { Button, Card, Checkbox, CopyButton, Select, TextField } from "../../ui/index.ts";
 

@@ -1,4 +1,4 @@
-import type { IdentityDocument } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { findIdentityProblem, IdentityFields } from "../../parts/identity-fields.tsx";
 import { Card } from "../../ui/index.ts";

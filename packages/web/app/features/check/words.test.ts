@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ReceiptFacts } from "@quorate/receipt-check/verdict";
+import type { ReceiptFacts } from "@quorate/receipt-check/internal/verdict";
 import { describeStep, getHeadline, type Whose } from "./words.ts";
 
 const good = {

@@ -1,6 +1,6 @@
-import type { CheckStep, JudgedReceipt } from "@quorate/receipt-check";
+import type { CheckStep, JudgedReceipt } from "@quorate/receipt-check/internal";
 import { refusalWords } from "@quorate/receipt-check/internal";
-import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment } from "@quorate/receipt-check/verdict";
+import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment } from "@quorate/receipt-check/internal/verdict";
 
 /** Whether a receipt is about the person whose ID details were typed; `open` while none were, `nobody` where the record has none. */
 export type Whose = "theirs" | "another" | "open" | "nobody";

@@ -1,5 +1,5 @@
 import { getJob } from "@quorate/sdk/actions";
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useSession } from "../../connection/index.ts";
 import { useIsHistoryPartial, useMarket } from "../../market/index.ts";

@@ -1,4 +1,4 @@
-import { getRunCost } from "@quorate/sdk/jobs";
+import { getRunCost } from "@quorate/sdk/internal/jobs";
 import type { ComponentProps, ReactNode } from "react";
 import { Amount } from "../../connection/index.ts";
 import { JobLink, JobStatusCell, type JobTable } from "../../parts/job-table.tsx";

@@ -1,4 +1,4 @@
-import { isQuorateError, systemClock, unixSeconds } from "@quorate/core";
+import { isQuorateError, systemClock, unixSeconds } from "@quorate/core/internal";
 import {
   fetchLinkContent,
   isDraw,

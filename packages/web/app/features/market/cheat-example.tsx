@@ -1,4 +1,4 @@
-import { Verdict } from "@quorate/core";
+import { Verdict } from "@quorate/core/internal";
 import { type SettledOutput, settleOutputs } from "@quorate/sdk/internal";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef } from "react";

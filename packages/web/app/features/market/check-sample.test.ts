@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { describeStatement, parseReceipt } from "@quorate/receipt-check/questions";
+import { describeStatement, parseReceipt } from "@quorate/receipt-check/internal/questions";
 import { checkSample } from "./check-sample.ts";
 import sample from "./sample-receipt.json" with { type: "json" };
 

@@ -1,4 +1,4 @@
-import { cipherOf, parseReceipt, queryOfReceipt, verifyProof } from "@quorate/receipt-check/questions";
+import { cipherOf, parseReceipt, queryOfReceipt, verifyProof } from "@quorate/receipt-check/internal/questions";
 // The receipt of an income question on a local market. To replace it, download one from a question's page.
 import sample from "./sample-receipt.json" with { type: "json" };
 

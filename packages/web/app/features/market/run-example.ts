@@ -1,6 +1,6 @@
-import { FatalError, utf8 } from "@quorate/core";
+import { FatalError, utf8 } from "@quorate/core/internal";
 import { argumentsOf, findProgram } from "@quorate/programs";
-import { engines } from "@quorate/sandbox";
+import { engines } from "@quorate/sandbox/internal";
 import { story } from "../../parts/story.ts";
 import { run } from "../../workers/run.ts";
 import { findLeader, type Total } from "./totals.ts";

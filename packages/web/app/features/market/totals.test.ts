@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { falsify, findLeader } from "./totals.ts";
 
 it("a falsified result makes the runner-up win", () => {

@@ -1,4 +1,4 @@
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 
 /** A team and what it raised. */
 export type Total = { readonly group: string; readonly total: string };

@@ -1,4 +1,4 @@
-import { fetchOrderProgram, getOrderStake, type OrderLog, type OrderStatus } from "@quorate/sdk/orders";
+import { fetchOrderProgram, getOrderStake, type OrderLog, type OrderStatus } from "@quorate/sdk/internal/orders";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useState } from "react";
 import { type Address, type Hex, hexToBytes, isHash } from "viem";

@@ -6,7 +6,7 @@ import {
   type OrderLog,
   type OrderStatus,
   type PlacedOrder,
-} from "@quorate/sdk/orders";
+} from "@quorate/sdk/internal/orders";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Address, Hex } from "viem";

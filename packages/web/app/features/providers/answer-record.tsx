@@ -1,4 +1,4 @@
-import { readQueryRecord } from "@quorate/sdk/actions";
+import { readQueryRecord } from "@quorate/sdk/internal/actions";
 import { skipToken, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Address } from "viem";

@@ -1,6 +1,6 @@
-import { languages } from "@quorate/runtimes";
-import { listProviders } from "@quorate/sdk/steps";
-import type { Profile } from "@quorate/wire";
+import { languages } from "@quorate/runtimes/internal";
+import { listProviders } from "@quorate/sdk/internal/steps";
+import type { Profile } from "@quorate/wire/internal";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { isAddressEqual } from "viem";

@@ -1,4 +1,4 @@
-import type { ProfileRecord } from "@quorate/wire";
+import type { ProfileRecord } from "@quorate/wire/internal";
 import type { ReactNode } from "react";
 import { useChainTime } from "../../market/index.ts";
 import { Age } from "../../parts/job-table.tsx";

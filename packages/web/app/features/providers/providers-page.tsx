@@ -1,4 +1,4 @@
-import type { DomainInfo, ProfileRecord } from "@quorate/wire";
+import type { DomainInfo, ProfileRecord } from "@quorate/wire/internal";
 import type { ReactNode } from "react";
 import type { Address } from "viem";
 import { AddressName, Amount, useDomains, useSession } from "../../connection/index.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
+import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs/internal";
 import { formatDay } from "../../lib/format.ts";
 import {
   type AskDraft,

@@ -1,4 +1,4 @@
-import { FatalError, type Hex, isQuorateError, localDay, readNumber } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError, localDay, readNumber } from "@quorate/core/internal";
 import {
   type AttributeDefinition,
   asOfDay,
@@ -11,7 +11,7 @@ import {
   type ScorecardDefinition,
   type Statement,
   schemaOf,
-} from "@quorate/proofs";
+} from "@quorate/proofs/internal";
 import { count } from "../../lib/format.ts";
 import { formatStatement, translateLabel } from "../../parts/statements.ts";
 

@@ -1,4 +1,4 @@
-import type { SubjectCard } from "@quorate/sdk/queries";
+import type { SubjectCard } from "@quorate/sdk/internal/queries";
 import { type ReactNode, useDeferredValue, useEffect, useMemo } from "react";
 import { isAddressEqual } from "viem";
 import { useParams } from "wouter";

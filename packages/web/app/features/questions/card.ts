@@ -1,4 +1,4 @@
-import { parseSubjectCard, type SubjectCard } from "@quorate/sdk/queries";
+import { parseSubjectCard, type SubjectCard } from "@quorate/sdk/internal/queries";
 import { readShared } from "../../lib/share.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { Hex } from "@quorate/core";
-import { type ConsentFile, parseConsentFile } from "@quorate/sdk/queries";
+import type { Hex } from "@quorate/core/internal";
+import { type ConsentFile, parseConsentFile } from "@quorate/sdk/internal/queries";
 import { readShared } from "../../lib/share.ts";
 
 /** The setting that passes a consent to the asker, if both use the same browser. */

@@ -1,6 +1,6 @@
-import { type ConsentRequest, consentRequestToJson, queryOfQuestion } from "@quorate/proofs";
-import { type ConsentFile, receiveRequest } from "@quorate/sdk/queries";
-import { isHandoverSecret } from "@quorate/wire";
+import { type ConsentRequest, consentRequestToJson, queryOfQuestion } from "@quorate/proofs/internal";
+import { type ConsentFile, receiveRequest } from "@quorate/sdk/internal/queries";
+import { isHandoverSecret } from "@quorate/wire/internal";
 import { useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { isAddressEqual, numberToHex } from "viem";

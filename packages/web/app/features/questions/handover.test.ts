@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { subjectFromSecret, toJson } from "@quorate/proofs";
-import { toConsentFile } from "@quorate/sdk/queries";
+import { subjectFromSecret, toJson } from "@quorate/proofs/internal";
+import { toConsentFile } from "@quorate/sdk/internal/queries";
 import { getAddress } from "viem";
 import { toLinkPart } from "../../lib/share.ts";
 import { readCard } from "./card.ts";

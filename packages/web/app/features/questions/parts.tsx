@@ -1,4 +1,4 @@
-import type { DomainOffer } from "@quorate/wire";
+import type { DomainOffer } from "@quorate/wire/internal";
 import type { ReactNode } from "react";
 import { FileTrigger } from "react-aria-components";
 import { Amount, useSession } from "../../connection/index.ts";

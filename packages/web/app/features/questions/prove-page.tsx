@@ -1,6 +1,6 @@
-import { FatalError, fromLinkPart } from "@quorate/core";
-import { getChallengeAddress } from "@quorate/proofs";
-import { parseReceiptWish, type ReceiptWish } from "@quorate/sdk/queries";
+import { FatalError, fromLinkPart } from "@quorate/core/internal";
+import { getChallengeAddress } from "@quorate/proofs/internal";
+import { parseReceiptRequest, type ReceiptRequest } from "@quorate/sdk/internal/queries";
 import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { useParams } from "wouter";
 import { useSession } from "../../connection/index.ts";
@@ -20,7 +20,7 @@ export default function ProvePage(): ReactNode {
   const read = useMemo(() => {
     if (back === undefined) return;
     try {
-      return { wish: parseReceiptWish(readPart(part), back) };
+      return { wish: parseReceiptRequest(readPart(part), back) };
     } catch (error) {
       return { error };
     }
@@ -50,7 +50,7 @@ export default function ProvePage(): ReactNode {
         </ErrorNote>
       );
 
-    return <ReceiptRequest wish={read.wish} back={back} />;
+    return <RequestedProof wish={read.wish} back={back} />;
   };
 
   return (
@@ -72,7 +72,7 @@ function readPart(part: string): unknown {
   }
 }
 
-function ReceiptRequest({ wish, back }: { readonly wish: ReceiptWish; readonly back: string }): ReactNode {
+function RequestedProof({ wish, back }: { readonly wish: ReceiptRequest; readonly back: string }): ReactNode {
   // A question is about the day on which it is asked.
   const statement = useMemo(() => ({ ...wish.statement, asOf: Math.floor(Date.now() / 1_000) }), [wish]);
   return (

@@ -1,4 +1,4 @@
-import type { ConsentFile } from "@quorate/sdk/queries";
+import type { ConsentFile } from "@quorate/sdk/internal/queries";
 import { lazy, type ReactNode, Suspense, useEffect } from "react";
 import { type Hex, isHex } from "viem";
 import { Redirect, useParams } from "wouter";

@@ -1,4 +1,4 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 
 /** Where a person brings the receipt of a question about themselves. */
 export type Returning = {

@@ -1,5 +1,5 @@
-import { localDay } from "@quorate/core";
-import { AS_OF_TOLERANCE_S, asOfDay, type DatasetDefinition, type ScorecardDefinition } from "@quorate/proofs";
+import { localDay } from "@quorate/core/internal";
+import { AS_OF_TOLERANCE_S, asOfDay, type DatasetDefinition, type ScorecardDefinition } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { translateLabel } from "../../parts/statements.ts";
 import { Button, Select, TextField } from "../../ui/index.ts";

@@ -1,4 +1,4 @@
-import type { Asker, OpenedAnswer, QueryView } from "@quorate/sdk/queries";
+import type { Asker, OpenedAnswer, QueryView } from "@quorate/sdk/internal/queries";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { useAsker } from "../../connection/asker.ts";
 import { useSession } from "../../connection/index.ts";

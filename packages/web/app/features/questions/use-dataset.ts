@@ -1,5 +1,5 @@
-import { type FetchedDataset, fetchDataset } from "@quorate/sdk/queries";
-import { createDomainClient } from "@quorate/wire";
+import { type FetchedDataset, fetchDataset } from "@quorate/sdk/internal/queries";
+import { createDomainClient } from "@quorate/wire/internal";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import type { Address, Hex } from "viem";
 import { useSession } from "../../connection/index.ts";

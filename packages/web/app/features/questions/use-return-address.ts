@@ -1,4 +1,4 @@
-import { checkReturnAddress } from "@quorate/sdk/queries";
+import { checkReturnAddress } from "@quorate/sdk/internal/queries";
 import { useMemo } from "react";
 import { explain } from "../../lib/explain.ts";
 import { useAddressQuery } from "../../lib/location.ts";

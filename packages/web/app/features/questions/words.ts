@@ -1,5 +1,5 @@
-import type { WarningCode } from "@quorate/proofs";
-import { getQueryStatus, type QueryStage, type QueryView } from "@quorate/sdk/queries";
+import type { WarningCode } from "@quorate/proofs/internal";
+import { getQueryStatus, type QueryStage, type QueryView } from "@quorate/sdk/internal/queries";
 import type { Step, Tone } from "../../ui/index.ts";
 import type { ReplyStatus } from "./check/workflow.ts";
 

@@ -1,2 +1,2 @@
 // Loaded when a button needs it, so that the pages stay small.
-export { finishQuery, requestConsent, startQuery } from "@quorate/sdk/queries";
+export { finishQuery, requestConsent, startQuery } from "@quorate/sdk/internal/queries";

@@ -1,4 +1,4 @@
-import { type Manifest, utf8, withDataNote } from "@quorate/core";
+import { type Manifest, utf8, withDataNote } from "@quorate/core/internal";
 import { withRequiredEngine } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import type { SpacedNames } from "@quorate/sdk/internal";

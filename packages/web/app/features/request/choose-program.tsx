@@ -1,4 +1,4 @@
-import { languages } from "@quorate/runtimes";
+import { languages } from "@quorate/runtimes/internal";
 import { SquarePen } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { programWords } from "../../parts/program-words.ts";

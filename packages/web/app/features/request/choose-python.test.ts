@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fromUtf8, utf8 } from "@quorate/core";
-import { describeVersions } from "@quorate/runtimes";
-import { newestEngine, runPackage } from "@quorate/sandbox";
+import { fromUtf8, utf8 } from "@quorate/core/internal";
+import { describeVersions } from "@quorate/runtimes/internal";
+import { newestEngine, runPackage } from "@quorate/sandbox/internal";
 import { renameFiles } from "@quorate/sdk/internal";
 import { interpreted } from "../../workers/interpreted.ts";
 import { previewNames, previewVersions, withPython } from "./choose-python.ts";

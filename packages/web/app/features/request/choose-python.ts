@@ -7,7 +7,7 @@ import {
   type LoadedRuntime,
   type Runtime,
   runtimeOf,
-} from "@quorate/runtimes";
+} from "@quorate/runtimes/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import type { NameChoice, SpacedNames } from "@quorate/sdk/internal";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { encodePackage } from "@quorate/core";
-import { engines } from "@quorate/sandbox";
+import { engines } from "@quorate/sandbox/internal";
 import { buildParts, getContentKey } from "./build-parts.ts";
 import { type DraftFile, emptyDraft, readDraft } from "./draft.ts";
 import { addFiles, findProgramProblem, getEngineName } from "./files.ts";

@@ -1,5 +1,5 @@
-import { equalBytes, type Hex, type Manifest, utf8 } from "@quorate/core";
-import type { Answers, TableMapping } from "@quorate/tables";
+import { equalBytes, type Hex, type Manifest, utf8 } from "@quorate/core/internal";
+import type { Answers, TableMapping } from "@quorate/tables/internal";
 import type { ChosenProvider } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/task-runs.ts";
 import { programWords } from "../../parts/program-words.ts";

@@ -1,5 +1,5 @@
-import { engineOf, isSpacedFileName, type Manifest, safeFileNames } from "@quorate/core";
-import { languages, runtimeOf } from "@quorate/runtimes";
+import { engineOf, isSpacedFileName, type Manifest, safeFileNames } from "@quorate/core/internal";
+import { languages, runtimeOf } from "@quorate/runtimes/internal";
 import type { DraftFile, DraftFiles } from "./draft.ts";
 
 /** Tells by its name whether a file holds a table. */

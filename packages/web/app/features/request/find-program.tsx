@@ -1,5 +1,5 @@
 import type { Program } from "@quorate/programs";
-import { findPrograms } from "@quorate/sdk";
+import { findPrograms } from "@quorate/sdk/internal";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { AddressName, useSession } from "../../connection/index.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
-import { engines } from "@quorate/sandbox";
+import { engines } from "@quorate/sandbox/internal";
 import { stories } from "../../parts/story.ts";
 import { buildParts } from "./build-parts.ts";
 import { emptyDraft } from "./draft.ts";

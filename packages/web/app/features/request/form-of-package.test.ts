@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { decodePackage, encodePackage, type Package, utf8 } from "@quorate/core";
+import { decodePackage, encodePackage, type Package, utf8 } from "@quorate/core/internal";
 import { findProgram } from "@quorate/programs";
 import { interpretedBy, loadRuntime } from "@quorate/runtimes";
-import { engines } from "@quorate/sandbox";
-import { filesToTasks, packageTasks, rowsToTasks } from "@quorate/sdk/tasks";
+import { engines } from "@quorate/sandbox/internal";
+import { filesToTasks, packageTasks, rowsToTasks } from "@quorate/sdk/internal/tasks";
 import { buildParts } from "./build-parts.ts";
 import { type DraftFiles, emptyDraft, type RequestDraft } from "./draft.ts";
 import { restoreForm } from "./form-of-package.ts";

@@ -1,6 +1,6 @@
-import { type Package, programFileOf } from "@quorate/core";
-import { programOfHash, settingsOf } from "@quorate/programs";
-import { identifyProgram } from "@quorate/sdk/certificates";
+import { type Package, programFileOf } from "@quorate/core/internal";
+import { programOfHash, settingsOf } from "@quorate/programs/internal";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import { emptyDraft } from "./draft.ts";
 import type { Draft } from "./draft-store.ts";
 import { isSource } from "./files.ts";

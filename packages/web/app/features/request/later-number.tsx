@@ -1,8 +1,8 @@
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, isQuorateError, type Package } from "@quorate/core";
-import { markTypedSeed, parseSeedSource, readDrawSource, TYPED_SEED } from "@quorate/programs";
-import { engines } from "@quorate/sandbox";
-import type { DrawProgress } from "@quorate/sdk/draws";
+import { markTypedSeed, parseSeedSource, readDrawSource, TYPED_SEED } from "@quorate/programs/internal";
+import { engines } from "@quorate/sandbox/internal";
+import type { DrawProgress } from "@quorate/sdk/internal/draws";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useJobClient, useSession } from "../../connection/index.ts";

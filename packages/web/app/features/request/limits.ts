@@ -1,6 +1,6 @@
-import { fuelFor, MAX_OUTPUT_BYTES, type Manifest } from "@quorate/core";
-import { runtimeOf } from "@quorate/runtimes";
-import { resolveLimits } from "@quorate/sdk/jobs";
+import { fuelFor, MAX_OUTPUT_BYTES, type Manifest } from "@quorate/core/internal";
+import { runtimeOf } from "@quorate/runtimes/internal";
+import { resolveLimits } from "@quorate/sdk/internal/jobs";
 import { formatInteger, wholeNumber } from "../../lib/format.ts";
 import type { DraftLimits } from "./draft.ts";
 

@@ -1,4 +1,4 @@
-import type { Package, RunLimits } from "@quorate/core";
+import type { Package, RunLimits } from "@quorate/core/internal";
 import { fitLimits } from "@quorate/sdk/internal";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Button, ErrorNote, Wait } from "../../ui/index.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { toDenseLinkPart, utf8 } from "@quorate/core";
+import { toDenseLinkPart, utf8 } from "@quorate/core/internal";
 import { createLink, parseLink } from "./open-link.ts";
 
 it("a link to a ready program carries its settings, but never the number of a draw", async () => {

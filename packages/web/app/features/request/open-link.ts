@@ -1,4 +1,4 @@
-import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core";
+import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core/internal";
 import type { Program } from "@quorate/programs";
 import type { LinkClient } from "@quorate/sdk/internal/links";
 import { blocksFromFiles } from "../../data/links.ts";
@@ -48,7 +48,7 @@ async function readyForm(
   published: string | undefined,
   args = "",
 ): Promise<Draft & { readonly program: Program }> {
-  const { findProgram, settingsOf } = await import("@quorate/programs");
+  const { findProgram, settingsOf } = await import("@quorate/programs/internal");
   const program =
     published === undefined
       ? findProgram(name ?? "", settingsOf(args.split("\n")))

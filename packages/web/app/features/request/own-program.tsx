@@ -1,4 +1,4 @@
-import { runtimeOf } from "@quorate/runtimes";
+import { runtimeOf } from "@quorate/runtimes/internal";
 import { FileCode2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense } from "react";
 import { Button, Choices, Disclosure, Wait } from "../../ui/index.ts";

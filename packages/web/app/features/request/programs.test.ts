@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { it } from "node:test";
-import { engines, runPackage } from "@quorate/sandbox";
+import { engines, runPackage } from "@quorate/sandbox/internal";
 import { buildParts } from "./build-parts.ts";
 import { emptyDraft } from "./draft.ts";
 

@@ -1,5 +1,5 @@
 import type { Program } from "@quorate/programs";
-import { argumentsOf, findProgram, markTypedSeed, takesCandidates } from "@quorate/programs";
+import { argumentsOf, findProgram, markTypedSeed, takesCandidates } from "@quorate/programs/internal";
 import type { ReactNode } from "react";
 import { AddressName } from "../../connection/index.ts";
 import { useTask } from "../../lib/use-task.ts";

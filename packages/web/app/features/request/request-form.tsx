@@ -1,5 +1,5 @@
-import { engines } from "@quorate/sandbox";
-import { DEFAULT_TASKS_PER_JOB } from "@quorate/sdk/tasks";
+import { engines } from "@quorate/sandbox/internal";
+import { DEFAULT_TASKS_PER_JOB } from "@quorate/sdk/internal/tasks";
 import { type ReactNode, useMemo } from "react";
 import { Button, ErrorNote } from "../../ui/index.ts";
 import { buildParts } from "./build-parts.ts";

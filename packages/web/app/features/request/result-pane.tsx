@@ -1,6 +1,6 @@
-import { runtimeOf } from "@quorate/runtimes";
-import { hitLimit } from "@quorate/sdk/steps";
-import type { Tasks } from "@quorate/sdk/tasks";
+import { runtimeOf } from "@quorate/runtimes/internal";
+import { hitLimit } from "@quorate/sdk/internal/steps";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { Play, Square } from "lucide-react";
 import { lazy, type ReactNode, Suspense } from "react";
 import { formatInteger } from "../../lib/format.ts";

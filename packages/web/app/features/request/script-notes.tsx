@@ -1,12 +1,12 @@
-import { programHashOf } from "@quorate/core";
-import { findSettingWarnings, programOfHash } from "@quorate/programs";
+import { programHashOf } from "@quorate/core/internal";
+import { findSettingWarnings, programOfHash } from "@quorate/programs/internal";
 import {
   describeVersions,
   explainScriptError,
   findFallback,
   findOutputWarnings,
   findScriptWarnings,
-} from "@quorate/runtimes";
+} from "@quorate/runtimes/internal";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";

@@ -1,4 +1,4 @@
-import { identifyProgram } from "@quorate/sdk/certificates";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import { type ReactNode, useMemo } from "react";
 import { formatBytes, formatInteger } from "../../lib/format.ts";
 import { type Headings, summarize } from "../../parts/result.ts";

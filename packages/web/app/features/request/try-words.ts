@@ -1,4 +1,4 @@
-import { FailureCause, nameOf } from "@quorate/core";
+import { FailureCause, nameOf } from "@quorate/core/internal";
 import { mayBeBrowserFault } from "@quorate/sdk/internal";
 import type { TriedRun } from "../../workers/run.ts";
 

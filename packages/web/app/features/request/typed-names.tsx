@@ -1,4 +1,4 @@
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import type { ReactNode } from "react";
 import { count } from "../../lib/format.ts";
 import { TextField } from "../../ui/index.ts";

@@ -1,5 +1,5 @@
 import type { SpacedNames } from "@quorate/sdk/internal";
-import type { Tasks } from "@quorate/sdk/tasks";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { useEffect, useState } from "react";
 import { getContentKey } from "./build-parts.ts";
 import type { Parts } from "./draft.ts";

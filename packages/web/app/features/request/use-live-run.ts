@@ -1,4 +1,4 @@
-import { ReportCode } from "@quorate/core";
+import { ReportCode } from "@quorate/core/internal";
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
@@ -9,7 +9,7 @@ import {
   type SpacedNames,
   sampleTasks,
 } from "@quorate/sdk/internal";
-import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
+import type { Tasks, TriedTask } from "@quorate/sdk/internal/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { runInWorker, type TriedRun } from "../../workers/run.ts";
 import type { Parts } from "./draft.ts";

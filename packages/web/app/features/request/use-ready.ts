@@ -45,7 +45,9 @@ export function useReady(
       [example, query?.queryKey[1]].every((id) => id?.startsWith("reward-root@")) ? previous : undefined,
     queryFn: async () => {
       // Named one by one, so that the bundle leaves out the rest of the package.
-      const { findProgram, settingsOf, settingsProblem, argumentsOf, nativeFormat } = await import("@quorate/programs");
+      const { findProgram, settingsOf, settingsProblem, argumentsOf, nativeFormat } = await import(
+        "@quorate/programs/internal"
+      );
       const programs = { settingsOf, settingsProblem, argumentsOf, nativeFormat };
       if (published === undefined) return { programs, program: findProgram(example ?? ""), author: undefined };
       const { readProgram } = await import("./published-program.ts");

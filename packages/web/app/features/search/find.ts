@@ -1,6 +1,6 @@
-import { decodeMarketLog } from "@quorate/chain";
+import { decodeMarketLog } from "@quorate/chain/internal";
 import { getJob } from "@quorate/sdk/actions";
-import { decodeOrderLog, getOrderState } from "@quorate/sdk/orders";
+import { decodeOrderLog, getOrderState } from "@quorate/sdk/internal/orders";
 import { type Hex, isAddressEqual, type TransactionReceipt, TransactionReceiptNotFoundError } from "viem";
 import type { Session } from "../../connection/index.ts";
 import { jobStore } from "../../data/stores.ts";

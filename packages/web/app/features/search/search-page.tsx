@@ -1,4 +1,4 @@
-import { listOrders } from "@quorate/sdk/orders";
+import { listOrders } from "@quorate/sdk/internal/orders";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, type Hex, isAddress, isAddressEqual, isHash } from "viem";

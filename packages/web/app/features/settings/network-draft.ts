@@ -1,4 +1,4 @@
-import { tokensOf } from "@quorate/chain";
+import { tokensOf } from "@quorate/chain/internal";
 import { type NetworkConfig, parseNetwork } from "../../../src/config.ts";
 import { wholeNumber } from "../../lib/format.ts";
 

@@ -1,5 +1,5 @@
-import { readNumber, type Typed, withoutSpaces, writeNumber } from "@quorate/core";
-import { parseTrustPolicy, type ReplicationPlan, type TrustPolicy } from "@quorate/sdk/steps";
+import { readNumber, type Typed, withoutSpaces, writeNumber } from "@quorate/core/internal";
+import { parseTrustPolicy, type ReplicationPlan, type TrustPolicy } from "@quorate/sdk/internal/steps";
 import type { TokenConfig } from "../../../src/config.ts";
 import { explain } from "../../lib/explain.ts";
 import { amountText, count, formatPercent } from "../../lib/format.ts";

@@ -1,5 +1,5 @@
-import { decodeText, withoutSpaces } from "@quorate/core";
-import { parseTrustPolicy, planReplication, type TrustPolicy } from "@quorate/sdk/steps";
+import { decodeText, withoutSpaces } from "@quorate/core/internal";
+import { parseTrustPolicy, planReplication, type TrustPolicy } from "@quorate/sdk/internal/steps";
 import { type ReactNode, useEffect, useMemo, useState } from "react";
 import { isAddress } from "viem";
 import { AddressName, trustToJson, useNames, useSession, useTrust } from "../../connection/index.ts";

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from "node:path";
-import { FatalError, shellWord } from "@quorate/core";
+import { FatalError, shellWord } from "@quorate/core/internal";
 import { isNodeModule, type JavaScriptFile } from "@quorate/sandbox/internal/project";
 import { byPath, COMPILED, type Collected, MAY_DIFFER, type MissingDependency, toContent } from "../collected.ts";
 import { isInside, listAncestors, toRelative } from "../disk.ts";

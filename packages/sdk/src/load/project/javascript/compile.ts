@@ -1,6 +1,6 @@
 // Turns a module's source into what the launcher runs. Published rules hashes cover the result, so it never changes.
 import { extname } from "node:path";
-import { stripComments } from "@quorate/core";
+import { stripComments } from "@quorate/core/internal";
 import type { Bindings } from "@quorate/sandbox/internal/project";
 import { type AnyNode, type Program, parse } from "acorn";
 import { simple } from "acorn-walk";

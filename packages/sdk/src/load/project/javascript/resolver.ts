@@ -1,7 +1,7 @@
 // Node's resolution of modules. TypeScript files also get what `tsx` adds to it.
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FatalError, utf8 } from "@quorate/core";
+import { FatalError, utf8 } from "@quorate/core/internal";
 import { createFilesMatcher, createPathsMatcher, getTsconfig, type TsConfigJson } from "get-tsconfig";
 import { exports as matchExports, imports as matchImports } from "resolve.exports";
 import { type Disk, listAncestors } from "../disk.ts";

@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import { type CodeFile, toText } from "@quorate/sandbox/internal/project";
 import type { OptionSpelling } from "../../types.ts";
 import { byPath, COMPILED, type Collected, toContent } from "../collected.ts";

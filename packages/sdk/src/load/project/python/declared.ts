@@ -1,7 +1,7 @@
 // The dependencies that a Python project declares, to name one that's missing. Nothing here changes a package.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { shellWord } from "@quorate/core";
+import { shellWord } from "@quorate/core/internal";
 import { parse } from "smol-toml";
 import type { OptionSpelling } from "../../types.ts";
 import type { MissingDependency } from "../collected.ts";

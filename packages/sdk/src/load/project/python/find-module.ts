@@ -1,5 +1,5 @@
 import { basename, dirname, join } from "node:path";
-import { stripComments } from "@quorate/core";
+import { stripComments } from "@quorate/core/internal";
 import type { Disk } from "../disk.ts";
 import { type Import, scanImports } from "./scan-imports.ts";
 

@@ -1,4 +1,4 @@
-import { stripComments } from "@quorate/core";
+import { stripComments } from "@quorate/core/internal";
 
 export type Import = {
   /** The number of leading dots. */

@@ -1,5 +1,5 @@
-import { datasetDefinitionSchema, definitionHash } from "@quorate/proofs";
-import type { DomainDataset, DomainInfo } from "@quorate/wire";
+import { datasetDefinitionSchema, definitionHash } from "@quorate/proofs/internal";
+import type { DomainDataset, DomainInfo } from "@quorate/wire/internal";
 import type { ReactNode } from "react";
 import { Amount } from "../../../connection/index.ts";
 import { formatDuration } from "../../../lib/format.ts";

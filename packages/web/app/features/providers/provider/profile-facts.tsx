@@ -1,4 +1,4 @@
-import { type Profile, type ProfileUrlVerdict, verifyProfileUrl } from "@quorate/wire";
+import { type Profile, type ProfileUrlVerdict, verifyProfileUrl } from "@quorate/wire/internal";
 import { type ReactNode, useState } from "react";
 import { useSession } from "../../../connection/index.ts";
 import { useTask } from "../../../lib/use-task.ts";

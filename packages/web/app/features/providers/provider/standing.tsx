@@ -1,4 +1,4 @@
-import { PROBATION_ALIGNMENTS, PROBATION_SECONDS, Verdict } from "@quorate/core";
+import { PROBATION_ALIGNMENTS, PROBATION_SECONDS, Verdict } from "@quorate/core/internal";
 import type { ReactNode } from "react";
 import type { Address } from "viem";
 import { count, formatInteger } from "../../../lib/format.ts";

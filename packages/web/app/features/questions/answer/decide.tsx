@@ -1,8 +1,8 @@
 import { isQuorateError } from "@quorate/core";
-import type { ConsentRequest } from "@quorate/proofs";
+import type { ConsentRequest } from "@quorate/proofs/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { completeRequest, type Invitation, sendAgreement } from "@quorate/sdk/internal/checks";
-import type { ConsentFile, SubjectClient } from "@quorate/sdk/queries";
+import type { ConsentFile, SubjectClient } from "@quorate/sdk/internal/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";

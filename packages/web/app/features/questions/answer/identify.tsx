@@ -1,4 +1,4 @@
-import { personOf } from "@quorate/proofs";
+import { personOf } from "@quorate/proofs/internal";
 import { getTestSecret, TEST_PERSON_NAMES, testPeople } from "@quorate/sdk/internal/checks";
 import { type ReactNode, useMemo, useState } from "react";
 import { isAddressEqual } from "viem";

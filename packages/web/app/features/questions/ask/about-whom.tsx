@@ -1,4 +1,4 @@
-import type { SubjectCard } from "@quorate/sdk/queries";
+import type { SubjectCard } from "@quorate/sdk/internal/queries";
 import type { ReactNode } from "react";
 import { AddressName } from "../../../connection/index.ts";
 import { IdentityFields } from "../../../parts/identity-fields.tsx";

@@ -1,11 +1,11 @@
-import type { Statement } from "@quorate/proofs";
+import type { Statement } from "@quorate/proofs/internal";
 import {
   type FetchedDataset,
   findOffer,
   MAX_QUERY_LABEL,
   type RequestConsentParameters,
   type SubjectCard,
-} from "@quorate/sdk/queries";
+} from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";

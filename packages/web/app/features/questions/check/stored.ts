@@ -1,8 +1,8 @@
 // Checks that wait for a person. With their consent, a check becomes an ordinary question, which keeps only a title.
 
-import type { Statement } from "@quorate/proofs";
+import type { Statement } from "@quorate/proofs/internal";
 import type { StartedCheck } from "@quorate/sdk/internal/checks";
-import { MAX_QUERY_LABEL } from "@quorate/sdk/queries";
+import { MAX_QUERY_LABEL } from "@quorate/sdk/internal/queries";
 import type { Hex } from "viem";
 import { openDatabase } from "../../../data/db.ts";
 import type { AskDraft } from "../ask-draft.ts";

@@ -1,6 +1,6 @@
 // The SDK's checks, on this browser's stores. Loaded on demand, so that the pages stay small.
 import { isQuorateError } from "@quorate/core";
-import type { Statement } from "@quorate/proofs";
+import type { Statement } from "@quorate/proofs/internal";
 import {
   eraseCheck,
   receiveConsent,

@@ -1,4 +1,4 @@
-import { type ConsentFile, returnWithConsent, sendConsent } from "@quorate/sdk/queries";
+import { type ConsentFile, returnWithConsent, sendConsent } from "@quorate/sdk/internal/queries";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useOwnQuestion } from "../../../connection/asker.ts";

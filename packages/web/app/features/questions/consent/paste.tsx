@@ -1,4 +1,4 @@
-import { consentRequestToJson } from "@quorate/proofs";
+import { consentRequestToJson } from "@quorate/proofs/internal";
 import { type ReactNode, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import { toLinkPart } from "../../../lib/share.ts";

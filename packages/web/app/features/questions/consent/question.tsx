@@ -1,4 +1,4 @@
-import type { ConsentRequest } from "@quorate/proofs";
+import type { ConsentRequest } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { AddressName } from "../../../connection/index.ts";
 import { translateLabel } from "../../../parts/statements.ts";

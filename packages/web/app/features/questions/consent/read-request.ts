@@ -1,4 +1,4 @@
-import { type ConsentRequest, parseConsentRequest } from "@quorate/proofs";
+import { type ConsentRequest, parseConsentRequest } from "@quorate/proofs/internal";
 import { readShared } from "../../../lib/share.ts";
 
 /**

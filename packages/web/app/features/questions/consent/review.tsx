@@ -4,8 +4,8 @@ import {
   type ConsentReview,
   consentRequestToJson,
   type DetailedConsentReview,
-} from "@quorate/proofs";
-import { type ConsentFile, type SubjectClient, toConsentFile } from "@quorate/sdk/queries";
+} from "@quorate/proofs/internal";
+import { type ConsentFile, type SubjectClient, toConsentFile } from "@quorate/sdk/internal/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Eye, EyeOff, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";

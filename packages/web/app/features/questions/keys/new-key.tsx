@@ -1,4 +1,4 @@
-import { generateRecoveryKey } from "@quorate/proofs";
+import { generateRecoveryKey } from "@quorate/proofs/internal";
 import { type ReactNode, useState } from "react";
 import { Button, Checkbox } from "../../../ui/index.ts";
 import { ShownKey } from "./shown-key.tsx";

@@ -1,5 +1,5 @@
-import type { Statement } from "@quorate/proofs";
-import { findOffer, type PreparedQuery, type QueryClient, type SubjectClient } from "@quorate/sdk/queries";
+import type { Statement } from "@quorate/proofs/internal";
+import { findOffer, type PreparedQuery, type QueryClient, type SubjectClient } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-hash-location";

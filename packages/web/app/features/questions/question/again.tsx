@@ -1,5 +1,11 @@
-import { type AttributeStatement, encodeStatement, parseStatement, type Statement, toJson } from "@quorate/proofs";
-import type { QueryRecord } from "@quorate/sdk/queries";
+import {
+  type AttributeStatement,
+  encodeStatement,
+  parseStatement,
+  type Statement,
+  toJson,
+} from "@quorate/proofs/internal";
+import type { QueryRecord } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-hash-location";

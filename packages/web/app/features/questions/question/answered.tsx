@@ -1,4 +1,4 @@
-import { describeKeyRisk } from "@quorate/receipt-check/verdict";
+import { describeKeyRisk } from "@quorate/receipt-check/internal/verdict";
 import type { ReactNode } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";
 import { AddressName } from "../../../connection/index.ts";

@@ -1,5 +1,5 @@
-import { consentRequestToJson } from "@quorate/proofs";
-import type { Asker } from "@quorate/sdk/queries";
+import { consentRequestToJson } from "@quorate/proofs/internal";
+import type { Asker } from "@quorate/sdk/internal/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { type OwnQuestion, useAsker } from "../../../connection/asker.ts";

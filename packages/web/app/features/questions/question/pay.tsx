@@ -1,5 +1,5 @@
-import { type Circuit, verificationKeyFor } from "@quorate/proofs";
-import type { ConsentFile, QueryClient } from "@quorate/sdk/queries";
+import { type Circuit, verificationKeyFor } from "@quorate/proofs/internal";
+import type { ConsentFile, QueryClient } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useRef, useState } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";

@@ -3,8 +3,8 @@ import {
   checkChallengeDestination,
   type Receipt as ReceiptData,
   receiptToJson,
-} from "@quorate/proofs";
-import type { Asker, QueryRecord } from "@quorate/sdk/queries";
+} from "@quorate/proofs/internal";
+import type { Asker, QueryRecord } from "@quorate/sdk/internal/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { numberToHex } from "viem";

@@ -1,4 +1,4 @@
-import type { Asker, QueryRecord } from "@quorate/sdk/queries";
+import type { Asker, QueryRecord } from "@quorate/sdk/internal/queries";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
 import { useAsker } from "../../../connection/asker.ts";

@@ -1,5 +1,5 @@
-import { challengeMessage, checkChallengeDestination, type Receipt, receiptToJson } from "@quorate/proofs";
-import { type QueryRecord, returnWithReceipt } from "@quorate/sdk/queries";
+import { challengeMessage, checkChallengeDestination, type Receipt, receiptToJson } from "@quorate/proofs/internal";
+import { type QueryRecord, returnWithReceipt } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useSession } from "../../../connection/index.ts";

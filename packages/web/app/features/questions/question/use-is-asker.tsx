@@ -1,4 +1,4 @@
-import type { QueryRecord } from "@quorate/sdk/queries";
+import type { QueryRecord } from "@quorate/sdk/internal/queries";
 import type { ReactNode } from "react";
 import { isAddressEqual } from "viem";
 import { AddressName, useSession } from "../../../connection/index.ts";

@@ -1,4 +1,4 @@
-import { withoutSpaces } from "@quorate/core";
+import { withoutSpaces } from "@quorate/core/internal";
 import { type ReactNode, useState } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { useSubjectDomains } from "../../../connection/subject.ts";

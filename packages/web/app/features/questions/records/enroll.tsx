@@ -1,4 +1,4 @@
-import { parseEnrollmentCode, type SubjectClient } from "@quorate/sdk/queries";
+import { parseEnrollmentCode, type SubjectClient } from "@quorate/sdk/internal/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { emptyIdentity, findIdentityProblem, IdentityFields } from "../../../parts/identity-fields.tsx";

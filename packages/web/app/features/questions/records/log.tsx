@@ -1,5 +1,5 @@
-import type { GivenConsent, SubjectClient } from "@quorate/sdk/queries";
-import type { SubjectAuditEntry } from "@quorate/wire";
+import type { GivenConsent, SubjectClient } from "@quorate/sdk/internal/queries";
+import type { SubjectAuditEntry } from "@quorate/wire/internal";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, numberToHex } from "viem";

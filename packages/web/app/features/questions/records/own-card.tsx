@@ -1,4 +1,4 @@
-import { toJson } from "@quorate/proofs";
+import { toJson } from "@quorate/proofs/internal";
 import type { SubjectClient } from "@quorate/sdk/queries";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";

@@ -1,4 +1,4 @@
-import { NO_END, type RecordData, valuesOf } from "@quorate/proofs";
+import { NO_END, type RecordData, valuesOf } from "@quorate/proofs/internal";
 import type { ReactNode } from "react";
 import { count, formatDay, formatInteger } from "../../../lib/format.ts";
 import { formatValue, translateLabel } from "../../../parts/statements.ts";

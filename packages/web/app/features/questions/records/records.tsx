@@ -1,4 +1,4 @@
-import type { OwnRecordView, SubjectClient } from "@quorate/sdk/queries";
+import type { OwnRecordView, SubjectClient } from "@quorate/sdk/internal/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useSession } from "../../../connection/index.ts";

@@ -1,5 +1,5 @@
-import type { Address } from "@quorate/core";
-import { JOB_LIMITS, type JobOptions } from "@quorate/sdk/jobs";
+import type { Address } from "@quorate/core/internal";
+import { JOB_LIMITS, type JobOptions } from "@quorate/sdk/internal/jobs";
 import type { ReactNode } from "react";
 import { Amount, useToken } from "../../../connection/index.ts";
 import { formatAmount, formatDuration, wholeNumber } from "../../../lib/format.ts";

@@ -1,4 +1,4 @@
-import { identifyProgram } from "@quorate/sdk/certificates";
+import { identifyProgram } from "@quorate/sdk/internal/certificates";
 import { type ReactNode, useMemo } from "react";
 import { count, formatBytes } from "../../../lib/format.ts";
 import { classifyResult, summarize } from "../../../parts/result.ts";

@@ -1,4 +1,4 @@
-import type { Tasks } from "@quorate/sdk/tasks";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import type { Task } from "../../../lib/use-task.ts";
 import type { Parts } from "../draft.ts";
 import type { Obstacle } from "../form-steps.ts";

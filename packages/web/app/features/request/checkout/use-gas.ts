@@ -1,4 +1,4 @@
-import { readGasPrice } from "@quorate/chain";
+import { readGasPrice } from "@quorate/chain/internal";
 import { useQuery } from "@tanstack/react-query";
 import { formatEther } from "viem";
 import { useSession } from "../../../connection/index.ts";

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import type { RunAttempt } from "@quorate/sdk/jobs";
+import type { RunAttempt } from "@quorate/sdk/internal/jobs";
 import { chooseFor, useJobClient, useSession } from "../../../connection/index.ts";
 import { saveLinkJob } from "../../../data/links.ts";
 import { savePurchase, setConfirmed } from "../../../data/purchases.ts";

@@ -1,5 +1,5 @@
-import { JobStatus, Verdict } from "@quorate/core";
-import type { JobView } from "@quorate/sdk/steps";
+import { JobStatus, Verdict } from "@quorate/core/internal";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { useNames } from "../../../connection/index.ts";
 import { shortHex } from "../../../lib/format.ts";

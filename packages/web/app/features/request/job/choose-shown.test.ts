@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { type Package, utf8, withDataNote } from "@quorate/core";
+import { type Package, utf8, withDataNote } from "@quorate/core/internal";
 import { adviseSharing } from "./choose-shown.ts";
 
 it("shares data by default only if it has no contact details, and can't be traced to voters", () => {

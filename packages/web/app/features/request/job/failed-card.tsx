@@ -1,4 +1,4 @@
-import { engines } from "@quorate/sandbox";
+import { engines } from "@quorate/sandbox/internal";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Hex } from "viem";

@@ -1,4 +1,4 @@
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { jobStore } from "../../../data/stores.ts";
 
 /**

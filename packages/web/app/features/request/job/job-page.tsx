@@ -1,4 +1,4 @@
-import { type AttemptOutcome, getJobOutcome } from "@quorate/sdk/jobs";
+import { type AttemptOutcome, getJobOutcome } from "@quorate/sdk/internal/jobs";
 import { type ReactNode, useEffect } from "react";
 import { type Hex, isHash } from "viem";
 import { useParams } from "wouter";

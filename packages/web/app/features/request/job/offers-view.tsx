@@ -1,4 +1,4 @@
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { type ReactNode, useMemo } from "react";
 import { AddressName, useNames, useProfiles, useToken } from "../../../connection/index.ts";
 import { useIsLocked } from "../../../data/use-lock.ts";

@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
-import { getSelectionCost } from "@quorate/sdk/jobs";
-import type { JobRecord } from "@quorate/sdk/steps";
+import { getSelectionCost } from "@quorate/sdk/internal/jobs";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { Amount, useSession } from "../../../connection/index.ts";
 import { PaymentWait } from "../../../parts/chain-waits.tsx";

@@ -1,6 +1,6 @@
-import { safeFileNames } from "@quorate/core";
-import type { IdentifiedProgram } from "@quorate/sdk/certificates";
-import type { JobRecord, JobView } from "@quorate/sdk/steps";
+import { safeFileNames } from "@quorate/core/internal";
+import type { IdentifiedProgram } from "@quorate/sdk/internal/certificates";
+import type { JobRecord, JobView } from "@quorate/sdk/internal/steps";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName, useSession } from "../../../connection/index.ts";

@@ -1,4 +1,4 @@
-import type { AttemptOutcome, RunAttempt } from "@quorate/sdk/jobs";
+import type { AttemptOutcome, RunAttempt } from "@quorate/sdk/internal/jobs";
 import type { ReactNode } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { AddressName, type Trust, useNames } from "../../../connection/index.ts";

@@ -1,5 +1,5 @@
-import { getRunCost } from "@quorate/sdk/jobs";
-import type { JobRecord } from "@quorate/sdk/steps";
+import { getRunCost } from "@quorate/sdk/internal/jobs";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { useProfiles, useSession, useToken } from "../../../connection/index.ts";

@@ -1,6 +1,10 @@
 import { type Certificate, type CertificateShows, encodeCertificate } from "@quorate/sdk";
-import { type IdentifiedProgram, MAX_CERTIFICATE_TITLE, parseCertificateTitle } from "@quorate/sdk/certificates";
 import { certifyLasting } from "@quorate/sdk/internal";
+import {
+  type IdentifiedProgram,
+  MAX_CERTIFICATE_TITLE,
+  parseCertificateTitle,
+} from "@quorate/sdk/internal/certificates";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { getPageStage } from "./stage.ts";
 
 const market = `0x${"ab".repeat(20)}` as const;

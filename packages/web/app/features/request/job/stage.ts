@@ -1,5 +1,5 @@
-import { getJobStage, type JobStage } from "@quorate/sdk/jobs";
-import type { JobRecord } from "@quorate/sdk/steps";
+import { getJobStage, type JobStage } from "@quorate/sdk/internal/jobs";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import type { MarketJob } from "../../../market/index.ts";
 
 /** What a job's page shows. */

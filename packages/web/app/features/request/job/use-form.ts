@@ -1,4 +1,4 @@
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import type { Hex } from "viem";
 import { useRequester, useSession } from "../../../connection/index.ts";
 import { jobStore } from "../../../data/stores.ts";

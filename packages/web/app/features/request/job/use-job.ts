@@ -1,5 +1,5 @@
 import { getJob } from "@quorate/sdk/actions";
-import { buildJobView, type JobRecord, type JobView } from "@quorate/sdk/steps";
+import { buildJobView, type JobRecord, type JobView } from "@quorate/sdk/internal/steps";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import { useSession } from "../../../connection/index.ts";

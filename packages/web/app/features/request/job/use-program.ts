@@ -1,5 +1,5 @@
-import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/certificates";
-import type { JobRecord } from "@quorate/sdk/steps";
+import { type IdentifiedProgram, identifyProgram } from "@quorate/sdk/internal/certificates";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useRequester } from "../../../connection/index.ts";
 

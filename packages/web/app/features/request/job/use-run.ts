@@ -1,6 +1,6 @@
 import { isQuorateError } from "@quorate/core";
-import type { Run, RunAttempt, RunEvent, SecondPanelPlan } from "@quorate/sdk/jobs";
-import type { ChainWait, JobView } from "@quorate/sdk/steps";
+import type { Run, RunAttempt, RunEvent, SecondPanelPlan } from "@quorate/sdk/internal/jobs";
+import type { ChainWait, JobView } from "@quorate/sdk/internal/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import { type Hex, isAddressEqual } from "viem";

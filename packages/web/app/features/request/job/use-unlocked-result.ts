@@ -1,4 +1,4 @@
-import { pause } from "@quorate/core";
+import { pause } from "@quorate/core/internal";
 import type { JobClient, RunOutput } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import type { Hex } from "viem";

@@ -1,6 +1,6 @@
-import { isSettled, JobStatus } from "@quorate/core";
-import { getJobCost, getJobOutcome, type RunAttempt } from "@quorate/sdk/jobs";
-import type { JobView } from "@quorate/sdk/steps";
+import { isSettled, JobStatus } from "@quorate/core/internal";
+import { getJobCost, getJobOutcome, type RunAttempt } from "@quorate/sdk/internal/jobs";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { lazy, Suspense } from "react";
 import { Amount } from "../../../connection/index.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { canonicalJson, utf8 } from "@quorate/core";
+import { canonicalJson, utf8 } from "@quorate/core/internal";
 import { buildManifest } from "@quorate/testkit";
 import { formatAmount } from "../../../lib/format.ts";
 import { describeDiagnosis } from "./offers/diagnosis.ts";

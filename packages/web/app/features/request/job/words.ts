@@ -1,4 +1,4 @@
-import { type JobEvent, JobStatus, Outcome, parseManifest, readJson } from "@quorate/core";
+import { type JobEvent, JobStatus, Outcome, parseManifest, readJson } from "@quorate/core/internal";
 import type { Certificate } from "@quorate/sdk";
 import { hasOrigins } from "@quorate/sdk/internal";
 

@@ -1,5 +1,5 @@
 // What a press on Pay allows, and whether a panel stays within that.
-import type { RunProposal } from "@quorate/sdk/jobs";
+import type { RunProposal } from "@quorate/sdk/internal/jobs";
 import { type Address, isAddressEqual } from "viem";
 import type { Allowance } from "../../../data/purchases.ts";
 

@@ -1,5 +1,5 @@
 // What a batch may spend, and what it has paid for already.
-import { estimateCost, type runBatch } from "@quorate/sdk/jobs";
+import { estimateCost, type runBatch } from "@quorate/sdk/internal/jobs";
 import { countJobs, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 
 /** Twice the gas that a requester needs for one job. */

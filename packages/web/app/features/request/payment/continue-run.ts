@@ -1,6 +1,6 @@
 // One call of the SDK's `resumeRun`, which spends only what the user has agreed to.
-import type { RunEvent, RunOptions, SecondPanelPlan } from "@quorate/sdk/jobs";
-import type { ChainWait } from "@quorate/sdk/steps";
+import type { RunEvent, RunOptions, SecondPanelPlan } from "@quorate/sdk/internal/jobs";
+import type { ChainWait } from "@quorate/sdk/internal/steps";
 import type { Allowance } from "../../../data/purchases.ts";
 import { isCovered } from "./allowance.ts";
 

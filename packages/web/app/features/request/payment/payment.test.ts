@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import type { JobOptions, RunOptions, RunProposal, SecondPanelPlan } from "@quorate/sdk/internal/jobs";
 import type { ResultPlan } from "@quorate/sdk/internal/links";
-import type { JobOptions, RunOptions, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
 import { testAddress, testHash } from "@quorate/testkit";
 import { getAddress } from "viem";
 import { takeOver } from "../../../data/handover.ts";

@@ -1,5 +1,5 @@
 // What a page may do without a press: after a reload, or in another tab.
-import type { JobRecord } from "@quorate/sdk/steps";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import type { Allowance } from "../../../data/purchases.ts";
 import type { PageStage } from "../job/stage.ts";
 

@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { readDataNote, utf8 } from "@quorate/core";
+import { readDataNote, utf8 } from "@quorate/core/internal";
 import { findProgram, type Program } from "@quorate/programs";
-import { engines } from "@quorate/sandbox";
-import { checkCertificate, makePackage } from "@quorate/sdk";
+import { engines } from "@quorate/sandbox/internal";
+import { checkCertificate } from "@quorate/sdk";
 import { writeAnnouncement } from "@quorate/sdk/internal";
 import { loadProgram } from "@quorate/sdk/node";
+import { makePackage } from "@quorate/sdk/steps";
 import { mockJobMarket } from "@quorate/sdk/testing";
-import type { TableMapping } from "@quorate/tables";
+import type { TableMapping } from "@quorate/tables/internal";
 import { buildParts } from "../build-parts.ts";
 import { emptyDraft } from "../draft.ts";
 import { openSheet } from "./sheet.ts";

@@ -1,4 +1,4 @@
-import { visibleText } from "@quorate/core";
+import { visibleText } from "@quorate/core/internal";
 import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import { listLines } from "./how-read.ts";

@@ -1,4 +1,4 @@
-import { argumentsOf, drawTieOrder, nameKey, settingsOf, splitNames } from "@quorate/programs";
+import { argumentsOf, drawTieOrder, nameKey, settingsOf, splitNames } from "@quorate/programs/internal";
 import { type ReactNode, useCallback, useEffect, useState } from "react";
 import { Button, TextField } from "../../../ui/index.ts";
 import type { StoredDraft } from "../use-draft.ts";

@@ -1,4 +1,4 @@
-import { createRowFilter, type ReviewedColumn, type TableMapping } from "@quorate/tables";
+import { createRowFilter, type ReviewedColumn, type TableMapping } from "@quorate/tables/internal";
 import { type ReactNode, useRef, useState } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Checkbox, TextField } from "../../../ui/index.ts";

@@ -1,4 +1,4 @@
-import type { TableDoubt } from "@quorate/tables";
+import type { TableDoubt } from "@quorate/tables/internal";
 import { listLines } from "./how-read.ts";
 
 /** Translates the table reader's questions. They avoid numbers such as "1.234", whose meaning depends on the locale. */

@@ -1,4 +1,4 @@
-import { LEFT_OUT_REASONS, type TableReport } from "@quorate/tables";
+import { LEFT_OUT_REASONS, type TableReport } from "@quorate/tables/internal";
 import { count, formatInteger } from "../../../lib/format.ts";
 import type { Sheet } from "./sheet.ts";
 

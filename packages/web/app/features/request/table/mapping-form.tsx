@@ -1,4 +1,4 @@
-import type { ReviewedColumn, TableMapping } from "@quorate/tables";
+import type { ReviewedColumn, TableMapping } from "@quorate/tables/internal";
 import { type ReactNode, useEffect, useState } from "react";
 import { useSetting } from "../../../data/settings.ts";
 import { count } from "../../../lib/format.ts";

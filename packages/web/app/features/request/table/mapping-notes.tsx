@@ -1,4 +1,4 @@
-import { createRowFilter, LEFT_OUT_REASONS, type ReviewedColumn } from "@quorate/tables";
+import { createRowFilter, LEFT_OUT_REASONS, type ReviewedColumn } from "@quorate/tables/internal";
 import type { ReactNode } from "react";
 import { Note } from "../../../ui/index.ts";
 import { listFilterValues } from "./mapping-words.ts";

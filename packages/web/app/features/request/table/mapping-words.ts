@@ -1,4 +1,4 @@
-import type { ReviewedColumn } from "@quorate/tables";
+import type { ReviewedColumn } from "@quorate/tables/internal";
 /** A cell's value, short enough for a label. */
 export function nameValue(value: string): string {
   return value.length > 40 ? `${value.slice(0, 39)}…` : value || "Empty cell";

@@ -1,4 +1,4 @@
-import { safeFileNames } from "@quorate/core";
+import { safeFileNames } from "@quorate/core/internal";
 import { type ReactNode, useMemo, useState } from "react";
 import { Button, ErrorNote, Note } from "../../../ui/index.ts";
 import type { DraftFile } from "../draft.ts";

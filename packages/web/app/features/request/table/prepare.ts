@@ -1,5 +1,5 @@
-import { safeFileNames } from "@quorate/core";
-import { writeTable } from "@quorate/tables";
+import { safeFileNames } from "@quorate/core/internal";
+import { writeTable } from "@quorate/tables/internal";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";

@@ -1,5 +1,5 @@
-import { safeFileNames, utf8 } from "@quorate/core";
-import { writeTable } from "@quorate/tables";
+import { safeFileNames, utf8 } from "@quorate/core/internal";
+import { writeTable } from "@quorate/tables/internal";
 import type { DraftFile } from "../draft.ts";
 import { isTable, isText, plainText } from "../files.ts";
 import { type Reading, readSheet } from "./sheet.ts";

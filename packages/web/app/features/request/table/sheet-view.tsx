@@ -1,4 +1,4 @@
-import { type Answers, LEFT_OUT_REASONS, withAnswer } from "@quorate/tables";
+import { type Answers, LEFT_OUT_REASONS, withAnswer } from "@quorate/tables/internal";
 import type { ReactNode } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Disclosure, Note, Select, Table } from "../../../ui/index.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { utf8 } from "@quorate/core";
+import { utf8 } from "@quorate/core/internal";
 import { unzipSync, zipSync } from "fflate";
 import { writeWorkbook } from "../../../parts/workbook.ts";
 import { converted, readableFile } from "./readable.ts";

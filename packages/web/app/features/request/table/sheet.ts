@@ -1,10 +1,17 @@
-import { safeFileNames, utf8 } from "@quorate/core";
-import { argumentsOf, extraFiles, findProgram, nativeFormat, settingsOf, takesCandidates } from "@quorate/programs";
-import { readProgram } from "@quorate/sdk";
+import { safeFileNames, utf8 } from "@quorate/core/internal";
+import {
+  argumentsOf,
+  extraFiles,
+  findProgram,
+  nativeFormat,
+  settingsOf,
+  takesCandidates,
+} from "@quorate/programs/internal";
 import {
   encodeTableRecord,
   getFormatOptions,
   isPlainReading,
+  readProgram,
   sortBallots,
   withoutTotalLine,
 } from "@quorate/sdk/internal";
@@ -30,7 +37,7 @@ import {
   type TableReport,
   toFileLines,
   writeTable,
-} from "@quorate/tables";
+} from "@quorate/tables/internal";
 import type { DraftFile, DraftFiles, RequestDraft } from "../draft.ts";
 
 /** A row that could be data or a total becomes a question. */

@@ -1,7 +1,7 @@
 import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type TaskResult, utf8 } from "@quorate/core";
+import { type TaskResult, utf8 } from "@quorate/core/internal";
 import { buildManifest, testAddress } from "@quorate/testkit";
 import { addRun, changeRun, getResultCache, readRun, type TaskRun } from "../../../data/task-runs.ts";
 import { allResults } from "./all-results.ts";

@@ -1,5 +1,5 @@
-import type { TaskResult } from "@quorate/core";
-import { findFailureReasons } from "@quorate/sdk/tasks";
+import type { TaskResult } from "@quorate/core/internal";
+import { findFailureReasons } from "@quorate/sdk/internal/tasks";
 import { readResults, readRun, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 import { runInWorker } from "../../../workers/run.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Address, Verdict } from "@quorate/core";
+import { type Address, Verdict } from "@quorate/core/internal";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { getPayer, type TaskRun } from "../../../data/task-runs.ts";
 import { getLedger } from "../../../market/ledger.ts";

@@ -1,7 +1,7 @@
-import type { Hex } from "@quorate/core";
+import type { Hex } from "@quorate/core/internal";
 import { MAX_LABEL } from "@quorate/sdk/internal";
-import { getJobCost } from "@quorate/sdk/jobs";
-import type { JobRecord } from "@quorate/sdk/steps";
+import { getJobCost } from "@quorate/sdk/internal/jobs";
+import type { JobRecord } from "@quorate/sdk/internal/steps";
 import { countJobs, getPayer, type TaskRun } from "../../../data/task-runs.ts";
 import type { MarketModel } from "../../../market/model.ts";
 

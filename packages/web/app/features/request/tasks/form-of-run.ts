@@ -1,4 +1,4 @@
-import { programFileOf } from "@quorate/core";
+import { programFileOf } from "@quorate/core/internal";
 import type { TaskWork } from "../../../data/task-runs.ts";
 import { type DraftFile, readDraft } from "../draft.ts";
 import type { Draft } from "../draft-store.ts";

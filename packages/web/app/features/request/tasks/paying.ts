@@ -1,4 +1,4 @@
-import { readGasPrice } from "@quorate/chain";
+import { readGasPrice } from "@quorate/chain/internal";
 import { useQuery } from "@tanstack/react-query";
 import type { Address } from "viem";
 import { useSession } from "../../../connection/index.ts";

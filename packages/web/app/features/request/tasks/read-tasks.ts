@@ -1,5 +1,5 @@
-import { columnsInArguments, filesToTasks, rowsToTasks, type Tasks, tableToRows } from "@quorate/sdk/tasks";
-import { readCells, selectColumns } from "@quorate/tables";
+import { columnsInArguments, filesToTasks, rowsToTasks, type Tasks, tableToRows } from "@quorate/sdk/internal/tasks";
+import { readCells, selectColumns } from "@quorate/tables/internal";
 import type { DraftFile, Each, RequestDraft } from "../draft.ts";
 import type { Sheet } from "../table/sheet.ts";
 

@@ -1,4 +1,4 @@
-import { taskTable } from "@quorate/sdk/tasks";
+import { taskTable } from "@quorate/sdk/internal/tasks";
 import { type ReactNode, useMemo, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
 import type { TaskRun } from "../../../data/task-runs.ts";

@@ -1,4 +1,4 @@
-import { readGasPrice } from "@quorate/chain";
+import { readGasPrice } from "@quorate/chain/internal";
 import type { MarketClient } from "@quorate/sdk";
 import { getFunds } from "@quorate/sdk/actions";
 import type { JobClient } from "@quorate/sdk/jobs";

@@ -1,5 +1,5 @@
-import type { TaskResult } from "@quorate/core";
-import { taskTable } from "@quorate/sdk/tasks";
+import type { TaskResult } from "@quorate/core/internal";
+import { taskTable } from "@quorate/sdk/internal/tasks";
 import { type ReactNode, useMemo } from "react";
 import { getCell } from "../../../parts/result.ts";
 import { DownloadButton, Printed } from "../../../parts/result-view.tsx";

@@ -1,5 +1,5 @@
 import { findErrorLine } from "@quorate/sdk/internal";
-import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
+import type { Tasks, TriedTask } from "@quorate/sdk/internal/tasks";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../../ui/index.ts";
 import styles from "../request.module.css";

@@ -1,5 +1,5 @@
 import type { MapTask } from "@quorate/sdk";
-import { taskTable } from "@quorate/sdk/tasks";
+import { taskTable } from "@quorate/sdk/internal/tasks";
 import type { TaskRun } from "../../../data/task-runs.ts";
 import type { DraftFile } from "../draft.ts";
 import { storeDraft } from "../draft-store.ts";

@@ -1,4 +1,4 @@
-import { programFileOf } from "@quorate/core";
+import { programFileOf } from "@quorate/core/internal";
 import type { Hex } from "viem";
 import { type ConnectedAccount, createPayingKey, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";

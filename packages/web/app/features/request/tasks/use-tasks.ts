@@ -1,4 +1,4 @@
-import type { Tasks } from "@quorate/sdk/tasks";
+import type { Tasks } from "@quorate/sdk/internal/tasks";
 import { useEffect, useMemo, useState } from "react";
 import { explain } from "../../../lib/explain.ts";
 import type { Sheet } from "../table/sheet.ts";

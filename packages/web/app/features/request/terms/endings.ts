@@ -1,4 +1,4 @@
-import { type JobEnding, type JobOptions, listEndings, resolveJobOptions } from "@quorate/sdk/jobs";
+import { type JobEnding, type JobOptions, listEndings, resolveJobOptions } from "@quorate/sdk/internal/jobs";
 
 /** One way for a job to end, with its words. */
 export type Ending = JobEnding & { readonly title: string; readonly note: string; readonly bonds: string };

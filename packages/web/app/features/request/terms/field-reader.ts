@@ -1,5 +1,5 @@
-import { readAmount } from "@quorate/core";
-import type { Bounds } from "@quorate/sdk/jobs";
+import { readAmount } from "@quorate/core/internal";
+import type { Bounds } from "@quorate/sdk/internal/jobs";
 import { formatDuration, type Unit, wholeNumber } from "../../../lib/format.ts";
 import { parseAmount } from "../../../lib/parse-amount.ts";
 import type { DraftTerms } from "../draft.ts";

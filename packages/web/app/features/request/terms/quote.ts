@@ -1,5 +1,5 @@
 import { sortByLikelyPanel } from "@quorate/sdk/internal";
-import { type CostEstimate, estimateCost, getPanelCost, type RunTerms } from "@quorate/sdk/jobs";
+import { type CostEstimate, estimateCost, getPanelCost, type RunTerms } from "@quorate/sdk/internal/jobs";
 import { type Candidate, listPrices } from "../../../parts/supply.ts";
 
 /** The figures of the checkout card, in base units. */

@@ -1,4 +1,4 @@
-import type { Address, WindowLimits } from "@quorate/core";
+import type { Address, WindowLimits } from "@quorate/core/internal";
 import {
   getDefaultWindows,
   getQuorumBounds,
@@ -9,8 +9,8 @@ import {
   suggestMaxPrice,
   suggestNoResultFee,
   suggestSettlementFee,
-} from "@quorate/sdk/jobs";
-import type { KnownProvider } from "@quorate/sdk/steps";
+} from "@quorate/sdk/internal/jobs";
+import type { KnownProvider } from "@quorate/sdk/internal/steps";
 import { amountText, type Unit } from "../../../lib/format.ts";
 import type { DraftTerms } from "../draft.ts";
 import { createFieldReader, type FieldReader } from "./field-reader.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { defaultWindowLimits } from "@quorate/core";
-import { getMaxJobCost, type ResolvedJobOptions, resolveJobOptions } from "@quorate/sdk/jobs";
+import { defaultWindowLimits } from "@quorate/core/internal";
+import { getMaxJobCost, type ResolvedJobOptions, resolveJobOptions } from "@quorate/sdk/internal/jobs";
 import { describeEndings } from "./endings.ts";
 import { readTerms, type TermsContext } from "./read-terms.ts";
 import { describeNeed, listWarnings } from "./warnings.ts";

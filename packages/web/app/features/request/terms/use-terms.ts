@@ -1,8 +1,8 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { defaultWindowLimits, type WindowLimits } from "@quorate/core";
+import { defaultWindowLimits, type WindowLimits } from "@quorate/core/internal";
 import { fitWindows, sortByLikelyPanel } from "@quorate/sdk/internal";
-import { JOB_DEFAULTS, JOB_LIMITS } from "@quorate/sdk/jobs";
-import { listProviders, parseTrustPolicy } from "@quorate/sdk/steps";
+import { JOB_DEFAULTS, JOB_LIMITS } from "@quorate/sdk/internal/jobs";
+import { listProviders, parseTrustPolicy } from "@quorate/sdk/internal/steps";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useState } from "react";
 import type { Address } from "viem";

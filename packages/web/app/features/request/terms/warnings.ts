@@ -1,5 +1,5 @@
-import type { ResolvedJobOptions } from "@quorate/sdk/jobs";
-import type { TermsChange } from "@quorate/sdk/steps";
+import type { ResolvedJobOptions } from "@quorate/sdk/internal/jobs";
+import type { TermsChange } from "@quorate/sdk/internal/steps";
 import { formatAmount, formatBytes, formatDuration, formatPercent, type Unit } from "../../../lib/format.ts";
 import type { TermsContext } from "./read-terms.ts";
 

@@ -1,5 +1,5 @@
-import { getMaxJobCost } from "@quorate/sdk/jobs";
-import type { JobRecord, OfferDiagnosis, ReceivedOffer } from "@quorate/sdk/steps";
+import { getMaxJobCost } from "@quorate/sdk/internal/jobs";
+import type { JobRecord, OfferDiagnosis, ReceivedOffer } from "@quorate/sdk/internal/steps";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useRef } from "react";
 import { useBalances, useRequester, useSession, useToken } from "../../../../connection/index.ts";

@@ -1,4 +1,4 @@
-import type { JobRecord, OfferDiagnosis } from "@quorate/sdk/steps";
+import type { JobRecord, OfferDiagnosis } from "@quorate/sdk/internal/steps";
 import { count } from "../../../../lib/format.ts";
 
 /** The facts that a diagnosis's message refers to. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Request, Role } from "@quorate/core";
-import { parseTrustPolicy, type ReceivedOffer } from "@quorate/sdk/steps";
+import { type Request, Role } from "@quorate/core/internal";
+import { parseTrustPolicy, type ReceivedOffer } from "@quorate/sdk/internal/steps";
 import { addOffer, type GoodOffer, getOffersState } from "./offers.ts";
 
 const jobId = `0x${"0a".repeat(32)}` as const;

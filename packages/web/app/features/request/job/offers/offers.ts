@@ -1,4 +1,4 @@
-import { type Request, roleOfPlace } from "@quorate/core";
+import { type Request, roleOfPlace } from "@quorate/core/internal";
 import { keepNewestOffers } from "@quorate/sdk/internal";
 import {
   getProviderHistory,
@@ -10,7 +10,7 @@ import {
   selectOffers,
   type TrustedHistory,
   type TrustPolicy,
-} from "@quorate/sdk/steps";
+} from "@quorate/sdk/internal/steps";
 import type { Hex } from "viem";
 
 /** An offer that could be read. */

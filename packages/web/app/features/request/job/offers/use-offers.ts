@@ -1,4 +1,4 @@
-import type { JobRecord, ReceivedOffer } from "@quorate/sdk/steps";
+import type { JobRecord, ReceivedOffer } from "@quorate/sdk/internal/steps";
 import { useEffect, useRef, useState } from "react";
 import { useRequester, useSession } from "../../../../connection/index.ts";
 import { keepTrying } from "../../../../lib/keep-trying.ts";

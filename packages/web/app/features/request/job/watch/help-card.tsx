@@ -1,6 +1,6 @@
-import { JobStatus } from "@quorate/core";
+import { JobStatus } from "@quorate/core/internal";
 import { settleJob } from "@quorate/sdk/actions";
-import type { JobView } from "@quorate/sdk/steps";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { useSession } from "../../../../connection/index.ts";
 import { useTask } from "../../../../lib/use-task.ts";

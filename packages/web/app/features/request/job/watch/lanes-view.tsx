@@ -1,4 +1,4 @@
-import type { JobView } from "@quorate/sdk/steps";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import { Check, Eye, Lock, X } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Address } from "viem";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { type JobFacts, JobStatus, Outcome, Verdict } from "@quorate/core";
-import { buildJobView, type JobView } from "@quorate/sdk/steps";
+import { type JobFacts, JobStatus, Outcome, Verdict } from "@quorate/core/internal";
+import { buildJobView, type JobView } from "@quorate/sdk/internal/steps";
 import type { Address, Hex } from "viem";
 import { getLanes, type Lane } from "./lanes.ts";
 

@@ -1,5 +1,5 @@
-import { JobStatus, Outcome, Verdict } from "@quorate/core";
-import type { JobView, SeatView } from "@quorate/sdk/steps";
+import { JobStatus, Outcome, Verdict } from "@quorate/core/internal";
+import type { JobView, SeatView } from "@quorate/sdk/internal/steps";
 import { type Address, isAddressEqual } from "viem";
 import { verdictWords, type Word } from "../../../../parts/verdicts.ts";
 

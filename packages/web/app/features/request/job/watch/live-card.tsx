@@ -1,5 +1,5 @@
-import { JobStatus } from "@quorate/core";
-import type { JobView } from "@quorate/sdk/steps";
+import { JobStatus } from "@quorate/core/internal";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { useChainTime } from "../../../../market/index.ts";
 import { Countdown } from "../../../../ui/index.ts";

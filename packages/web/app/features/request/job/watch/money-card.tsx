@@ -1,6 +1,6 @@
-import { isSettled } from "@quorate/core";
-import { type BondFate, getBondFates } from "@quorate/sdk/jobs";
-import type { JobView } from "@quorate/sdk/steps";
+import { isSettled } from "@quorate/core/internal";
+import { type BondFate, getBondFates } from "@quorate/sdk/internal/jobs";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../../connection/index.ts";
 import { Card, Sums, Table } from "../../../../ui/index.ts";

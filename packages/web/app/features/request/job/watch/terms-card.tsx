@@ -1,5 +1,5 @@
-import { type JobFacts, ZERO_ADDRESS } from "@quorate/core";
-import type { JobView } from "@quorate/sdk/steps";
+import { type JobFacts, ZERO_ADDRESS } from "@quorate/core/internal";
+import type { JobView } from "@quorate/sdk/internal/steps";
 import type { ReactNode } from "react";
 import { type Address, isAddressEqual } from "viem";
 import { AddressName, Amount, useProfiles } from "../../../../connection/index.ts";

@@ -1,4 +1,0 @@
-import type { StorageLayout } from "../state/move.ts";
-
-/** @deprecated Use {@link StorageLayout}. */
-export type Holdings = StorageLayout;

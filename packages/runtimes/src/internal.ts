@@ -1,0 +1,8 @@
+// For Quorate's own packages. Any release may change these.
+
+export { findRuntime, languages, runtimeOf, runtimes } from "./catalog.ts";
+export * from "./index.ts";
+export { findOutputWarnings } from "./output-warnings.ts";
+export { describeVersions, explainScriptError } from "./python/explain-run.ts";
+export { type Fallback, findFallback } from "./python/fallback.ts";
+export { findScriptWarnings } from "./warnings.ts";
